@@ -35,6 +35,9 @@ public interface MessageControl {
      */
     Interception intercept(Interceptor interceptor);
 
+    /** Like {@link #intercept}, but ahead of all other interceptors, so that it sees each message as it is sent. */
+    Interception interceptFirst(Interceptor interceptor);
+
     /**
      * A message that has left its sender.
      *

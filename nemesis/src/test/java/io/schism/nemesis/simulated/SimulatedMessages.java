@@ -21,6 +21,11 @@ public final class SimulatedMessages implements MessageControl {
         return () -> interceptors.remove(interceptor);
     }
 
+    @Override
+    public Interception interceptFirst(Interceptor interceptor) {
+        return intercept(interceptor);
+    }
+
     /** Sends a message, and returns its fate. */
     public CompletableFuture<Fate> send(Message message) {
         return interceptors.stream()

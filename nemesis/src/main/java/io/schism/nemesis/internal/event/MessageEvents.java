@@ -56,7 +56,7 @@ public final class MessageEvents implements EventSource {
         List<String> types = trigger.get(MessageTypes.TYPE);
         Outcome outcome = trigger.get(OUTCOME);
         return controls.get(Control.MESSAGES)
-                .intercept(message -> types.contains(message.type()) && outcome.matches(message)
+                .interceptFirst(message -> types.contains(message.type()) && outcome.matches(message)
                         ? listener.occurred(occurrence(message)).thenApply(landed -> Fate.DELIVER)
                         : CompletableFuture.completedFuture(Fate.DELIVER))::close;
     }

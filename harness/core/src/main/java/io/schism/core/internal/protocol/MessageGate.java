@@ -15,7 +15,7 @@ import java.util.concurrent.atomic.AtomicLong;
 /** Passes each decoded message through the interceptors of the nemesis, and tracks those that are held. Thread-safe. */
 public final class MessageGate implements MessageControl {
     private final Optional<String> unsupportedReason;
-    /** Numbers interceptors and holds in the order of their creation. */
+    /** Numbers interceptors and holds. Those that go first have negative numbers. */
     private final AtomicLong ids = new AtomicLong();
 
     private final NavigableMap<Long, Interceptor> interceptors = new ConcurrentSkipListMap<>();
@@ -42,7 +42,15 @@ public final class MessageGate implements MessageControl {
 
     @Override
     public Interception intercept(Interceptor interceptor) {
-        long id = ids.incrementAndGet();
+        return register(ids.incrementAndGet(), interceptor);
+    }
+
+    @Override
+    public Interception interceptFirst(Interceptor interceptor) {
+        return register(-ids.incrementAndGet(), interceptor);
+    }
+
+    private Interception register(long id, Interceptor interceptor) {
         interceptors.put(id, interceptor);
         return () -> {
             interceptors.remove(id);
@@ -71,7 +79,7 @@ public final class MessageGate implements MessageControl {
     CompletableFuture<Fate> decide(Link link, Sent sent) {
         Message message = new Message(
                 link, sent.message().type().id(), sent.message().rejected(), SequenceDiagram.label(sent.message()));
-        return decideAfter(0, message, sent);
+        return decideAfter(Long.MIN_VALUE, message, sent);
     }
 
     private CompletableFuture<Fate> decideAfter(long previous, Message message, Sent sent) {

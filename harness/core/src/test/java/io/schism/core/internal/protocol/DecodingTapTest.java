@@ -217,6 +217,19 @@ final class DecodingTapTest {
     }
 
     @Test
+    void showsATriggerTheMessagesThatAnEarlierFaultDrops() {
+        decide(1, CompletableFuture.completedFuture(Fate.DROP));
+        gate.interceptFirst(message -> {
+            handedBack.add("saw " + message.description());
+            return CompletableFuture.completedFuture(Fate.DELIVER);
+        });
+
+        intercept(tap.connecting(A, B), 1);
+
+        assertThat(handedBack).containsExactly("saw vote: term 1", "discard 1");
+    }
+
+    @Test
     void forwardsEverythingOnceDecodingHasFailed() {
         decide(2, CompletableFuture.completedFuture(Fate.DROP));
         Flow flow = tap.connecting(A, B);
