@@ -11,6 +11,11 @@ public interface ClusterView {
     /** Returns the leader according to a majority, or empty if there is none. Uses a short timeout. */
     Optional<Node> leader();
 
+    /** Returns whether the node's current process has reported a Raft role. False if that is unknown. */
+    default boolean reportsRole(Node node) {
+        return false;
+    }
+
     /** Returns whether the node is a healthy member, or empty if there is no health check. Uses a short timeout. */
     default Optional<Boolean> healthy(Node node) {
         return Optional.empty();

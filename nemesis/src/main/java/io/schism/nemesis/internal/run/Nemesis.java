@@ -210,14 +210,22 @@ public final class Nemesis implements AutoCloseable {
         }
     }
 
-    /** Waits until each node has been healthy once, there is a leader, and the clients are being served again. */
+    /**
+     * Waits until each node has been healthy once, there is a leader, and the clients are being served again. A node that
+     * has rejoined Raft gets only as long as a lagging one, because it may take seconds more to accept clients.
+     */
     private void awaitRecovery(ScenarioScheduler scheduler, long scenarioNanos, ScenarioScheduler.Feedback feedback) {
         long enough = feedback.successes() + SUCCESSES_BETWEEN_SCENARIOS;
         Duration healed = now();
         for (Node node : controls.nodes()) {
-            Duration deadline =
-                    scheduler.recoveryDeadline(healed, controls.processes().restartedAfter(node, scenarioNanos));
-            awaitUnlessStopped(() -> now().compareTo(deadline) > 0 || recovered(node));
+            if (controls.processes().restartedAfter(node, scenarioNanos)) {
+                Duration deadline = scheduler.recoveryDeadline(healed, true);
+                awaitUnlessStopped(() -> now().compareTo(deadline) > 0 || rejoined(node) || recovered(node));
+            }
+        }
+        Duration caughtUp = scheduler.recoveryDeadline(now(), false);
+        for (Node node : controls.nodes()) {
+            awaitUnlessStopped(() -> now().compareTo(caughtUp) > 0 || recovered(node));
         }
         Duration latest = Collections.min(List.of(now().plus(SCENARIO_GAP), scheduler.recoveryDeadline(healed, true)));
         awaitUnlessStopped(() -> now().compareTo(latest) > 0 || feedback.successes() >= enough);
@@ -225,6 +233,10 @@ public final class Nemesis implements AutoCloseable {
 
     private boolean endedFrom(int firstThread) {
         return threads.stream().skip(firstThread).noneMatch(Thread::isAlive);
+    }
+
+    private boolean rejoined(Node node) {
+        return controls.cluster().reportsRole(node) && controls.cluster().leader().isPresent();
     }
 
     private boolean recovered(Node node) {

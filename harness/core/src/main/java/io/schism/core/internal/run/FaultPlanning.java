@@ -415,6 +415,11 @@ final class FaultPlanning {
         }
 
         @Override
+        public boolean reportsRole(Node node) {
+            return reported.hasRole(node);
+        }
+
+        @Override
         public Optional<Boolean> healthy(Node node) {
             return Optional.of(system.ready(ClientContext.of(environment, node, PROBE_TIMEOUT)));
         }

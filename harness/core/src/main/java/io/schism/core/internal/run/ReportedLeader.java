@@ -1,5 +1,10 @@
 package io.schism.core.internal.run;
 
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Set;
+import io.schism.api.event.RunEvent.ProcessStarting;
 import io.schism.api.event.EventStream;
 import io.schism.api.event.RunEvent.ProcessExited;
 import io.schism.api.event.RunEvent.RoleChanged;
@@ -14,22 +19,48 @@ import java.util.concurrent.ConcurrentHashMap;
  * that the steps of one scenario would hit different leaders. Thread-safe.
  */
 final class ReportedLeader {
-    /** The terms of the nodes that consider themselves leader. */
-    private final Map<Node, Long> terms = new ConcurrentHashMap<>();
+    /** The latest role of each running process that has reported one. */
+    private final Map<Node, RoleChanged> roles = new HashMap<>();
+    /** The nodes that are down, whose last log lines may still arrive. */
+    private final Set<Node> stopped = new HashSet<>();
 
     void follow(EventStream events) {
-        events.subscribeDirect(ProcessExited.class, exit -> terms.remove(exit.node()));
-        events.subscribeDirect(RoleChanged.class, change -> {
-            if (change.role() == Role.LEADER) {
-                terms.put(change.node(), change.term());
-            } else {
-                terms.remove(change.node());
-            }
-        });
+        events.subscribeDirect(ProcessStarting.class, this::starting);
+        events.subscribeDirect(ProcessExited.class, this::exited);
+        events.subscribeDirect(RoleChanged.class, this::changed);
+    }
+
+    private synchronized void starting(ProcessStarting start) {
+        stopped.remove(start.node());
+        roles.remove(start.node());
+    }
+
+    private synchronized void exited(ProcessExited exit) {
+        roles.remove(exit.node());
+        // Any other exit may be published after the restart.
+        if (exit.requested()) {
+            stopped.add(exit.node());
+        }
+    }
+
+    private synchronized void changed(RoleChanged change) {
+        if (change.role() == null || stopped.contains(change.node())) {
+            roles.remove(change.node());
+        } else {
+            roles.put(change.node(), change);
+        }
     }
 
     /** Returns the leader with the highest term, or empty if no node reports that role. */
-    Optional<Node> get() {
-        return terms.entrySet().stream().max(Map.Entry.comparingByValue()).map(Map.Entry::getKey);
+    synchronized Optional<Node> get() {
+        return roles.values().stream()
+                .filter(latest -> latest.role() == Role.LEADER)
+                .max(Comparator.comparingLong(RoleChanged::term))
+                .map(RoleChanged::node);
+    }
+
+    /** Returns whether the node's current process has reported a role. */
+    synchronized boolean hasRole(Node node) {
+        return roles.containsKey(node);
     }
 }
