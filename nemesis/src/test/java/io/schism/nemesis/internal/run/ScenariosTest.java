@@ -1,5 +1,8 @@
 package io.schism.nemesis.internal.run;
 
+import io.schism.nemesis.control.MessageControl;
+import io.schism.nemesis.control.Link;
+import java.util.Optional;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.schism.nemesis.catalog.FaultCatalog;
@@ -39,7 +42,7 @@ class ScenariosTest {
     private final SimulatedCluster cluster = new SimulatedCluster(3);
     private final AtomicInteger subscriptions = new AtomicInteger();
     private final Controls controls =
-            cluster.allControlsBuilder().add(NodeReports.class, new Reports()).build();
+            cluster.allControlsBuilder().add(NodeReports.class, new Reports()).add(MessageControl.class, new Messages()).build();
     private final List<FaultEvent> log = new CopyOnWriteArrayList<>();
     private final long start = System.nanoTime();
 
@@ -103,13 +106,19 @@ class ScenariosTest {
                 CATALOG, controls, NemesisOptions.ofDefaults(), () -> System.nanoTime() - start, log::add)) {
             nemesis.start(new Plan(List.of(fault.delayedBy(fault.at().negated()))));
             while (!nemesis.await(Duration.ofMillis(5))) {
-                for (Kind kind : List.of(Kind.SYNC, Kind.RENAME)) {
-                    cluster.disks()
-                            .report(new FileOperation(
-                                    cluster.node(1), kind, Phase.BEFORE, "log", "", 1, 0, ByteBuffer.allocate(0)));
-                }
+                for (Node node : cluster.nodes()) {
+changeFiles(node);
+}
             }
             return nemesis.summary();
+        }
+    }
+
+    private void changeFiles(Node node) throws InterruptedException {
+        for (Kind kind : List.of(Kind.CREATE, Kind.SYNC, Kind.RENAME)) {
+            for (Phase phase : Phase.values()) {
+                cluster.disks().report(new FileOperation(node, kind, phase, "log", "", 1, 0, ByteBuffer.allocate(0)));
+            }
         }
     }
 
@@ -117,6 +126,31 @@ class ScenariosTest {
         Map<String, String> conditions = new HashMap<>(trigger.conditions());
         conditions.put(Trigger.WITHIN.name(), "1m");
         return new Trigger(trigger.event(), conditions);
+    }
+
+    /** Sends every type of message over every link as soon as an interceptor is registered. */
+    private final class Messages implements MessageControl {
+        @Override
+        public Optional<String> unsupportedReason() {
+            return Optional.empty();
+        }
+
+        @Override
+        public Interception intercept(Interceptor interceptor) {
+            for (Node from : cluster.nodes()) {
+                cluster.nodes().stream()
+                        .filter(to -> !to.equals(from))
+                        .flatMap(to -> TYPES.stream().map(type -> new Message(new Link(from, to), type, false, type)))
+                        .forEach(interceptor::decide);
+            }
+            subscriptions.incrementAndGet();
+            return subscriptions::decrementAndGet;
+        }
+
+        @Override
+        public Interception interceptFirst(Interceptor interceptor) {
+            return intercept(interceptor);
+        }
     }
 
     /** Reports its events as soon as a trigger subscribes. */
