@@ -1,6 +1,7 @@
 package io.schism.results.internal.cluster;
 
 import io.schism.checkers.history.Operation;
+import io.schism.checkers.internal.Formats;
 import io.schism.results.FaultWindow;
 import io.schism.results.RecordedCall;
 import io.schism.results.RecordedCall.Ending;
@@ -18,16 +19,18 @@ import org.jspecify.annotations.Nullable;
  * active at the time.
  */
 final class CallTable {
-    /** The limits of a table. If there are more calls, the offending call and the latest calls are kept. */
+    /** The limits of a table. The offending call, the latest calls and the latest faults are kept. */
     enum Size {
         CONSOLE(8, 100),
         FULL(100, Integer.MAX_VALUE);
 
-        private final int calls;
+        /** The most calls, and also the most faults. */
+        private final int rows;
+
         private final int textLength;
 
-        Size(int calls, int textLength) {
-            this.calls = calls;
+        Size(int rows, int textLength) {
+            this.rows = rows;
             this.textLength = textLength;
         }
     }
@@ -46,30 +49,36 @@ final class CallTable {
         this.timeFormat = timeFormat(calls);
     }
 
-    /** Returns one line per row. A final line counts any omitted calls. */
+    /** Returns one line per row. Final lines count any omitted calls and faults. */
     static List<String> of(RunRecord run, ViolationCalls violation, Size size) {
         List<RecordedCall> calls = violation.calls().stream()
                 .sorted(Comparator.comparing((RecordedCall call) -> !call.equals(violation.offending()))
                         .thenComparing(
                                 Comparator.comparingLong(RecordedCall::end).reversed()))
-                .limit(size.calls)
+                .limit(size.rows)
                 .toList();
-        List<String> lines = new CallTable(run, violation, calls, size).lines(calls);
+        long first = calls.stream().mapToLong(RecordedCall::start).min().orElse(0);
+        long last = calls.stream().mapToLong(RecordedCall::end).max().orElse(0);
+        List<FaultWindow> faults = run.faults().stream()
+                .filter(fault -> fault.verified() && fault.overlaps(first, last))
+                .sorted(Comparator.comparingLong(fault -> fault.endOr(Long.MAX_VALUE)))
+                .toList();
+        int omittedFaults = Math.max(0, faults.size() - size.rows);
+        List<String> lines =
+                new CallTable(run, violation, calls, size).lines(calls, faults.subList(omittedFaults, faults.size()));
         int omitted = violation.calls().size() - calls.size();
         if (omitted > 0) {
             lines.add("  and " + omitted + " earlier; see the report for all");
         }
+        if (omittedFaults > 0) {
+            lines.add("  and " + Formats.count(omittedFaults, "earlier fault") + "; see the report for all");
+        }
         return lines;
     }
 
-    private List<String> lines(List<RecordedCall> calls) {
-        long first = calls.stream().mapToLong(RecordedCall::start).min().orElse(0);
-        long last = calls.stream().mapToLong(RecordedCall::end).max().orElse(0);
+    private List<String> lines(List<RecordedCall> calls, List<FaultWindow> faults) {
         List<Row> rows = new ArrayList<>(calls.stream().map(this::row).toList());
-        run.faults().stream()
-                .filter(fault -> fault.verified() && fault.overlaps(first, last))
-                .map(this::row)
-                .forEach(rows::add);
+        faults.stream().map(this::row).forEach(rows::add);
         rows.sort(Comparator.comparingLong(Row::begin));
         rows.add(0, new Row(0, List.of("", "from", "to", "")));
         int[] widths = IntStream.range(0, 3)

@@ -14,6 +14,7 @@ import io.schism.checkers.internal.raft.ProtocolReport;
 import io.schism.checkers.internal.raft.ProtocolReport.Finding;
 import io.schism.checkers.internal.raft.SequenceDiagram.Step;
 import io.schism.checkers.internal.stats.Statistics;
+import io.schism.results.FaultWindow;
 import io.schism.results.RunRecord;
 import io.schism.results.SampleRuns;
 import io.schism.results.internal.store.Json;
@@ -21,6 +22,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
 class ConsoleSummaryTest {
@@ -36,6 +38,37 @@ class ConsoleSummaryTest {
                 .endsWith("./schism test --system ratis --set read=default --seed 42\n")
                 .doesNotContain("\u001b");
         assertThat(text.lines()).hasSizeLessThanOrEqualTo(24).allMatch(line -> line.length() <= 80);
+    }
+
+    @Test
+    void listsOnlyTheLatestOfManyFaultsBesideTheEvidence() {
+        RunRecord run = SampleRuns.invalid(900);
+        long end = run.history().operations().get(run.history().size() - 1).time();
+        List<FaultWindow> faults = LongStream.rangeClosed(1, 20)
+                .mapToObj(id -> new FaultWindow(
+                        id,
+                        "kill",
+                        "one",
+                        "crash " + id + ".",
+                        List.of(),
+                        0L,
+                        0L,
+                        end + id,
+                        true,
+                        "",
+                        "",
+                        null,
+                        List.of(),
+                        List.of()))
+                .toList();
+
+        String text = ConsoleSummary.of(
+                new RunRecord(run.info(), run.history(), faults, run.result(), List.of(), List.of()), "run", false);
+
+        assertThat(text.lines().filter(line -> line.strip().matches("fault .* s  crash .*")))
+                .hasSize(8)
+                .anyMatch(line -> line.endsWith("crash 20."));
+        assertThat(text).contains("and 12 earlier faults; see the report for all");
     }
 
     @Test
