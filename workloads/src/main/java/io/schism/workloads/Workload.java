@@ -22,6 +22,9 @@ import java.util.Set;
  * {@link io.schism.workloads.catalog.Workloads}.
  */
 public interface Workload {
+    /** The condition that a generator's context lacks while a fault waits for a compaction at the latest revision. */
+    String QUIET_COMPACTION = "quiet-compaction";
+
     /** Returns the stable name used on the command line. */
     String name();
 
@@ -60,6 +63,11 @@ public interface Workload {
      * peer traffic exposes stale reads.
      */
     default boolean probesForStaleReads() {
+        return false;
+    }
+
+    /** Returns whether the generator compacts the store while its context lacks {@link #QUIET_COMPACTION}. */
+    default boolean compactsOnRequest(WorkloadOptions options) {
         return false;
     }
 

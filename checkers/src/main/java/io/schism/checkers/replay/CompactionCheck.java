@@ -2,6 +2,7 @@ package io.schism.checkers.replay;
 
 import io.schism.checkers.history.ErrorKind;
 import io.schism.checkers.history.Operation;
+import io.schism.checkers.replay.StoreRequest.Changes;
 import io.schism.checkers.replay.StoreRequest.Compact;
 import io.schism.checkers.replay.StoreRequest.Get;
 import java.util.HashMap;
@@ -13,7 +14,9 @@ import org.jspecify.annotations.Nullable;
  * does not show the compaction revision. It does bound it: a compaction succeeds only above the previous one, so if
  * revision R was compacted, no later compaction up to R + 1 can succeed.
  *
- * <p>Watches are left to {@link StuckWatches}. Not thread-safe.
+ * <p>A store that has completed a {@linkplain Compact#physical physical} compaction is held to etcd's stricter rules. It
+ * rejects every linearizable read below that revision, and cancels a watch with its exact compaction revision. Other
+ * stores may retain more history than required. Not thread-safe.
  */
 final class CompactionCheck {
     private final Violations violations;
@@ -28,7 +31,15 @@ final class CompactionCheck {
 
     private long compacted;
 
-    /** A read that failed because its revision was compacted. */
+    /** The highest physical compaction that has succeeded, or null. */
+    private @Nullable StoreCall physical;
+
+    private long physicalRevision;
+
+    /** Maps each read in flight that must be rejected to the compaction that has removed its revision. */
+    private final Map<StoreCall, StoreCall> lateReads = new HashMap<>();
+
+    /** A read or a watch that failed because its revision was compacted. */
     private record Rejection(StoreCall call, long revision) {}
 
     CompactionCheck(Violations violations) {
@@ -46,25 +57,67 @@ final class CompactionCheck {
             if (highest != null && compact.at() <= highest.revision + 1) {
                 doomed.put(call, highest);
             }
+        } else if (physical != null
+                && call.request() instanceof Get get
+                && !get.serializable()
+                && get.at() > 0
+                && get.at() < physicalRevision) {
+            lateReads.put(call, physical);
         }
     }
 
-    void completed(StoreCall call) {
-        Operation completion = call.completion();
+    void completed(StoreCall call, Operation completion) {
+        boolean ok = completion.type() == Operation.Type.OK;
         if (call.request() instanceof Compact compact) {
             inFlight.remove(call);
             if (!call.failed() || completion.errorKind() == ErrorKind.COMPACTED) {
                 compacted = Math.max(compacted, compact.at());
             }
             Rejection rejection = doomed.remove(call);
-            if (rejection != null && completion.type() == Operation.Type.OK) {
+            if (rejection != null && ok) {
                 report(call, rejection);
             }
-        } else if (completion.errorKind() == ErrorKind.COMPACTED
-                && call.request() instanceof Get get
-                && get.at() > (highest == null ? 0 : highest.revision)) {
-            highest = new Rejection(call, get.at());
+            if (ok && compact.physical() && compact.at() > physicalRevision) {
+                physical = call;
+                physicalRevision = compact.at();
+            }
+        } else if (call.request() instanceof Get get) {
+            StoreCall compaction = lateReads.remove(call);
+            if (compaction != null && ok) {
+                reportServed(call, compaction);
+            } else if (completion.errorKind() == ErrorKind.COMPACTED) {
+                rejected(call, get.at());
+            }
+        } else if (physical != null
+                && call.request() instanceof Changes watch
+                && completion.value() instanceof Map<?, ?> value
+                && value.get(Replay.COMPACT_REVISION) instanceof Long revision) {
+            cancelled(call, watch, revision);
         }
+    }
+
+    private void rejected(StoreCall call, long revision) {
+        if (revision > (highest == null ? 0 : highest.revision)) {
+            highest = new Rejection(call, revision);
+        }
+    }
+
+    /** Only a new watch is known to begin at its poll's revision. An older one may have passed idle revisions. */
+    private void cancelled(StoreCall poll, Changes watch, long compactRevision) {
+        rejected(poll, compactRevision - 1);
+        if (watch.newWatch() && compactRevision <= watch.from()) {
+            String message = "Watch cancelled wrongly: " + poll + " was cancelled with compact_revision="
+                    + compactRevision + Witnesses.time(poll.completion()) + ", which leaves its revisions intact";
+            violations.add(PendingViolation.of("watch-cancelled-wrongly", poll, message, null, watch.from()));
+        }
+    }
+
+    private void reportServed(StoreCall read, StoreCall compaction) {
+        String message = "Compacted revision served: " + read + " succeeded" + Witnesses.time(read.completion())
+                + ", but " + compaction + " had succeeded" + Witnesses.time(compaction.completion())
+                + ", before the request was sent";
+        violations.add(PendingViolation.of("wrong-response", read, message, null, read.revision())
+                .withCall(compaction));
     }
 
     private void report(StoreCall compaction, Rejection rejection) {

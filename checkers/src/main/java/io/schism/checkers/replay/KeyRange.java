@@ -10,6 +10,9 @@ import org.jspecify.annotations.Nullable;
  * @param end the exclusive end of the range (etcd's range_end), or null for a single key
  */
 public record KeyRange(String first, @Nullable String end) {
+    /** The end of a range that has no end. It sorts after every key that workloads use. */
+    public static final String NO_END = "∞";
+
     public KeyRange {
         Objects.requireNonNull(first, "first");
     }
@@ -17,6 +20,11 @@ public record KeyRange(String first, @Nullable String end) {
     /** Returns the range that contains only this key. */
     public static KeyRange one(String key) {
         return new KeyRange(key, null);
+    }
+
+    /** Returns the range of this key and all later ones. */
+    public static KeyRange from(String key) {
+        return new KeyRange(key, NO_END);
     }
 
     /** Returns the range of all keys with this prefix, which must not be empty. */

@@ -256,7 +256,7 @@ final class Pass {
             leases.completed(call, response);
             stuckWatches.completed(call, completion, response);
             responses.checkShape(call, completion);
-            compactions.completed(call);
+            compactions.completed(call, completion);
         }
         if (response == null) {
             continuations.remove(completion.process());

@@ -26,6 +26,8 @@ import java.time.Duration;
  *       {@code failed-write-applied}, {@code torn-write}).
  *   <li>Real-time order: no response has a lower revision than any client had observed when the request was sent
  *       ({@code stale-read}, {@code write-out-of-order}). Serializable reads are exempt.
+ *   <li>Compactions: exactly the revisions before the compaction revision are rejected ({@code wrong-response},
+ *       {@code watch-cancelled-wrongly}).
  *   <li>Leases: keys live exactly as long as their lease ({@code lease-expired-early}, {@code lease-never-expired},
  *       {@code key-survived-revocation}, {@code revoked-lease-accepted}, {@code lease-granted-twice}).
  *   <li>Locks: a lock is not granted while an older waiter's key exists ({@code lock-held-twice}), and a release
@@ -70,6 +72,12 @@ public final class Replay implements IncrementalChecker {
      * cannot belong to the request. That is a violation, and the request's effect is unknown.
      */
     public static final String MALFORMED = "misshapen";
+
+    /**
+     * The name of an optional field in the value of a watch poll that failed as compacted: the compaction revision that
+     * the store reported.
+     */
+    public static final String COMPACT_REVISION = "compacted";
 
     /** How long progress notifications may stay below a revision that their node returns to reads. */
     public static final Duration PROGRESS_TIMEOUT = Duration.ofSeconds(2);

@@ -80,7 +80,7 @@ final class StoreJson {
             case GRANT -> new Grant(fields.number("seconds"));
             case KEEP_ALIVE -> new KeepAlive(fields.number("lease"));
             case REVOKE -> new Revoke(fields.number("lease"));
-            case COMPACT -> new Compact(fields.number("at"));
+            case COMPACT -> new Compact(fields.number("at"), fields.flag("physical"));
             case LOCK, CAMPAIGN ->
                 new Acquire(
                         type == StoreRequest.Type.CAMPAIGN,
@@ -122,7 +122,8 @@ final class StoreJson {
                 fields.flag("previous"),
                 fields.number("idle", 0),
                 fields.choice("only", EventFilter.ALL),
-                fields.flag("leader"));
+                fields.flag("leader"),
+                fields.number("pause", 0));
     }
 
     private static StoreRequest step(Object json) {
@@ -174,7 +175,10 @@ final class StoreJson {
             case GRANT -> json.put("seconds", ((Grant) request).seconds());
             case KEEP_ALIVE -> json.put("lease", ((KeepAlive) request).lease());
             case REVOKE -> json.put("lease", ((Revoke) request).lease());
-            case COMPACT -> json.put("at", ((Compact) request).at());
+            case COMPACT -> {
+                Compact compact = (Compact) request;
+                yield json.put("at", compact.at()).putUnlessDefault(false, "physical", compact.physical());
+            }
             case LOCK, CAMPAIGN -> {
                 Acquire acquire = (Acquire) request;
                 yield json.put("name", acquire.name())
@@ -217,7 +221,8 @@ final class StoreJson {
                 .putUnlessDefault(false, "previous", watched.previous())
                 .putUnlessDefault(0L, "idle", watched.idleWatches())
                 .putUnlessDefault("all", "only", watched.events().id())
-                .putUnlessDefault(false, "leader", watched.requireLeader());
+                .putUnlessDefault(false, "leader", watched.requireLeader())
+                .putUnlessDefault(0L, "pause", watched.pauseMillis());
     }
 
     // ---- responses

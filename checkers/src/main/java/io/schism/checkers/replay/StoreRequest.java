@@ -191,7 +191,9 @@ public sealed interface StoreRequest {
         /** Entries without their values (etcd's keys_only). */
         KEYS,
         /** Returns only the number of keys (etcd's count_only). */
-        COUNT
+        COUNT,
+        /** Entries, which the store sends in chunks (etcd's RangeStream). */
+        STREAM
     }
 
     /** A field of an entry that requests can sort by or compare. */
@@ -266,6 +268,8 @@ public sealed interface StoreRequest {
      */
     record Txn(List<Comparison> comparisons, List<StoreRequest> then, List<StoreRequest> otherwise)
             implements StoreRequest {
+        private static final int MAX_SHOWN = 12;
+
         public Txn {
             comparisons = List.copyOf(comparisons);
             then = List.copyOf(then);
@@ -307,7 +311,11 @@ public sealed interface StoreRequest {
         }
 
         private static String join(List<?> parts, String separator) {
-            return parts.stream().map(Object::toString).collect(Collectors.joining(separator, "{", "}"));
+            String end = parts.size() > MAX_SHOWN ? separator + (parts.size() - MAX_SHOWN) + " more}" : "}";
+            return parts.stream()
+                    .limit(MAX_SHOWN)
+                    .map(Object::toString)
+                    .collect(Collectors.joining(separator, "{", end));
         }
     }
 
@@ -350,8 +358,16 @@ public sealed interface StoreRequest {
         }
     }
 
-    /** Discards the history before a revision. The state at that revision stays readable. */
-    record Compact(long at) implements StoreRequest {
+    /**
+     * Discards the history before a revision. The state at that revision stays readable.
+     *
+     * @param physical whether the response waits until that history is gone; later reads of it must then fail
+     */
+    record Compact(long at, boolean physical) implements StoreRequest {
+        public Compact(long at) {
+            this(at, false);
+        }
+
         @Override
         public Type type() {
             return Type.COMPACT;
@@ -359,7 +375,7 @@ public sealed interface StoreRequest {
 
         @Override
         public String toString() {
-            return "compact (revision=" + at + ")";
+            return "compact (revision=" + at + (physical ? ", physical)" : ")");
         }
     }
 
@@ -444,8 +460,21 @@ public sealed interface StoreRequest {
      * @param idleWatches the number of additional watches on the same connection. Their keys are never written, so any
      *     event that they deliver is a violation.
      * @param requireLeader whether the node cancels the watch when it has no leader
+     * @param pauseMillis for how long the client does not read the stream, which other watches of the keys fill; or 0
      */
-    record WatchOptions(KeyRange keys, boolean previous, long idleWatches, EventFilter events, boolean requireLeader) {
+    record WatchOptions(
+            KeyRange keys,
+            boolean previous,
+            long idleWatches,
+            EventFilter events,
+            boolean requireLeader,
+            long pauseMillis) {
+        /** Creates the options of a watch whose client keeps up. */
+        public WatchOptions(
+                KeyRange keys, boolean previous, long idleWatches, EventFilter events, boolean requireLeader) {
+            this(keys, previous, idleWatches, events, requireLeader, 0);
+        }
+
         /** Creates the options of a watch that delivers both puts and deletes. */
         public WatchOptions(KeyRange keys, boolean previous, long idleWatches) {
             this(keys, previous, idleWatches, EventFilter.ALL, false);
@@ -460,7 +489,8 @@ public sealed interface StoreRequest {
     /**
      * Polls a watch for the events that the node can deliver now.
      *
-     * @param from the start revision
+     * @param from the start revision. A watch of some keys may have 0, for the node's next revision; that poll delivers
+     *     nothing, and later ones continue it.
      * @param newWatch whether to open a new watch instead of continuing the previous one
      * @param until the revision that the node must eventually deliver, or 0 for no requirement
      * @param node the zero-based index of the node that must deliver {@code until}; unused if {@code until} is 0

@@ -83,7 +83,10 @@ public final class StoreText {
                 options.add("sort by " + order.column().fieldName() + (order.descending() ? " descending" : ""));
             }
             if (get.part() != StoreRequest.Part.ENTRIES) {
-                options.add(get.part() == StoreRequest.Part.KEYS ? "keys_only" : "count_only");
+                options.add(
+                        get.part() == StoreRequest.Part.STREAM
+                                ? "streamed"
+                                : get.part() == StoreRequest.Part.KEYS ? "keys_only" : "count_only");
             }
         }
         return request + (options.isEmpty() ? "" : " (" + String.join(", ", options) + ")");

@@ -23,6 +23,11 @@ class RequestOptionsTest {
             9 ok changes {"at":3,"changes":[["a",2,"x",1,2,7],["b",3,"y",1,3]]}
             """;
 
+    private static final String COMPACTION = """
+            1 invoke compact {"at":2,"physical":true}
+            1 ok compact {"at":3}
+            """;
+
     /** Elects e/1 at revision 2, and queues e/2 at revision 3. */
     private static final String ELECTION = """
             0 invoke campaign {"name":"e","lease":1,"value":"v0"}
@@ -70,6 +75,34 @@ class RequestOptionsTest {
                 1 invoke compact {"at":3}
                 1 ok compact {"at":3}
                 """, "1", "2", "rejected revision 2 as compacted"),
+        COMPACTED_REVISION_SERVED(WRITES + """
+                1 invoke compact {"at":3,"physical":%s}
+                1 ok compact {"at":3}
+                1 invoke get {"key":"b","at":2}
+                1 ok get {"at":3,"count":0}
+                """, "false", "true", "Compacted revision served"),
+        COMPACTED_REVISION_SERVED_LOCALLY(WRITES + COMPACTION + """
+                1 invoke get {"key":"b","at":1,"serializable":%s}
+                1 ok get {"at":3,"count":0}
+                """, "true", "false", "Compacted revision served"),
+        WATCH_AT_THE_COMPACTION_REVISION(WRITES + COMPACTION + """
+                1 invoke changes {"from":%s,"reopen":true}
+                1 fail changes {"compacted":2}
+                """, "1", "2", "cancelled with compact_revision=2"),
+        COMPACT_REVISION_TOO_HIGH(WRITES + COMPACTION + """
+                1 invoke changes {"from":1}
+                1 fail changes {"compacted":%s}
+                1 invoke compact {"at":3}
+                1 ok compact {"at":3}
+                """, "2", "3", "rejected revision 2 as compacted"),
+        RANGE_WITHOUT_AN_END(WRITES + """
+                1 invoke get {"key":"a","to":"∞","only":"count"}
+                1 ok get {"at":3,"count":%s}
+                """, "2", "1", "expected count=2"),
+        STREAMED_RANGE(WRITES + """
+                1 invoke get {"key":"a","to":"c","limit":1,"only":"stream"}
+                1 ok get {"at":3,"count":2,"more":%s,"entries":[["a",2,"x",1,2,7]]}
+                """, "true", "false", "expected more=true"),
         LEADER(ELECTION + """
                 2 invoke get-leader {"name":"e"}
                 2 ok get-leader {"at":3,"count":1,"entries":[%s]}
@@ -121,7 +154,7 @@ class RequestOptionsTest {
                                 op.type(),
                                 op.f(),
                                 null,
-                                null,
+                                op.value(),
                                 "compacted: too old"))
                 .toList());
         return new Replay().check(history, Budget.ofDefaults());

@@ -50,14 +50,15 @@ class StoreJsonTest {
                     case GRANT -> new Grant(2);
                     case KEEP_ALIVE -> new KeepAlive(7);
                     case REVOKE -> new Revoke(7);
-                    case COMPACT -> new Compact(3);
+                    case COMPACT -> new Compact(3, true);
                     case LOCK -> new Acquire(false, "l", 7, "");
                     case CAMPAIGN -> new Acquire(true, "e", 7, "v");
                     case UNLOCK -> new Release(false, "l", "l/7", 0, 7);
                     case RESIGN -> new Release(true, "e", "e/7", 3, 7);
                     case LEADER -> new Leader("e");
                     case PROCLAIM -> new Proclaim("e", "e/7", 3, 7, "v");
-                    case CHANGES -> new Changes(2, true, 9, 1, new WatchOptions(keys, true, 5, EventFilter.PUTS, true));
+                    case CHANGES ->
+                        new Changes(2, true, 9, 1, new WatchOptions(keys, true, 5, EventFilter.PUTS, true, 800));
                 };
 
         assertThat(request.type()).isEqualTo(type);

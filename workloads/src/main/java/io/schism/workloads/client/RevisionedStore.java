@@ -40,7 +40,27 @@ public interface RevisionedStore {
         /** Puts that {@linkplain io.schism.checkers.replay.Keep keep} the key's value or lease. */
         PARTIAL_PUTS,
         /** {@link StoreRequest.Leader}, {@link StoreRequest.Proclaim}, and locking a lock again while holding it. */
-        LEADER_REQUESTS
+        LEADER_REQUESTS,
+        /**
+         * Physical compactions, and compactions at the latest revision while writes are paused. Without {@link
+         * #COMPACTION}, clients send only the latter, and only while a fault waits for one.
+         */
+        QUIET_COMPACTION,
+        /** Keys that are seldom written, some of them attached to leases with a TTL of an hour. */
+        COLD_KEYS,
+        /** Values of the form {@code NAME*BYTES}, which the adapter expands to that size and contracts again. */
+        LARGE_VALUES,
+        /** Watches with a {@linkplain StoreRequest.WatchOptions#pauseMillis pause}. */
+        SLOW_WATCHES,
+        /** Watches from revision 0. Their first response has no events, and names the revision that they follow. */
+        CURRENT_WATCHES,
+        /** Reads and deletes of a range {@linkplain KeyRange#from without an end}. */
+        OPEN_RANGES,
+        /**
+         * Range reads with any combination of options, and transactions with range deletes, serializable reads and puts
+         * that keep a lease.
+         */
+        COMBINED_OPTIONS
     }
 
     /** Executes any supported request except {@link StoreRequest.Changes}, without retries. */
@@ -84,7 +104,10 @@ public interface RevisionedStore {
      */
     interface LockStore extends LeaseStore {}
 
-    /** A store that can stream a range in chunks, all at one revision, while other clients write. */
+    /**
+     * A store that can stream a range in chunks, all at one revision, while other clients write. With {@link
+     * Feature#COMBINED_OPTIONS}, {@link #execute} also accepts {@link StoreRequest.Part#STREAM}.
+     */
     interface StreamingStore extends RangeStore {
         /** Returns all entries of the range in key order, assembled from all chunks. */
         GetResult stream(KeyRange keys);

@@ -12,15 +12,33 @@ import org.jspecify.annotations.Nullable;
 public final class StoreException extends RuntimeException {
     private final Kind kind;
     private final boolean definite;
+    private final long compactRevision;
 
     public StoreException(Kind kind, String message, @Nullable Throwable cause) {
-        this(kind, message, cause, kind.definite());
+        this(kind, message, cause, kind.definite(), 0);
     }
 
-    private StoreException(Kind kind, @Nullable String message, @Nullable Throwable cause, boolean definite) {
+    private StoreException(
+            Kind kind, @Nullable String message, @Nullable Throwable cause, boolean definite, long compactRevision) {
         super(message, cause);
         this.kind = Objects.requireNonNull(kind, "kind");
         this.definite = definite;
+        this.compactRevision = compactRevision;
+    }
+
+    /** Returns the error of a watch that the store has cancelled because it was compacted at a revision. */
+    public static StoreException compactedAt(long revision) {
+        return new StoreException(
+                Kind.COMPACTED,
+                "revisions before " + revision + " have been compacted",
+                null,
+                Kind.COMPACTED.definite(),
+                revision);
+    }
+
+    /** Returns the revision given to {@link #compactedAt}, or 0 for any other error. */
+    public long compactRevision() {
+        return compactRevision;
     }
 
     /** Returns the kind of the error. */
@@ -41,7 +59,7 @@ public final class StoreException extends RuntimeException {
         try {
             return step.get();
         } catch (StoreException e) {
-            throw new StoreException(e.kind, e.getMessage(), e, true);
+            throw new StoreException(e.kind, e.getMessage(), e, true, e.compactRevision);
         }
     }
 
@@ -53,7 +71,7 @@ public final class StoreException extends RuntimeException {
         try {
             return step.get();
         } catch (StoreException e) {
-            throw new StoreException(e.kind, e.getMessage(), e, false);
+            throw new StoreException(e.kind, e.getMessage(), e, false, e.compactRevision);
         }
     }
 

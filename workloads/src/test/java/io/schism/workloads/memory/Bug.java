@@ -56,6 +56,10 @@ public enum Bug {
     STREAMS_MIXED,
     /** Transaction comparisons that require an absent key always succeed. */
     CREATED_TWICE,
+    /** Reads of the latest revision omit a key that is 1,500 revisions old, unless it is a shared key. */
+    COLD_KEYS_HIDDEN,
+    /** After a compaction at the latest revision, the store reports the revision before it. */
+    REVISION_LOST_IN_COMPACTION,
     /** The last hundred writes are lost after the main phase, as in a power loss without fsync. */
     POWER_LOST,
     /** Keys that the last twenty writes did not touch are lost after the main phase. */

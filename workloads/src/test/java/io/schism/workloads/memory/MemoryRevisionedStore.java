@@ -50,6 +50,7 @@ final class MemoryRevisionedStore implements Keyspace {
     private final Map<Long, Long> leases = new TreeMap<>();
 
     private long lastLeaseId;
+    private long compacted;
     private int writes;
 
     MemoryRevisionedStore(Bug bug) {
@@ -116,8 +117,16 @@ final class MemoryRevisionedStore implements Keyspace {
             end(requireAlive(revoke.lease()));
             return new EmptyResponse(revision());
         }
-        if (request instanceof Compact) {
-            return new EmptyResponse(revision()); // a store may retain more history than required
+        if (request instanceof Compact compact) {
+            // Unless the compaction is physical, a store may retain more history than required.
+            compacted = compact.physical() ? Math.max(compacted, compact.at()) : compacted;
+            boolean lost = bug == Bug.REVISION_LOST_IN_COMPACTION
+                    && compact.at() == revision()
+                    && log.get(log.size() - 1).deleted();
+            return new EmptyResponse(revision() - (lost ? 1 : 0));
+        }
+        if (request instanceof Get get && get.at() > 0 && get.at() < compacted) {
+            throw new StoreException(StoreException.Kind.COMPACTED, "compacted", null);
         }
         if (request.readOnly()) {
             boolean stale = bug == Bug.STALE_READS && node == 0 && revision() > STALENESS;
@@ -155,7 +164,11 @@ final class MemoryRevisionedStore implements Keyspace {
 
     @Override
     public List<Entry> range(KeyRange keys) {
-        return MemoryStore.scan(entries, keys.first(), keys::contains);
+        return MemoryStore.scan(entries, keys.first(), keys::contains).stream()
+                .filter(entry -> bug != Bug.COLD_KEYS_HIDDEN
+                        || entry.key().startsWith("k")
+                        || revision() - entry.modRevision() < 1_500)
+                .toList();
     }
 
     @Override
@@ -174,6 +187,9 @@ final class MemoryRevisionedStore implements Keyspace {
     }
 
     private WatchResponse delivered(long from, WatchOptions watched) {
+        if (from == 0) {
+            return new WatchResponse(revision(), List.of());
+        }
         KeyRange keys = watched.keys();
         List<Entry> previous = new ArrayList<>();
         List<Entry> delivered = new ArrayList<>();

@@ -15,7 +15,17 @@ enum ClientRole {
     LEASE_KEEPER,
     LOCKER,
     FUTURE_WATCHER,
-    PAST_WATCHER;
+    PAST_WATCHER,
+    SLOW_WATCHER,
+    /** Writes and reads the {@link ColdKeys}, and sends the requests of a {@link QuietPhase}. */
+    AUDITOR;
+
+    static final int AUDITOR_RANK = 14;
+
+    /** Returns whether a client waits for the end of a {@link QuietPhase}. A quarter of the writers read instead. */
+    boolean pausesWhenQuiet(int rank) {
+        return this == READER_WRITER ? rank % 4 != 1 : this == LEASE_CHURNER || this == LOCKER || this == PAST_WATCHER;
+    }
 
     /** Returns the role of a client. With fewer than two clients per node, the first watches and all others write. */
     static ClientRole of(int client, KnownState known, WorkloadOptions options) {
@@ -44,6 +54,14 @@ enum ClientRole {
             case 7 -> store.leases() ? PAST_WATCHER : READER_WRITER;
             case 8 -> store.leases() ? READER : READER_WRITER;
             case 9, 10 -> store.filteredWatches() ? FILTERED_WATCHER : READER_WRITER;
+            case AUDITOR_RANK ->
+                options.extras().contains(Feature.COLD_KEYS) && store.leases() && store.history()
+                        ? AUDITOR
+                        : READER_WRITER;
+            case 16 ->
+                options.extras().contains(Feature.SLOW_WATCHES) && store.filteredWatches()
+                        ? SLOW_WATCHER
+                        : READER_WRITER;
             default -> READER_WRITER;
         };
     }

@@ -1,5 +1,8 @@
 package io.schism.workloads.internal.store;
 
+import io.schism.checkers.replay.StoreRequest.Txn;
+import io.schism.checkers.replay.StoreRequest.Put;
+import io.schism.checkers.replay.StoreRequest.Delete;
 import io.schism.checkers.replay.Entry;
 import io.schism.checkers.replay.Replay;
 import io.schism.checkers.replay.StoreRequest;
@@ -59,6 +62,17 @@ final class KnownState {
 
     /** A bit mask of the nodes that could not be reached, and whose keys have not been read since. */
     int unreachable;
+
+    /** The features that the current phase leaves out. */
+    Swarm swarm = Swarm.ALL;
+
+    QuietPhase quiet = QuietPhase.NONE;
+    LargeValues large = LargeValues.NONE;
+
+    /** A lease of the {@link ColdKeys} that has been revoked, or 0. */
+    long revokedLease;
+    /** Per node: when its {@code SLOW_WATCHER} client last opened a watch, in nanoseconds. */
+    final long[] slowWatchStart;
 
     final ClientState[] clients;
     /** Per client: the leases that it keeps alive. */
@@ -152,6 +166,7 @@ final class KnownState {
         latest = new Entry[KEYS];
         from = new long[nodes];
         ahead = new long[nodes];
+        slowWatchStart = new long[nodes];
         lastReadRevision = new long[nodes];
         unread = new int[nodes];
         lastWriteTime = new long[nodes];
@@ -174,6 +189,11 @@ final class KnownState {
         burstRevision = other.burstRevision;
         burstLeft = other.burstLeft;
         unreachable = other.unreachable;
+        swarm = other.swarm;
+        quiet = other.quiet;
+        large = other.large;
+        revokedLease = other.revokedLease;
+        slowWatchStart = other.slowWatchStart.clone();
         ahead = other.ahead.clone();
         lastReadRevision = other.lastReadRevision.clone();
         unread = other.unread.clone();
@@ -239,6 +259,16 @@ final class KnownState {
         return Arrays.stream(from).max().orElse(1) - 1;
     }
 
+    /** Returns the highest revision up to which the watches of all nodes have delivered every event. */
+    long deliveredEverywhere() {
+        return Arrays.stream(from).min().orElse(1) - 1;
+    }
+
+    /** Returns a value that no other request writes. */
+    String value() {
+        return "v" + values++;
+    }
+
     /** Returns the oldest revision from which a watch may start. */
     long oldestWatchable() {
         return Math.max(1, delivered() - MAX_LOOKBACK);
@@ -248,5 +278,23 @@ final class KnownState {
     static int number(String key) {
         int name = key.lastIndexOf('/') + 1;
         return key.length() == name + 3 && key.charAt(name) == 'k' ? Integer.parseInt(key.substring(name + 1)) : -1;
+    }
+
+    /** Returns a bit mask with the first shared key that a request writes, if any. */
+    static int writtenKeys(StoreRequest request) {
+        if (request instanceof Put put) {
+            return bit(put.key());
+        }
+        if (request instanceof Delete delete) {
+            return bit(delete.keys().first());
+        }
+        return request instanceof Txn txn && !txn.then().isEmpty()
+                ? writtenKeys(txn.then().get(0))
+                : 0;
+    }
+
+    private static int bit(String key) {
+        int number = number(key);
+        return number < 0 ? 0 : 1 << number;
     }
 }

@@ -19,6 +19,7 @@ import io.schism.checkers.replay.StoreRequest.Txn;
 import io.schism.checkers.replay.StoreRequest.WatchOptions;
 import io.schism.workloads.WorkloadOptions;
 import io.schism.workloads.client.RevisionedStore.Feature;
+import io.schism.workloads.internal.store.Swarm.Trait;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -41,6 +42,8 @@ final class RandomRequests {
     private static final List<Column> SORTABLE =
             List.of(Column.KEY, Column.VERSION, Column.CREATED, Column.MODIFIED, Column.VALUE);
 
+    private static final List<Part> PARTS = List.of(Part.ENTRIES, Part.KEYS, Part.COUNT);
+
     private final KnownState known;
     private final RandomGenerator random;
     private final WorkloadOptions options;
@@ -55,8 +58,15 @@ final class RandomRequests {
 
     /** Returns a request that may write: half are puts, and the rest are deletes and transactions. */
     StoreRequest write() {
-        int draw = random.nextInt(known.store.transactions() ? 20 : 13);
+        int draw;
+        do {
+            draw = random.nextInt(known.store.transactions() ? 20 : 13);
+        } while (draw >= 10 && !known.swarm.has(draw < 13 ? Trait.DELETES : Trait.TRANSACTIONS));
         int key = key();
+        if (has(Feature.OPEN_RANGES) && random.nextInt(50) == 0) {
+            String last = "z" + random.nextInt(4);
+            return draw < 10 ? new Put(last, value()) : new Delete(KeyRange.from(last), random.nextBoolean());
+        }
         if (draw < 10) {
             int extraKey = draw == 0 && known.store.ranges() ? random.nextInt(sizes.keys()) : 0;
             // Sometimes write outside the keys that all clients share. Only range requests read these extra keys, which
@@ -111,7 +121,7 @@ final class RandomRequests {
             return new Txn(List.of(comparison(key())), reads, reads);
         }
         // A serializable read does not wait for the node to apply entries, so it arrives in the middle of them.
-        Part part = random.nextBoolean() ? Part.ENTRIES : Part.values()[random.nextInt(Part.values().length)];
+        Part part = random.nextBoolean() ? Part.ENTRIES : PARTS.get(random.nextInt(PARTS.size()));
         return new Get(ALL, 0, 0, null, part, random.nextBoolean());
     }
 
@@ -131,8 +141,10 @@ final class RandomRequests {
      * deleted key. Some advance by a single revision, which shows the checker where the previous one was.
      */
     Compact compact() {
+        boolean physical =
+                known.store.mix() == RequestMix.EVERYTHING && has(Feature.QUIET_COMPACTION) && random.nextBoolean();
         if (known.compacted > 0 && known.compacted < known.delivered() && random.nextInt(4) == 0) {
-            return new Compact(known.compacted + 1);
+            return new Compact(known.compacted + 1, physical);
         }
         long deletion = 0;
         for (Entry entry : known.latest) {
@@ -143,7 +155,8 @@ final class RandomRequests {
         return new Compact(
                 deletion > known.compacted && random.nextBoolean()
                         ? deletion
-                        : Math.max(1, known.delivered() - random.nextInt(20)));
+                        : Math.max(1, known.delivered() - random.nextInt(20)),
+                physical);
     }
 
     /** Returns a get or a read-only transaction that reads the key, and possibly others. */
@@ -154,6 +167,10 @@ final class RandomRequests {
         List<StoreRequest> reads = new ArrayList<>(List.of(new Get(KnownState.key(key))));
         for (int i = random.nextInt(random.nextInt(20) == 0 ? sizes.steps() : 4); i > 0; i--) {
             reads.add(plainGet(key()));
+        }
+        if (has(Feature.COMBINED_OPTIONS) && random.nextInt(3) == 0) {
+            // One linearizable read makes the whole transaction linearizable.
+            reads.add(random.nextInt(reads.size() + 1), new Get(smallRange(key), 0, 0, null, Part.ENTRIES, true));
         }
         return new Txn(
                 random.nextInt(3) == 0 ? List.of(comparison(key)) : List.of(),
@@ -187,7 +204,7 @@ final class RandomRequests {
     }
 
     private String value() {
-        return "v" + known.values++;
+        return known.value();
     }
 
     /**
@@ -206,7 +223,9 @@ final class RandomRequests {
     }
 
     private int key() {
-        return random.nextInt(3) > 0 ? random.nextInt(HOT_KEYS) : random.nextInt(KnownState.KEYS);
+        return random.nextInt(3) > 0 && known.swarm.has(Trait.HOT_KEYS)
+                ? random.nextInt(HOT_KEYS)
+                : random.nextInt(KnownState.KEYS);
     }
 
     /** Returns a small range that starts at the key, or only the key if the store has no ranges. */
@@ -222,7 +241,8 @@ final class RandomRequests {
         int draw = random.nextInt(10);
         String value = value()
                 + (random.nextInt(200) == 0 ? ".".repeat(ScaleParameters.logUniform(MAX_VALUE_LENGTH, random)) : "");
-        return new Put(KnownState.key(key), value, draw < 2 ? lease() : 0, draw > 7);
+        return new Put(
+                KnownState.key(key), value, draw < 2 && known.swarm.has(Trait.LEASED_PUTS) ? lease() : 0, draw > 7);
     }
 
     /** Returns the current lease of a random client, or 0 for none. */
@@ -255,7 +275,22 @@ final class RandomRequests {
                     Part.ENTRIES,
                     false);
         }
-        return plainGet(key);
+        return draw == 14 && has(Feature.COMBINED_OPTIONS) ? combinedGet(key) : plainGet(key);
+    }
+
+    /** Returns a range read whose options are drawn independently of each other. */
+    private Get combinedGet(int key) {
+        KeyRange keys = has(Feature.OPEN_RANGES) && random.nextInt(4) == 0
+                ? KeyRange.from(KnownState.key(key))
+                : random.nextBoolean() ? ALL : smallRange(key);
+        return new Get(
+                keys,
+                random.nextBoolean() ? pastRevision() : 0,
+                random.nextBoolean() ? 1 + random.nextInt(KnownState.KEYS) : 0,
+                random.nextBoolean() ? order() : null,
+                PARTS.get(random.nextInt(PARTS.size())),
+                random.nextInt(4) == 0,
+                has(Feature.REVISION_FILTERS) && random.nextInt(3) == 0 ? filter() : null);
     }
 
     /**
@@ -338,9 +373,23 @@ final class RandomRequests {
     private StoreRequest step(int key, int depth, List<Integer> unwrittenKeys) {
         int draw = random.nextInt(10);
         if (draw < 6 && unwrittenKeys.remove((Integer) key)) {
+            if (has(Feature.COMBINED_OPTIONS) && random.nextInt(draw < 5 ? 25 : 3) == 0) {
+                return draw < 5
+                        ? new Put(KnownState.key(key), value(), 0, random.nextBoolean(), Keep.LEASE)
+                        : deleteFrom(key, unwrittenKeys);
+            }
             return draw < 5 ? put(key) : new Delete(KeyRange.one(KnownState.key(key)), random.nextBoolean());
         }
         return draw == 6 && depth < 2 ? txn(depth + 1, unwrittenKeys) : get(key, depth);
+    }
+
+    /** Returns a delete of the key and of up to three following ones that the transaction does not write. */
+    private Delete deleteFrom(int key, List<Integer> unwrittenKeys) {
+        int end = key + 1;
+        while (end < key + 4 && unwrittenKeys.remove((Integer) end)) {
+            end++;
+        }
+        return new Delete(new KeyRange(KnownState.key(key), KnownState.key(end)), random.nextBoolean());
     }
 
     /** Returns a comparison on the key, or occasionally on a small range that starts at it. */

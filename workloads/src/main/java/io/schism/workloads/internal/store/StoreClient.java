@@ -8,6 +8,7 @@ import io.schism.checkers.replay.Replay;
 import io.schism.checkers.replay.StoreRequest;
 import io.schism.checkers.replay.StoreRequest.Changes;
 import io.schism.checkers.replay.StoreRequest.Txn;
+import io.schism.checkers.replay.StoreRequest.WatchOptions;
 import io.schism.checkers.replay.StoreResponse;
 import io.schism.checkers.replay.StoreResponse.TxnResult;
 import io.schism.checkers.replay.StoreResponse.WatchResponse;
@@ -39,6 +40,9 @@ final class StoreClient implements Client {
 
     private static final int MAX_EVENTS = 5_000;
 
+    /** The field of a response that holds the revision after which a watch from revision 0 delivers all events. */
+    private static final String CREATED = "created";
+
     private final Session session;
     private final RevisionedStore store;
 
@@ -63,7 +67,31 @@ final class StoreClient implements Client {
     @Override
     public Outcome invoke(Operation invocation) {
         StoreRequest request = StoreRequest.of(invocation.f(), invocation.value());
-        return request instanceof Changes changes ? follow(changes) : execute(request);
+        if (request instanceof Changes changes) {
+            return changes.from() == 0 ? create(changes) : follow(changes);
+        }
+        return execute(request);
+    }
+
+    /** Opens a watch from the node's next revision. The response covers no revision, and says where to continue. */
+    private Outcome create(Changes request) {
+        closeStream();
+        long created = open(request)
+                .next(FIRST_EVENT_TIMEOUT)
+                .orElseThrow(() -> new StoreException(StoreException.Kind.TIMEOUT, "the watch was not created", null))
+                .revision();
+        next = new Changes(created + 1, false, 0, 0, request.watched());
+        return Outcome.ok(Map.of(CREATED, created));
+    }
+
+    /** Returns the poll that continues a successful poll of a watch on some keys. */
+    static Changes continuation(WatchOptions watched, WatchResponse response, Operation completion) {
+        return new Changes(
+                1
+                        + (completion.value() instanceof Map<?, ?> value && value.get(CREATED) instanceof Long created
+                                ? created
+                                : response.revision()),
+                watched);
     }
 
     private Outcome execute(StoreRequest request) {
@@ -113,7 +141,11 @@ final class StoreClient implements Client {
             }
         } catch (StoreException e) {
             closeStream();
-            if (changes.isEmpty()) {
+            if (changes.isEmpty() && e.compactRevision() > 0) {
+                Map<String, Object> value = new LinkedHashMap<>(request.json());
+                value.put(Replay.COMPACT_REVISION, e.compactRevision());
+                return Outcome.of(e, true).withValue(value);
+            } else if (changes.isEmpty()) {
                 throw e;
             }
         }

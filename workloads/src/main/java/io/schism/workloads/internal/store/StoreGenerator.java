@@ -5,7 +5,6 @@ import io.schism.checkers.replay.StoreRequest;
 import io.schism.checkers.replay.StoreRequest.Acquire;
 import io.schism.checkers.replay.StoreRequest.Changes;
 import io.schism.checkers.replay.StoreRequest.Compact;
-import io.schism.checkers.replay.StoreRequest.Delete;
 import io.schism.checkers.replay.StoreRequest.Get;
 import io.schism.checkers.replay.StoreRequest.Grant;
 import io.schism.checkers.replay.StoreRequest.KeepAlive;
@@ -17,6 +16,7 @@ import io.schism.checkers.replay.StoreRequest.Txn;
 import io.schism.checkers.replay.StoreResponse;
 import io.schism.checkers.replay.StoreResponse.AcquireResponse;
 import io.schism.checkers.replay.StoreResponse.LeaseResponse;
+import io.schism.checkers.replay.StoreResponse.WatchResponse;
 import io.schism.workloads.WorkloadOptions;
 import io.schism.workloads.client.Outcome;
 import io.schism.workloads.client.RevisionedStore.Feature;
@@ -41,6 +41,9 @@ import java.util.random.RandomGenerator;
  * supports filtered watches, two more clients watch a few keys. All other clients write, and read what was written on
  * another node. While the run lacks a coverage condition, some of them change their {@link Focus} to provoke it.
  *
+ * <p>With enough clients, each node also has one that consumes a watch slowly, and one that audits the {@link ColdKeys}.
+ * The mix varies over time: see {@link Swarm} and {@link QuietPhase}.
+ *
  * <p>Many incorrect responses arrive late, after a fault is healed. A client that is blocked for one second therefore
  * leaves its request in flight and continues on a spare thread. Three threads in four are spares. They also send a
  * burst of transactions every few seconds.
@@ -51,12 +54,6 @@ final class StoreGenerator implements Generator {
 
     /** The time that a client waits for a response before it moves to a spare thread. */
     private static final long HANDOFF_NANOS = TimeUnit.SECONDS.toNanos(1);
-
-    /**
-     * The length of the alternating periods with and without compaction. The periods without compaction let a
-     * disconnected watch build up a backlog of events.
-     */
-    private static final long COMPACTION_PERIOD_NANOS = TimeUnit.SECONDS.toNanos(8);
 
     /** The time between bursts of transactions. It exceeds the request timeout, so that bursts do not overlap. */
     private static final long BURST_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(5);
@@ -105,13 +102,33 @@ final class StoreGenerator implements Generator {
         return ClientRole.of(client, known, options);
     }
 
+    /** Returns whether every node has an {@link ClientRole#AUDITOR}. */
+    boolean audited() {
+        int last = (ClientRole.AUDITOR_RANK + 1) * nodes - 1;
+        return last < known.clients.length && role(last) == ClientRole.AUDITOR;
+    }
+
     @Override
     public Next next(Context context) {
+        Swarm swarm = known.store.mix() == RequestMix.EVERYTHING
+                ? known.swarm.at(options.seed(), context.time())
+                : known.swarm;
+        QuietPhase quiet = audited() ? known.quiet.at(context, known, options) : known.quiet;
+        if (!swarm.equals(known.swarm) || !quiet.equals(known.quiet)) {
+            KnownState after = known.copy();
+            after.swarm = swarm;
+            after.quiet = quiet;
+            return new StoreGenerator(options, sizes, after).next(context);
+        }
         if (known.store.transactions()
+                && !quiet.active()
                 && (known.burstLeft > 0 || context.time() - known.burstStart > BURST_INTERVAL_NANOS)) {
             return burst(context);
         }
-        int first = context.reseeded().choose(known.clients.length);
+        // Under a rate limit, the client that all others wait for goes first.
+        int first = quiet.active() && quiet.ready(known, options)
+                ? ClientRole.AUDITOR_RANK * nodes + quiet.node()
+                : context.reseeded().choose(known.clients.length);
         long recent = context.time() - POLL_INTERVAL_NANOS;
         for (int i = 0; i < known.clients.length; i++) {
             int client = first + i < known.clients.length ? first + i : first + i - known.clients.length;
@@ -162,7 +179,11 @@ final class StoreGenerator implements Generator {
         long sent = state.sent();
         // The narrow mixes have a rate limit, which polls must not use up. A stream buffers its events meanwhile.
         boolean narrow = known.store.mix() != RequestMix.EVERYTHING;
-        return switch (role(client)) {
+        ClientRole role = role(client);
+        if (known.quiet.active() && role.pausesWhenQuiet(client / nodes)) {
+            return false;
+        }
+        return switch (role) {
             // Read again only after the revision has advanced, to avoid adding load to an overloaded cluster.
             case READER ->
                 sent + POLL_INTERVAL_NANOS <= time && known.lastReadRevision[client % nodes] < known.revision;
@@ -172,6 +193,11 @@ final class StoreGenerator implements Generator {
             case LEASE_KEEPER -> sent + Math.min(POLL_INTERVAL_NANOS, MIN_TTL.toNanos() / 3 / pool()) <= time;
             case LOCKER -> mayLock(time) || LockRequests.unfinished(state);
             case PAST_WATCHER -> sent + 3 * POLL_INTERVAL_NANOS <= time;
+            case SLOW_WATCHER -> sent + POLL_INTERVAL_NANOS <= time && WatchRequests.slowWatchDue(known, client, time);
+            case AUDITOR ->
+                known.quiet.ledBy(client % nodes)
+                        ? known.quiet.ready(known, options)
+                        : sent + POLL_INTERVAL_NANOS <= time || (known.large.pending() && !known.quiet.active());
             default -> true;
         };
     }
@@ -219,12 +245,18 @@ final class StoreGenerator implements Generator {
         KnownState after = known.copy();
         RandomGenerator random = context.random();
         int node = client % nodes;
+        WatchRequests watches = new WatchRequests(after, random, options, sizes);
         StoreRequest request =
                 switch (role(client)) {
-                    case FULL_WATCHER -> watchAll(after, node);
-                    case FILTERED_WATCHER -> watch(after, client, random);
-                    case FUTURE_WATCHER -> lookAhead(after, node, random);
-                    case PAST_WATCHER -> lookBack(after, context.time(), random);
+                    case FULL_WATCHER -> watches.all(node);
+                    case FILTERED_WATCHER -> watches.filtered(client);
+                    case FUTURE_WATCHER -> watches.future(node);
+                    case PAST_WATCHER ->
+                        after.quiet.allowsCompaction(context.time(), options) && random.nextInt(6) == 0
+                                ? compact(after, random)
+                                : watches.past();
+                    case SLOW_WATCHER -> watches.slow(client, context.time());
+                    case AUDITOR -> audit(after, client, context.time(), random);
                     case LEASE_CHURNER -> LeaseRequests.next(after, client, context.time(), random);
                     case LEASE_KEEPER -> keepLeases(after, client);
                     case LOCKER -> LockRequests.next(after, client, context.time(), random, options);
@@ -242,33 +274,17 @@ final class StoreGenerator implements Generator {
                 new StoreGenerator(options, sizes, after));
     }
 
-    /** Continues the node's watch of all keys. One that is far behind skips events that other nodes have delivered. */
-    private static Changes watchAll(KnownState after, int node) {
-        if (after.from[node] < after.oldestWatchable()) {
-            after.from[node] = after.delivered() - KnownState.MAX_LOOKBACK / 2;
+    private StoreRequest audit(KnownState after, int client, long time, RandomGenerator random) {
+        ColdKeys cold = new ColdKeys(after, client, random, options);
+        if (after.quiet.active()) {
+            return after.quiet.ledBy(client % nodes) ? QuietPhase.request(after) : cold.read();
         }
-        return new Changes(after.from[node], false);
+        return LargeValues.request(after, time, random, options).orElseGet(() -> cold.next(time));
     }
 
     private static Get probeRead(KnownState after, int node) {
         after.lastReadRevision[node] = after.revision;
         return new Get(KnownState.key(0));
-    }
-
-    /**
-     * Continues the client's filtered watch, or occasionally starts a new one on other keys, from a revision that the
-     * node has already reached.
-     */
-    private Changes watch(KnownState after, int client, RandomGenerator random) {
-        Changes next = after.clients[client].watch();
-        boolean longLived = known.store.mix() != RequestMix.EVERYTHING;
-        return next != null && (longLived || random.nextInt(20) > 0) && next.from() >= after.oldestWatchable()
-                ? next
-                : new Changes(
-                        Math.max(
-                                Math.max(1 + after.compacted, after.oldestWatchable()),
-                                after.from[client % nodes] - 1 - random.nextInt(50)),
-                        new RandomRequests(after, random, options, sizes).watched());
     }
 
     /**
@@ -282,6 +298,9 @@ final class StoreGenerator implements Generator {
     private StoreRequest keepLeases(KnownState after, int client) {
         LeasePool pool = after.leasePools[client];
         int node = client % nodes;
+        if (after.quiet.active() && pool.leases().length > 0) {
+            return new KeepAlive(pool.leases()[pool.next()]);
+        }
         if (pool.fresh() != 0) {
             return new Put("held" + node + "." + pool.fresh(), "v" + after.values++, pool.fresh(), false);
         }
@@ -308,38 +327,18 @@ final class StoreGenerator implements Generator {
         return outcome == Operation.Type.FAIL ? pool.lost() : pool.renewed();
     }
 
-    /** Rewatches past events, either recent ones or all since the last compaction. Occasionally compacts instead. */
-    private StoreRequest lookBack(KnownState after, long time, RandomGenerator random) {
-        if (options.extras().contains(Feature.COMPACTION)
-                && time / COMPACTION_PERIOD_NANOS % 2 == 0
-                && random.nextInt(6) == 0) {
-            return compact(after, random);
-        }
-        boolean all = after.compacted > 0 && random.nextBoolean();
-        return new Changes(
-                all
-                        ? Math.max(after.compacted, after.oldestWatchable())
-                        : Math.max(1 + after.compacted, after.delivered() - random.nextInt(300)),
-                true);
-    }
-
     private Compact compact(KnownState after, RandomGenerator random) {
         Compact compact = new RandomRequests(after, random, options, sizes).compact();
         after.compacted = Math.max(after.compacted, compact.at());
         return compact;
     }
 
-    /** Watches from a future revision, and picks a new one once the store has reached it. */
-    private static Changes lookAhead(KnownState after, int node, RandomGenerator random) {
-        if (after.ahead[node] <= after.revision) {
-            after.ahead[node] = after.revision + 1 + random.nextInt(2_000);
-        }
-        return new Changes(after.ahead[node], false);
-    }
-
     /** Returns the request that the client's {@link Focus} calls for, or else a read or a write. */
     private StoreRequest steered(KnownState after, int client, Context context, RandomGenerator random) {
         RandomRequests requests = new RandomRequests(after, random, options, sizes);
+        if (after.quiet.active()) {
+            return requests.read(random.nextInt(KnownState.KEYS));
+        }
         Focus focus = Focus.of(client / nodes, context, known.store).orElse(null);
         if (LockRequests.unfinished(after.clients[client]) || (focus == Focus.LOCKS && mayLock(context.time()))) {
             return LockRequests.next(after, client, context.time(), random, options);
@@ -393,7 +392,7 @@ final class StoreGenerator implements Generator {
             return new StoreGenerator(options, sizes, after);
         }
         if (event.type() == Operation.Type.OK) {
-            onSuccess(after, client, request, StoreResponse.of(request, event.value()), context.time());
+            onSuccess(after, client, request, event, context.time());
         } else {
             onFailure(after, client, request, event.type(), Outcome.failedWith(StoreException.Kind.NOT_FOUND, event));
             if (Outcome.failedWith(StoreException.Kind.NOT_SENT, event)) {
@@ -407,14 +406,17 @@ final class StoreGenerator implements Generator {
         return new StoreGenerator(options, sizes, after);
     }
 
-    private void onSuccess(KnownState after, int client, StoreRequest request, StoreResponse response, long time) {
+    private void onSuccess(KnownState after, int client, StoreRequest request, Operation completion, long time) {
+        StoreResponse response = StoreResponse.of(request, completion.value());
         after.learn(response);
+        after.quiet = after.quiet.succeeded(request, response, time);
         ClientState state = after.clients[client];
         after.clients[client] = state.completed();
         if (role(client) == ClientRole.FULL_WATCHER) {
             after.from[client % nodes] = Math.max(after.from[client % nodes], response.revision() + 1);
         } else if (request instanceof Changes changes && changes.watched() != null) {
-            after.clients[client] = state.watching(new Changes(response.revision() + 1, changes.watched()));
+            after.clients[client] =
+                    state.watching(StoreClient.continuation(changes.watched(), (WatchResponse) response, completion));
         } else if (response instanceof LeaseResponse leased && request instanceof Grant) {
             after.clients[client] = state.withLease(leased.lease(), time);
         } else if (response instanceof AcquireResponse acquired) {
@@ -435,8 +437,10 @@ final class StoreGenerator implements Generator {
     private void onFailure(
             KnownState after, int client, StoreRequest request, Operation.Type outcome, boolean notFound) {
         ClientState state = after.clients[client];
+        after.quiet = after.quiet.failed(request);
         boolean holds = state.held() != null;
-        boolean ownLease = !(request instanceof Revoke revoke) || revoke.lease() == state.lease();
+        boolean ownLease =
+                request instanceof Revoke revoke ? revoke.lease() == state.lease() : role(client) != ClientRole.AUDITOR;
         boolean gone = (notFound && ownLease && !(request instanceof Proclaim))
                 || (request instanceof KeepAlive && outcome == Operation.Type.FAIL);
         boolean inDoubt = request instanceof Acquire
@@ -453,6 +457,8 @@ final class StoreGenerator implements Generator {
         if (role(client) == ClientRole.LEASE_KEEPER) {
             after.leasePools[client] =
                     keptLeases(after.leasePools[client], request, outcome, after.clients[client].lease());
+        } else if (role(client) == ClientRole.AUDITOR) {
+            ColdKeys.completed(after, client, request, outcome);
         }
         scheduleReads(after, client % nodes, request);
     }
@@ -462,7 +468,7 @@ final class StoreGenerator implements Generator {
      * Schedules it on the writing node too if no other node has a client that reads.
      */
     private void scheduleReads(KnownState after, int node, StoreRequest request) {
-        int writtenKeys = writtenKeys(request);
+        int writtenKeys = KnownState.writtenKeys(request);
         for (int other = 0; other < nodes; other++) {
             if (other != node || readersShareOneNode()) {
                 after.unread[other] |= writtenKeys;
@@ -473,22 +479,5 @@ final class StoreGenerator implements Generator {
     /** Returns whether all clients that read keys are connected to the same node. */
     private boolean readersShareOneNode() {
         return nodes == 1 || known.clients.length == 2;
-    }
-
-    private static int writtenKeys(StoreRequest request) {
-        if (request instanceof Put put) {
-            return bit(put.key());
-        }
-        if (request instanceof Delete delete) {
-            return bit(delete.keys().first());
-        }
-        return request instanceof Txn txn && !txn.then().isEmpty()
-                ? writtenKeys(txn.then().get(0))
-                : 0;
-    }
-
-    private static int bit(String key) {
-        int number = KnownState.number(key);
-        return number < 0 ? 0 : 1 << number;
     }
 }

@@ -9,6 +9,7 @@ import io.schism.workloads.SessionWorkload;
 import io.schism.workloads.WorkloadOptions;
 import io.schism.workloads.client.Client;
 import io.schism.workloads.client.RevisionedStore;
+import io.schism.workloads.client.RevisionedStore.Feature;
 import io.schism.workloads.client.Session;
 import io.schism.workloads.generate.Generator;
 import io.schism.workloads.generate.Generators;
@@ -35,7 +36,9 @@ public final class StoreWorkload implements SessionWorkload {
                 "Clients send puts, deletes, key and range reads (also at past revisions) and nested transactions, and use"
                         + " leases, locks and elections if the system supports them. With etcd they also use range comparisons,"
                         + " single-key watches, compactions, watches from future revisions and progress requests, except where these"
-                        + " trigger a [known bug](../how-to/find-bugs-with-store.md#include-known-bugs) in the version under test. A few hot keys receive most requests, and a"
+                        + " trigger a [known bug](../how-to/find-bugs-with-store.md#include-known-bugs) in the version under test. They also keep keys untouched"
+                        + " across faults, consume watches slowly, write values of up to 1 MB, and pause to compact at the latest revision."
+                        + " Every 3 s, the seed leaves out some kinds of writes. A few hot keys receive most requests, and a"
                         + " key written on one node is read on the others. With `--env local`, each node in turn receives peer"
                         + " traffic 30 to 250 ms late, to expose stale reads. A client that has waited for 1 s continues on a spare"
                         + " process, so late responses are checked too; three processes in four are spares. Watches on every node"
@@ -48,7 +51,7 @@ public final class StoreWorkload implements SessionWorkload {
                 "most store bugs, often within seconds: stale or incorrect reads; lost, duplicated or partial writes; incorrect"
                         + " comparisons; missing events; leases that expire early or never; and locks with two holders",
                 "leases that expire a few seconds late, and the staleness of serializable reads",
-                "user and role requests, values larger than 30 kB");
+                "user and role requests");
     }
 
     @Override
@@ -89,6 +92,12 @@ public final class StoreWorkload implements SessionWorkload {
     @Override
     public boolean defaultsToTargetedFaults() {
         return true;
+    }
+
+    @Override
+    public boolean compactsOnRequest(WorkloadOptions options) {
+        return options.extras().contains(Feature.QUIET_COMPACTION)
+                && new StoreGenerator(options, ScaleParameters.of(options.seed()), RequestMix.EVERYTHING).audited();
     }
 
     @Override

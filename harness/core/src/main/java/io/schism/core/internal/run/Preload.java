@@ -156,7 +156,7 @@ record Preload(long revision) {
 
         @Override
         public WatchStream watch(long from, WatchOptions watched) {
-            return filtered(((FilteredWatchStore) store).watch(Math.max(from, revision + 1), watched));
+            return filtered(((FilteredWatchStore) store).watch(from == 0 ? 0 : Math.max(from, revision + 1), watched));
         }
 
         private static WatchStream filtered(WatchStream stream) {

@@ -15,6 +15,7 @@ import io.schism.results.RunInfo;
 import io.schism.workloads.Workload;
 import io.schism.workloads.WorkloadOptions;
 import io.schism.workloads.client.KeyValue;
+import io.schism.workloads.client.RevisionedStore.Feature;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -22,6 +23,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -44,10 +46,18 @@ final class RunFacts {
                 .seed(configuration.seed())
                 .capabilities(system.capabilities())
                 .transactions(SystemWorkloads.of(configuration.system()).transactions(configuration.settings()))
-                .extras(StoreFeatures.of(system));
+                .extras(features(configuration, system));
         return configuration.operationsPerKey() > 0
                 ? builder.operationsPerKey(configuration.operationsPerKey()).build()
                 : builder.build();
+    }
+
+    /** Leaves out ranges without an end if they would cover the keys of a {@link Preload}. */
+    private static Set<Feature> features(RunConfiguration configuration, Database system) {
+        return StoreFeatures.of(system).stream()
+                .filter(feature ->
+                        feature != Feature.OPEN_RANGES || configuration.soak().preload() == 0)
+                .collect(Collectors.toSet());
     }
 
     /**

@@ -16,6 +16,7 @@ import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.ClientCallStreamObserver;
 import io.grpc.stub.ClientCalls;
+import io.grpc.stub.ClientResponseObserver;
 import io.grpc.stub.MetadataUtils;
 import io.grpc.stub.StreamObserver;
 import io.netty.handler.ssl.SslContext;
@@ -55,6 +56,7 @@ public final class PinnedChannel implements OperatorClient.Connection {
     }
 
     private final SharedConnection connection;
+    private final ClientInterceptor[] interceptors;
     private final Channel channel;
     private final Duration timeout;
     private final Function<Status, Kind> errorClassifier;
@@ -69,6 +71,7 @@ public final class PinnedChannel implements OperatorClient.Connection {
             Function<Status, Kind> errorClassifier,
             ClientInterceptor... interceptors) {
         this.connection = connection;
+        this.interceptors = interceptors;
         this.channel = ClientInterceptors.intercept(connection.channel(), interceptors);
         this.timeout = timeout;
         this.errorClassifier = errorClassifier;
@@ -99,6 +102,14 @@ public final class PinnedChannel implements OperatorClient.Connection {
             Optional<SslContext> tls,
             ClientInterceptor... interceptors) {
         return new PinnedChannel(SharedConnection.acquire(address, tls), timeout, errorClassifier, interceptors);
+    }
+
+    /**
+     * Opens a channel to the same node on a connection of its own, over which the node can send only so many bytes that
+     * the client has not read. The caller closes it.
+     */
+    public PinnedChannel withWindow(int bytes) {
+        return new PinnedChannel(connection.withWindow(bytes), timeout, errorClassifier, interceptors);
     }
 
     /** Classifies gRPC transport errors, for systems that report their own errors in the response body. */
@@ -192,6 +203,21 @@ public final class PinnedChannel implements OperatorClient.Connection {
             Map<String, String> headers,
             Consumer<A> onMessage,
             Consumer<StoreException> onEnd) {
+        return stream(method, headers, false, onMessage, onEnd);
+    }
+
+    /** Opens a bidirectional stream that reads only the messages that the caller requests from the returned observer. */
+    public <Q, A> ClientCallStreamObserver<Q> pausedStream(
+            MethodDescriptor<Q, A> method, Consumer<A> onMessage, Consumer<StoreException> onEnd) {
+        return stream(method, Map.of(), true, onMessage, onEnd);
+    }
+
+    private <Q, A> ClientCallStreamObserver<Q> stream(
+            MethodDescriptor<Q, A> method,
+            Map<String, String> headers,
+            boolean paused,
+            Consumer<A> onMessage,
+            Consumer<StoreException> onEnd) {
         resetBackoff();
         SendTracker tracker = new SendTracker();
         Metadata metadata = new Metadata();
@@ -204,14 +230,22 @@ public final class PinnedChannel implements OperatorClient.Connection {
                             method,
                             CallOptions.DEFAULT.withStreamTracerFactory(tracker).withExecutor(Runnable::run));
             return (ClientCallStreamObserver<Q>)
-                    ClientCalls.asyncBidiStreamingCall(call, observer(tracker, onMessage, onEnd));
+                    ClientCalls.asyncBidiStreamingCall(call, observer(tracker, paused, onMessage, onEnd));
         } finally {
             calls.detach(previousContext);
         }
     }
 
-    private <A> StreamObserver<A> observer(SendTracker tracker, Consumer<A> onMessage, Consumer<StoreException> onEnd) {
-        return new StreamObserver<A>() {
+    private <A> StreamObserver<A> observer(
+            SendTracker tracker, boolean paused, Consumer<A> onMessage, Consumer<StoreException> onEnd) {
+        return new ClientResponseObserver<Object, A>() {
+            @Override
+            public void beforeStart(ClientCallStreamObserver<Object> requests) {
+                if (paused) {
+                    requests.disableAutoRequestWithInitial(0);
+                }
+            }
+
             @Override
             public void onNext(A message) {
                 onMessage.accept(message);

@@ -31,7 +31,7 @@ final class SharedConnection {
     private final ManagedChannel channel;
     private int users;
 
-    private record Peer(InetSocketAddress address, Optional<SslContext> tls) {
+    private record Peer(InetSocketAddress address, Optional<SslContext> tls, int windowBytes) {
         ManagedChannel channel() {
             // Given a name, gRPC resolves it again whenever the connection fails.
             NettyChannelBuilder builder = address.isUnresolved()
@@ -39,6 +39,9 @@ final class SharedConnection {
                     : NettyChannelBuilder.forAddress(address);
             builder.eventLoopGroup(IO_THREADS).channelType(NioSocketChannel.class);
             builder.disableRetry().proxyDetector(target -> null).maxInboundMessageSize(64 << 20);
+            if (windowBytes > 0) {
+                builder.flowControlWindow(windowBytes);
+            }
             tls.ifPresentOrElse(builder::sslContext, builder::usePlaintext);
             return builder.build();
         }
@@ -52,10 +55,19 @@ final class SharedConnection {
     /** Acquires the connection to a node. The caller must release it with {@link #release}. */
     static SharedConnection acquire(InetSocketAddress address, Optional<SslContext> tls) {
         synchronized (CURRENT) {
-            SharedConnection connection = CURRENT.computeIfAbsent(new Peer(address, tls), SharedConnection::new);
+            SharedConnection connection = CURRENT.computeIfAbsent(new Peer(address, tls, 0), SharedConnection::new);
             connection.users++;
             return connection;
         }
+    }
+
+    /** Opens a connection to the same node that is not shared and has a fixed flow-control window. Release it too. */
+    SharedConnection withWindow(int bytes) {
+        SharedConnection connection = new SharedConnection(new Peer(peer.address, peer.tls, bytes));
+        synchronized (CURRENT) {
+            connection.users++;
+        }
+        return connection;
     }
 
     ManagedChannel channel() {

@@ -116,6 +116,7 @@ final class CompatibleServer implements Database, NodeRequirements, StoreFeature
     @Override
     public Set<Feature> storeFeatures() {
         Set<Feature> features = EnumSet.allOf(Feature.class);
+        features.removeAll(EtcdStore.MEMBERS_ONLY);
         if (missing.contains(OptionalApi.PROGRESS)) {
             features.remove(Feature.PROGRESS);
         }

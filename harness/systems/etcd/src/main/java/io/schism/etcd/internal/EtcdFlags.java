@@ -78,6 +78,10 @@ final class EtcdFlags {
                 && version.compareTo(FIRST_WITH_CATCH_UP) >= 0) {
             flags.add(translate(version, "--snapshot-catchup-entries=" + catchUpEntries));
         }
+        if (version.atLeast(3, 6) && clientsUseMembers(settings)) {
+            // The default of ten minutes is longer than most runs.
+            flags.add("--watch-progress-notify-interval=250ms");
+        }
         flags.add("--pre-vote=" + preVote(version, settings));
         flags.add("--log-outputs=stderr");
         if (!version.atLeast(3, 5)) {
@@ -97,6 +101,13 @@ final class EtcdFlags {
                     .forEach(flags::add);
         }
         return flags;
+    }
+
+    /** Returns whether Schism's own client connects to the members directly. */
+    private static boolean clientsUseMembers(Settings settings) {
+        return settings.get(EtcdSettings.CLIENT) == EtcdSettings.Client.PINNED
+                && settings.get(EtcdSettings.PROXY) == EtcdSettings.Proxy.NONE
+                && settings.get(EtcdSettings.API_SERVER).isEmpty();
     }
 
     /** Translates a flag from any version's spelling to the spelling of the given version. */

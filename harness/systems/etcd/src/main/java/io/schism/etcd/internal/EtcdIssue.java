@@ -22,6 +22,8 @@ enum EtcdIssue {
     PROGRESS("15220", "3.4.25 3.5.8", Feature.PROGRESS),
     /** A leader that resumes after a pause revokes leases that were kept alive through the new leader. */
     LEASES("15247", "3.4.31 3.5.13"),
+    /** A watch whose stream is full skips the events that are compacted meanwhile. */
+    SLOW_WATCHES("17529", "3.4.31 3.5.13", Feature.SLOW_WATCHES),
     /**
      * A watch that starts at the compaction revision misses a delete at that revision. The variant after a restart is
      * etcd #19179, which was fixed later.

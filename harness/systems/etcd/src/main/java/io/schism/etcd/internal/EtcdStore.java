@@ -1,7 +1,6 @@
 package io.schism.etcd.internal;
 
 import com.google.protobuf.ByteString;
-import com.google.protobuf.UnknownFieldSet;
 import io.etcd.jetcd.api.CompactionRequest;
 import io.etcd.jetcd.api.Compare;
 import io.etcd.jetcd.api.DeleteRangeRequest;
@@ -70,6 +69,16 @@ final class EtcdStore implements MultiVersionStore, FilteredWatchStore, LockStor
     /** The workloads that watch all keys from revision 1, and whose checker predicts the version of each. */
     static final Set<String> REPLAYED_WORKLOADS = Set.of("store", "watch", "kubernetes");
 
+    /** The features that clients use only with etcd's own members, and only in a cluster that the run has started. */
+    static final Set<Feature> MEMBERS_ONLY = Set.of(
+            Feature.QUIET_COMPACTION,
+            Feature.COLD_KEYS,
+            Feature.LARGE_VALUES,
+            Feature.SLOW_WATCHES,
+            Feature.CURRENT_WATCHES,
+            Feature.OPEN_RANGES,
+            Feature.COMBINED_OPTIONS);
+
     private static final ByteString FIRST_KEY = ByteString.copyFrom(new byte[] {0});
     private static final ByteString KEYSPACE_END = FIRST_KEY;
     /** Interval between a watch's progress requests. */
@@ -102,7 +111,7 @@ final class EtcdStore implements MultiVersionStore, FilteredWatchStore, LockStor
     @Override
     public StoreResponse execute(StoreRequest request) {
         return switch (request.type()) {
-            case GET -> toGetResponse(request, channel.call(KVGrpc.getRangeMethod(), range((Get) request)));
+            case GET -> get((Get) request);
             case PUT -> toPutResponse(channel.call(KVGrpc.getPutMethod(), put((Put) request)));
             case DELETE -> toDeleteResponse(channel.call(KVGrpc.getDeleteRangeMethod(), delete((Delete) request)));
             case TXN -> toTxnResponse((Txn) request, channel.call(KVGrpc.getTxnMethod(), txn((Txn) request)));
@@ -118,6 +127,14 @@ final class EtcdStore implements MultiVersionStore, FilteredWatchStore, LockStor
             case PROCLAIM -> locks.proclaim((Proclaim) request);
             case APPEND, CHANGES -> throw new IllegalArgumentException("etcd has no unary RPC for " + request);
         };
+    }
+
+    private GetResult get(Get get) {
+        return toGetResponse(
+                get,
+                get.part() == Part.STREAM
+                        ? RangeStream.read(channel, range(get))
+                        : channel.call(KVGrpc.getRangeMethod(), range(get)));
     }
 
     private StoreResponse grant(Grant grant) {
@@ -139,7 +156,10 @@ final class EtcdStore implements MultiVersionStore, FilteredWatchStore, LockStor
     }
 
     private StoreResponse compact(Compact compact) {
-        var request = CompactionRequest.newBuilder().setRevision(compact.at()).build();
+        var request = CompactionRequest.newBuilder()
+                .setRevision(compact.at())
+                .setPhysical(compact.physical())
+                .build();
         var response = channel.call(KVGrpc.getCompactMethod(), request);
         return new EmptyResponse(response.getHeader().getRevision());
     }
@@ -156,21 +176,34 @@ final class EtcdStore implements MultiVersionStore, FilteredWatchStore, LockStor
 
     @Override
     public WatchStream watch(long from) {
-        return toWatchStream(GrpcWatchStream.open(channel, FIRST_KEY, KEYSPACE_END, from, false));
+        WatchCreateRequest watch = GrpcWatchStream.watch(FIRST_KEY, KEYSPACE_END, from, false);
+        // Every second watch accepts fragments, so that both ways of sending a large response are used.
+        return toWatchStream(
+                GrpcWatchStream.open(channel, List.of(from % 2 == 0 ? GrpcWatchStream.fragmented(watch) : watch)));
     }
 
     @Override
     public WatchStream watch(long from, WatchOptions watched) {
+        WatchCreateRequest real =
+                filtered(watch(watched.keys(), Math.max(1, from), watched.previous()), watched.events());
+        if (from == 0) {
+            return toWatchStream(new CurrentWatch(channel, real));
+        }
+        if (watched.pauseMillis() > 0) {
+            return toWatchStream(new SlowWatch(channel, real, Duration.ofMillis(watched.pauseMillis())));
+        }
         List<WatchCreateRequest> watches = new ArrayList<>();
         for (int i = 0; i < watched.idleWatches(); i++) {
             // etcd indexes single-key and range watches separately, so create both kinds.
-            watches.add(watch(i % 2 == 0 ? KeyRange.one("idle" + i) : KeyRange.prefix("idle" + i), from, false));
+            KeyRange idle = i % 2 == 0 ? KeyRange.one("idle" + i) : KeyRange.prefix("idle" + i);
+            // A periodic progress notification covers only its own watch.
+            watches.add(watch(idle, from, false).toBuilder()
+                    .setProgressNotify(false)
+                    .build());
         }
         // Insert the real watch at a varying position among the idle ones. If etcd mishandles the watches beyond some
         // count, the real watch is then sometimes among them.
-        watches.add(
-                (int) (from % (watches.size() + 1)),
-                filtered(watch(watched.keys(), from, watched.previous()), watched.events()));
+        watches.add((int) (from % (watches.size() + 1)), real);
         return toWatchStream(
                 watched.requireLeader()
                         ? GrpcWatchStream.openRequiringLeader(channel, watches)
@@ -189,7 +222,7 @@ final class EtcdStore implements MultiVersionStore, FilteredWatchStore, LockStor
                         .build();
     }
 
-    private WatchStream toWatchStream(GrpcWatchStream stream) {
+    private WatchStream toWatchStream(WatchSource stream) {
         boolean requestsProgress = checkedIssues.contains(EtcdIssue.PROGRESS);
         return new WatchStream() {
             private long lastRequestNanos = System.nanoTime();
@@ -224,7 +257,8 @@ final class EtcdStore implements MultiVersionStore, FilteredWatchStore, LockStor
         List<Entry> changes =
                 message.getEventsList().stream().map(EtcdStore::change).toList();
         if (changes.isEmpty()) {
-            return new WatchResponse(progress ? message.getHeader().getRevision() : 0, changes);
+            return new WatchResponse(
+                    progress || message.getCreated() ? message.getHeader().getRevision() : 0, changes);
         }
         List<Entry> previous = message.getEventsList().stream()
                 .filter(Event::hasPrevKv)
@@ -252,8 +286,11 @@ final class EtcdStore implements MultiVersionStore, FilteredWatchStore, LockStor
                     .setMaxCreateRevision(filter.maxCreated());
         }
         if (get.order() != null) {
-            range.setSortOrder(
-                            get.order().descending() ? RangeRequest.SortOrder.DESCEND : RangeRequest.SortOrder.ASCEND)
+            // A sort_target alone means ascending order, but etcd then applies a limit before it sorts.
+            RangeRequest.SortOrder ascending = get.limit() == 0 && get.filter() == null
+                    ? RangeRequest.SortOrder.NONE
+                    : RangeRequest.SortOrder.ASCEND;
+            range.setSortOrder(get.order().descending() ? RangeRequest.SortOrder.DESCEND : ascending)
                     .setSortTarget(target(get.order().column()));
         }
         return range.build();
@@ -273,7 +310,7 @@ final class EtcdStore implements MultiVersionStore, FilteredWatchStore, LockStor
     static PutRequest put(Put put) {
         return PutRequest.newBuilder()
                 .setKey(Bytes.of(put.key()))
-                .setValue(Bytes.of(put.value()))
+                .setValue(Values.encode(put.value()))
                 .setLease(put.lease())
                 .setPrevKv(put.previous())
                 .setIgnoreValue(put.keep() == Keep.VALUE)
@@ -290,7 +327,10 @@ final class EtcdStore implements MultiVersionStore, FilteredWatchStore, LockStor
     }
 
     static ByteString end(KeyRange keys) {
-        return keys.end() == null ? ByteString.EMPTY : Bytes.of(keys.end());
+        if (keys.end() == null) {
+            return ByteString.EMPTY;
+        }
+        return keys.end().equals(KeyRange.NO_END) ? KEYSPACE_END : Bytes.of(keys.end());
     }
 
     private TxnRequest txn(Txn txn) {
@@ -343,13 +383,7 @@ final class EtcdStore implements MultiVersionStore, FilteredWatchStore, LockStor
                         .build();
             case LEASE ->
                 compare.setTargetValue(LEASE_TARGET)
-                        .setUnknownFields(UnknownFieldSet.newBuilder()
-                                .addField(
-                                        LEASE_FIELD,
-                                        UnknownFieldSet.Field.newBuilder()
-                                                .addVarint(number)
-                                                .build())
-                                .build())
+                        .setUnknownFields(UnknownFields.of(LEASE_FIELD, number))
                         .build();
             default ->
                 compare.setTarget(Compare.CompareTarget.MOD)
@@ -412,7 +446,7 @@ final class EtcdStore implements MultiVersionStore, FilteredWatchStore, LockStor
         return new Entry(
                 pair.getKey().toStringUtf8(),
                 pair.getModRevision(),
-                pair.getValue().toStringUtf8(),
+                Values.decode(pair.getValue()),
                 pair.getVersion(),
                 pair.getCreateRevision(),
                 pair.getLease());

@@ -54,6 +54,7 @@ import io.schism.workloads.client.Locks;
 import io.schism.workloads.client.Replica;
 import io.schism.workloads.client.RevisionedKeyValue;
 import io.schism.workloads.client.RevisionedStore;
+import io.schism.workloads.client.RevisionedStore.Feature;
 import io.schism.workloads.client.RevisionedStore.LeaseStore;
 import io.schism.workloads.client.RevisionedStore.LockStore;
 import io.schism.workloads.client.RevisionedStore.MultiVersionStore;
@@ -67,6 +68,7 @@ import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -77,7 +79,6 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -458,22 +459,18 @@ final class EtcdSystem
     }
 
     @Override
-    public Set<RevisionedStore.Feature> storeFeatures() {
+    public Set<Feature> storeFeatures() {
         if (apiServer.isPresent()) {
-            return Set.of(
-                    RevisionedStore.Feature
-                            .PROGRESS); // API servers work around old etcd versions and compact on their own
+            return Set.of(Feature.PROGRESS); // API servers work around old etcd versions and compact on their own
         }
-        return Stream.concat(
-                        Stream.of(
-                                RevisionedStore.Feature.RANGE_COMPARISONS,
-                                RevisionedStore.Feature.LEASE_COMPARISONS,
-                                RevisionedStore.Feature.REVISION_FILTERS,
-                                RevisionedStore.Feature.EVENT_FILTERS,
-                                RevisionedStore.Feature.PARTIAL_PUTS,
-                                RevisionedStore.Feature.LEADER_REQUESTS),
-                        checkedIssues.stream().flatMap(issue -> issue.extra().stream()))
-                .collect(Collectors.toSet());
+        Set<Feature> features = EnumSet.allOf(Feature.class);
+        for (EtcdIssue issue : EtcdIssue.values()) {
+            issue.extra().filter(feature -> !checkedIssues.contains(issue)).ifPresent(features::remove);
+        }
+        if (proxies.isPresent()) {
+            features.removeAll(EtcdStore.MEMBERS_ONLY);
+        }
+        return features;
     }
 
     @Override

@@ -245,6 +245,7 @@ final class ExternalEtcd implements Database, Leadership, RoleQuery, Lifecycle, 
                 .flatMap(issue -> issue.extra().stream())
                 .collect(Collectors.toCollection(HashSet::new));
         features.add(Feature.RANGE_COMPARISONS);
+        features.removeAll(EtcdStore.MEMBERS_ONLY);
         return features;
     }
 

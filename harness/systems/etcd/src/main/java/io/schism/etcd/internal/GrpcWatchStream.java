@@ -1,6 +1,8 @@
 package io.schism.etcd.internal;
 
 import com.google.protobuf.ByteString;
+import io.etcd.jetcd.api.Event;
+import io.etcd.jetcd.api.WatchCancelRequest;
 import io.etcd.jetcd.api.WatchCreateRequest;
 import io.etcd.jetcd.api.WatchGrpc;
 import io.etcd.jetcd.api.WatchProgressRequest;
@@ -12,6 +14,7 @@ import io.schism.workloads.client.StoreException;
 import io.schism.workloads.client.StoreException.Kind;
 import java.time.Duration;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -19,10 +22,19 @@ import java.util.Queue;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** A gRPC watch stream to one member that returns etcd's raw responses. Not thread-safe, except for {@link #close}. */
-final class GrpcWatchStream implements AutoCloseable {
+final class GrpcWatchStream implements WatchSource {
+    // The numbers of watch_id and fragment in a WatchCreateRequest, and of fragment in a WatchResponse.
+    private static final int WATCH_ID_FIELD = 7;
+    private static final int FRAGMENT_REQUEST_FIELD = 8;
+    private static final int FRAGMENT_FIELD = 7;
+
+    /** The watch_id of a response that concerns all watches of its stream. */
+    private static final long ALL_WATCHES = -1;
+
     private final BlockingQueue<Signal> signals = new LinkedBlockingQueue<>();
     private final ClientCallStreamObserver<WatchRequest> requests;
 
@@ -31,28 +43,83 @@ final class GrpcWatchStream implements AutoCloseable {
 
     private @Nullable StoreException failure;
 
+    /** The events of the fragments that have arrived so far. Used only by the I/O thread. */
+    private final List<Event> fragments = new ArrayList<>();
+
+    /** The revision at which the member confirmed the last watch. */
+    private long createdAt;
+
+    private volatile boolean confirmed;
+
     /** A watch response, or the error that ended the stream. */
     private record Signal(
             @Nullable WatchResponse message, @Nullable StoreException end) {}
 
     private GrpcWatchStream(PinnedChannel channel, Map<String, String> headers) {
         requests = channel.stream(
-                WatchGrpc.getWatchMethod(),
-                headers,
-                message -> signals.add(new Signal(message, null)),
-                end -> signals.add(new Signal(null, end)));
+                WatchGrpc.getWatchMethod(), headers, this::arrived, end -> signals.add(new Signal(null, end)));
     }
 
-    /**
-     * Opens a watch and blocks until the member confirms its creation.
-     *
-     * @param key the first key
-     * @param end the exclusive {@code range_end}
-     * @param from the {@code start_revision}
-     * @param previous whether events include {@code prev_kv}
-     */
-    static GrpcWatchStream open(PinnedChannel channel, ByteString key, ByteString end, long from, boolean previous) {
-        return open(channel, List.of(watch(key, end, from, previous)));
+    private GrpcWatchStream(PinnedChannel channel, long id) {
+        Consumer<WatchResponse> onMessage = message -> {
+            if (message.getWatchId() != id && message.getWatchId() != ALL_WATCHES) {
+                return;
+            }
+            if (message.getCreated() && !message.getCanceled()) {
+                confirmed = true;
+            } else {
+                arrived(message);
+            }
+        };
+        requests =
+                channel.pausedStream(WatchGrpc.getWatchMethod(), onMessage, end -> signals.add(new Signal(null, end)));
+    }
+
+    /** Opens a stream without watches that is not read until {@link #resume}, and then reports only one watch. */
+    static GrpcWatchStream openPaused(PinnedChannel channel, long id) {
+        return new GrpcWatchStream(channel, id);
+    }
+
+    void resume() {
+        requests.request(Integer.MAX_VALUE);
+    }
+
+    /** Creates a watch with the given watch_id, without waiting for the member's confirmation. */
+    void create(WatchCreateRequest watch, long id) {
+        requests.onNext(WatchRequest.newBuilder()
+                .setCreateRequest(watch.toBuilder().mergeUnknownFields(UnknownFields.of(WATCH_ID_FIELD, id)))
+                .build());
+    }
+
+    void cancel(long id) {
+        requests.onNext(WatchRequest.newBuilder()
+                .setCancelRequest(WatchCancelRequest.newBuilder().setWatchId(id))
+                .build());
+    }
+
+    /** Returns a watch whose large responses the member may split into fragments, which this class joins again. */
+    static WatchCreateRequest fragmented(WatchCreateRequest watch) {
+        return watch.toBuilder()
+                .mergeUnknownFields(UnknownFields.of(FRAGMENT_REQUEST_FIELD, 1))
+                .build();
+    }
+
+    private void arrived(WatchResponse message) {
+        if (UnknownFields.isTrue(message, FRAGMENT_FIELD)) {
+            fragments.addAll(message.getEventsList());
+        } else if (fragments.isEmpty()) {
+            signals.add(new Signal(message, null));
+        } else {
+            fragments.addAll(message.getEventsList());
+            signals.add(new Signal(
+                    message.toBuilder().clearEvents().addAllEvents(fragments).build(), null));
+            fragments.clear();
+        }
+    }
+
+    /** Returns the revision at which the member confirmed the last watch. */
+    long createdAt() {
+        return createdAt;
     }
 
     /** Opens watches that the member cancels after about three election timeouts without a leader. */
@@ -60,7 +127,7 @@ final class GrpcWatchStream implements AutoCloseable {
         return open(channel, Map.of("hasleader", "true"), watches);
     }
 
-    /** Opens several watches on one stream. Their responses are interleaved. */
+    /** Opens watches on one stream, and blocks until the member confirms them. Their responses are interleaved. */
     static GrpcWatchStream open(PinnedChannel channel, List<WatchCreateRequest> watches) {
         return open(channel, Map.of(), watches);
     }
@@ -80,8 +147,12 @@ final class GrpcWatchStream implements AutoCloseable {
     }
 
     /**
-     * Builds the request that creates a watch. See {@link #open(PinnedChannel, ByteString, ByteString, long, boolean)}
-     * for the parameters.
+     * Builds the request that creates a watch.
+     *
+     * @param key the first key
+     * @param end the exclusive {@code range_end}
+     * @param from the {@code start_revision}
+     * @param previous whether events include {@code prev_kv}
      */
     static WatchCreateRequest watch(ByteString key, ByteString end, long from, boolean previous) {
         if (from < 1) {
@@ -105,23 +176,21 @@ final class GrpcWatchStream implements AutoCloseable {
                             Kind.TIMEOUT, "watch was not created within " + timeout.toMillis() + " ms", null));
             if (message.getCreated()) {
                 created++;
+                createdAt = message.getHeader().getRevision();
             } else {
                 buffered.add(message);
             }
         }
+        confirmed = true;
     }
 
-    /**
-     * Returns the next response, or empty if none arrives within the timeout.
-     *
-     * @throws StoreException if the watch has ended
-     */
-    Optional<WatchResponse> next(Duration timeout) {
+    @Override
+    public Optional<WatchResponse> next(Duration timeout) {
         return buffered.isEmpty() ? receive(timeout) : Optional.of(buffered.remove());
     }
 
-    /** Returns how often {@link #next} can be called without waiting. */
-    int available() {
+    @Override
+    public int available() {
         return buffered.size() + signals.size();
     }
 
@@ -151,8 +220,12 @@ final class GrpcWatchStream implements AutoCloseable {
         return Optional.ofNullable(message);
     }
 
-    /** Requests a progress notification, which arrives as a response without events. */
-    void requestProgress() {
+    /** Does nothing until the watch is confirmed, because the notification might not cover it. */
+    @Override
+    public void requestProgress() {
+        if (!confirmed) {
+            return;
+        }
         requests.onNext(WatchRequest.newBuilder()
                 .setProgressRequest(WatchProgressRequest.getDefaultInstance())
                 .build());
@@ -160,8 +233,7 @@ final class GrpcWatchStream implements AutoCloseable {
 
     private static StoreException cancelled(WatchResponse message) {
         if (message.getCompactRevision() > 0) {
-            return new StoreException(
-                    Kind.COMPACTED, "revisions before " + message.getCompactRevision() + " have been compacted", null);
+            return StoreException.compactedAt(message.getCompactRevision());
         }
         if (message.getCancelReason().endsWith("required revision is a future revision")) {
             return new StoreException(Kind.UNSUPPORTED, "watch from a future revision", null); // etcd would wait

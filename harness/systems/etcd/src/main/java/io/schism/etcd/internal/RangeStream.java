@@ -54,11 +54,25 @@ final class RangeStream implements StreamingStore {
                 .toList());
     }
 
+    /** Streams a range with any options, and returns the response that the chunks add up to. */
+    static RangeResponse read(PinnedChannel channel, RangeRequest request) {
+        RangeResponse.Builder whole = RangeResponse.newBuilder();
+        channel.collect(METHOD, request).forEach(chunk -> whole.mergeFrom(chunk.getResponseRange()));
+        if (!whole.hasHeader()) {
+            throw incomplete();
+        }
+        return whole.build();
+    }
+
+    private static StoreException incomplete() {
+        return new StoreException(Kind.OTHER, "a streamed range ended without its final chunk", null);
+    }
+
     /** Concatenates the chunks. Only the last chunk carries the revision. */
     static GetResult merge(List<RangeResponse> chunks) {
         RangeResponse last = chunks.isEmpty() ? RangeResponse.getDefaultInstance() : chunks.get(chunks.size() - 1);
         if (!last.hasHeader()) {
-            throw new StoreException(Kind.OTHER, "a streamed range ended without its final chunk", null);
+            throw incomplete();
         }
         List<Entry> entries = chunks.stream()
                 .flatMap(chunk -> chunk.getKvsList().stream())

@@ -36,6 +36,15 @@ class EtcdFlagsTest {
     }
 
     @Test
+    void shortensTheProgressIntervalOnlyForItsOwnClient() {
+        String flag = "--watch-progress-notify-interval=250ms";
+
+        assertThat(flags("3.6.1", Map.of())).contains(flag);
+        assertThat(flags("3.6.1", Map.of("proxy", "grpc"))).doesNotContain(flag);
+        assertThat(flags("3.5.16", Map.of())).doesNotContain(flag);
+    }
+
+    @Test
     void advertisesNamesAndListensOnAddresses() {
         assertThat(flags("3.5.16", Map.of()))
                 .contains(

@@ -1,0 +1,84 @@
+package io.schism.workloads.internal.store;
+
+import io.schism.checkers.history.Operation;
+import io.schism.checkers.replay.KeyRange;
+import io.schism.checkers.replay.StoreRequest;
+import io.schism.checkers.replay.StoreRequest.Delete;
+import io.schism.checkers.replay.StoreRequest.Get;
+import io.schism.checkers.replay.StoreRequest.Grant;
+import io.schism.checkers.replay.StoreRequest.Part;
+import io.schism.checkers.replay.StoreRequest.Put;
+import io.schism.checkers.replay.StoreRequest.Revoke;
+import io.schism.workloads.WorkloadOptions;
+import io.schism.workloads.client.RevisionedStore.Feature;
+import io.schism.workloads.client.RevisionedStore.StreamingStore;
+import io.schism.workloads.internal.store.KnownState.LeasePool;
+import java.util.concurrent.TimeUnit;
+import java.util.random.RandomGenerator;
+
+/**
+ * Builds the requests for keys that stay untouched across faults. The next write of a hot key covers whatever a
+ * restart, a snapshot, a compaction or a defragmentation did to it. A cold key keeps the damage until every node has
+ * read it.
+ *
+ * <p>The keys are written with log-uniform frequencies, from every second to once per run. Some are attached to leases
+ * that never expire, and are revoked about 20 s later: each node must then delete exactly the same keys, although it
+ * may have rebuilt its attachments from disk in the meantime.
+ *
+ * @param client the client that sends the requests; its {@link LeasePool} holds its leases, oldest first
+ */
+record ColdKeys(KnownState known, int client, RandomGenerator random, WorkloadOptions options) {
+    private static final String PREFIX = "cold";
+    private static final int KEYS = 300;
+    private static final int LEASES_PER_NODE = 4;
+    private static final long GRANT_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(5);
+    private static final Grant GRANT = new Grant(3_600);
+
+    /** Returns the client's next request. */
+    StoreRequest next(long time) {
+        long[] leases = known.leasePools[client].leases();
+        if (leases.length > LEASES_PER_NODE) {
+            return new Revoke(leases[0]);
+        }
+        if (leases.length == 0 || time - known.clients[client].granted() > GRANT_INTERVAL_NANOS) {
+            return GRANT;
+        }
+        String key = PREFIX + ScaleParameters.logUniform(KEYS, random);
+        return switch (random.nextInt(12)) {
+            case 0, 1, 2 -> new Put(key, known.value(), 0, random.nextBoolean());
+            case 3, 4 -> new Put(key, known.value(), leases[random.nextInt(leases.length)], false);
+            case 5 -> new Delete(KeyRange.one(key), random.nextBoolean());
+            // A node on which a revoked lease has come back applies this put, and the others reject it.
+            case 6 -> random.nextBoolean() ? new Put(key, known.value(), known.revokedLease, false) : read();
+            default -> read();
+        };
+    }
+
+    /** Returns a read of all cold keys: at the latest revision, at the compaction revision, or just below that. */
+    Get read() {
+        boolean compacted = known.compacted > known.oldestWatchable() && random.nextBoolean();
+        boolean streams = options.extras().contains(Feature.COMBINED_OPTIONS) && options.supports(StreamingStore.class);
+        return new Get(
+                KeyRange.prefix(PREFIX),
+                compacted ? known.compacted - random.nextInt(2) : 0,
+                random.nextInt(4) == 0 ? ScaleParameters.logUniform(KEYS, random) : 0,
+                null,
+                streams && random.nextInt(3) == 0 ? Part.STREAM : Part.ENTRIES,
+                random.nextInt(4) == 0);
+    }
+
+    /** Updates the client's leases after one of its requests has completed. */
+    static void completed(KnownState after, int client, StoreRequest request, Operation.Type outcome) {
+        LeasePool pool = after.leasePools[client];
+        if (request instanceof Grant && outcome == Operation.Type.OK) {
+            after.leasePools[client] =
+                    pool.granted(after.clients[client].lease()).joined();
+        } else if (request instanceof Revoke revoke) {
+            after.leasePools[client] = pool.lost();
+            // Keep most of these IDs for a while, so that faults fall between the revocation and the put.
+            if (outcome == Operation.Type.OK && (after.revokedLease == 0 || revoke.lease() % 5 == 0)) {
+                after.revokedLease = revoke.lease();
+            }
+        }
+    }
+}
