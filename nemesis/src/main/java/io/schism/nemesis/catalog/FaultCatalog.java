@@ -7,6 +7,7 @@ import io.schism.nemesis.family.FaultFamily;
 import io.schism.nemesis.family.FaultVariant;
 import io.schism.nemesis.internal.clock.ClockFaults;
 import io.schism.nemesis.internal.disk.DiskFaults;
+import io.schism.nemesis.internal.event.CompactionEvents;
 import io.schism.nemesis.internal.event.FileEvents;
 import io.schism.nemesis.internal.event.LogEvents;
 import io.schism.nemesis.internal.event.MessageEvents;
@@ -79,8 +80,8 @@ public final class FaultCatalog {
         families.addAll(DiskFaults.families());
         families.addAll(OperatorFaults.families());
         providers.forEach(provider -> families.addAll(provider.families()));
-        List<EventSource> sources =
-                new ArrayList<>(List.of(new RoleEvents(), new LogEvents(), new FileEvents(), new MessageEvents()));
+        List<EventSource> sources = new ArrayList<>(List.of(
+                new RoleEvents(), new LogEvents(), new FileEvents(), new MessageEvents(), new CompactionEvents()));
         providers.forEach(provider -> sources.addAll(provider.eventSources()));
         return new FaultCatalog(
                 families,

@@ -12,6 +12,7 @@ import io.schism.nemesis.control.DiskControl.FileOperation.Phase;
 import io.schism.nemesis.control.Node;
 import io.schism.nemesis.family.Controls;
 import io.schism.nemesis.family.EventSource.Subscription;
+import io.schism.nemesis.internal.event.CompactionEvents;
 import io.schism.nemesis.internal.event.NodeReports;
 import io.schism.nemesis.internal.run.FaultScenario.Step;
 import io.schism.nemesis.schedule.Plan;
@@ -27,6 +28,7 @@ import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Named;
 import org.junit.jupiter.api.Test;
@@ -41,8 +43,11 @@ class ScenariosTest {
 
     private final SimulatedCluster cluster = new SimulatedCluster(3);
     private final AtomicInteger subscriptions = new AtomicInteger();
-    private final Controls controls =
-            cluster.allControlsBuilder().add(NodeReports.class, new Reports()).add(MessageControl.class, new Messages()).build();
+    private final Controls controls = cluster.allControlsBuilder()
+            .add(NodeReports.class, new Reports())
+            .add(MessageControl.class, new Messages())
+            .add(CompactionEvents.Clients.class, new Reports())
+            .build();
     private final List<FaultEvent> log = new CopyOnWriteArrayList<>();
     private final long start = System.nanoTime();
 
@@ -154,7 +159,7 @@ changeFiles(node);
     }
 
     /** Reports its events as soon as a trigger subscribes. */
-    private final class Reports implements NodeReports {
+    private final class Reports implements NodeReports, CompactionEvents.Clients {
         @Override
         public boolean hasLogs() {
             return true;
@@ -175,6 +180,12 @@ changeFiles(node);
         @Override
         public Subscription onRole(String role, BiConsumer<Node, Long> listener) {
             listener.accept(cluster.node(2), 2L);
+            return subscription();
+        }
+
+        @Override
+        public Subscription requestCompactions(Consumer<Node> listener) {
+            listener.accept(cluster.node(2));
             return subscription();
         }
 

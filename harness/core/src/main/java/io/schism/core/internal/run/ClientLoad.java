@@ -98,7 +98,7 @@ final class ClientLoad {
             created.stop();
         }
         run.progress().follow(created);
-        created.steerBy(recording.coverage::lackingLoad);
+        created.steerBy(() -> run.planning().withAwaited(recording.coverage.lackingLoad()));
         environment.onLoss(() -> {
             environment
                     .lossReason()

@@ -34,6 +34,7 @@ import io.schism.nemesis.control.SnapshotControl;
 import io.schism.nemesis.control.UpgradeControl;
 import io.schism.nemesis.family.Controls;
 import io.schism.nemesis.internal.crash.CrashPointSweep;
+import io.schism.nemesis.internal.event.CompactionEvents;
 import io.schism.nemesis.internal.event.NodeReports;
 import io.schism.nemesis.internal.network.LaggingNode;
 import io.schism.nemesis.internal.run.Nemesis;
@@ -76,6 +77,7 @@ final class FaultPlanning {
     private final Optional<Plan> explicitPlan;
     private final Scenarios scenarios;
     private final ReportedLeader reportedLeader = new ReportedLeader();
+    private final RequestedCompactions compactions = new RequestedCompactions();
     private final FaultSelection selection;
     private final boolean interactive;
     private final CrashPointRun sweep;
@@ -158,9 +160,17 @@ final class FaultPlanning {
                         .anyMatch(fault -> !fault.triggers().isEmpty())) {
             reportedLeader.follow(events);
         }
-        return offeredControls(environment, system, messages)
-                .add(NodeReports.class, new StreamedReports(environment, system, events))
-                .build();
+        Controls.Builder controls = offeredControls(environment, system, messages)
+                .add(NodeReports.class, new StreamedReports(environment, system, events));
+        if (configuration.selectedWorkload().compactsOnRequest(RunFacts.workload(configuration, system))) {
+            controls.add(CompactionEvents.Clients.class, compactions.control(environment.nodes(), events));
+        }
+        return controls.build();
+    }
+
+    /** Adds what the armed triggers wait for to the conditions that the run's coverage lacks. */
+    Set<String> withAwaited(Set<String> lacking) {
+        return compactions.addTo(lacking);
     }
 
     private Controls.Builder offeredControls(Environment environment, Database system, MessageControl messages) {
