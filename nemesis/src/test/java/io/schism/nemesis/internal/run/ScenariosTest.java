@@ -1,14 +1,13 @@
 package io.schism.nemesis.internal.run;
 
-import io.schism.nemesis.control.MessageControl;
-import io.schism.nemesis.control.Link;
-import java.util.Optional;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.schism.nemesis.catalog.FaultCatalog;
 import io.schism.nemesis.control.DiskControl.FileOperation;
 import io.schism.nemesis.control.DiskControl.FileOperation.Kind;
 import io.schism.nemesis.control.DiskControl.FileOperation.Phase;
+import io.schism.nemesis.control.Link;
+import io.schism.nemesis.control.MessageControl;
 import io.schism.nemesis.control.Node;
 import io.schism.nemesis.family.Controls;
 import io.schism.nemesis.family.EventSource.Subscription;
@@ -25,6 +24,7 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiConsumer;
@@ -112,8 +112,8 @@ class ScenariosTest {
             nemesis.start(new Plan(List.of(fault.delayedBy(fault.at().negated()))));
             while (!nemesis.await(Duration.ofMillis(5))) {
                 for (Node node : cluster.nodes()) {
-changeFiles(node);
-}
+                    changeFiles(node);
+                }
             }
             return nemesis.summary();
         }

@@ -1,12 +1,12 @@
 package io.schism.workloads.internal.store;
 
-import io.schism.checkers.replay.StoreRequest.Txn;
-import io.schism.checkers.replay.StoreRequest.Put;
-import io.schism.checkers.replay.StoreRequest.Delete;
 import io.schism.checkers.replay.Entry;
 import io.schism.checkers.replay.Replay;
 import io.schism.checkers.replay.StoreRequest;
 import io.schism.checkers.replay.StoreRequest.Changes;
+import io.schism.checkers.replay.StoreRequest.Delete;
+import io.schism.checkers.replay.StoreRequest.Put;
+import io.schism.checkers.replay.StoreRequest.Txn;
 import io.schism.checkers.replay.StoreResponse;
 import io.schism.checkers.replay.StoreResponse.AcquireResponse;
 import io.schism.checkers.replay.StoreResponse.GetResult;
