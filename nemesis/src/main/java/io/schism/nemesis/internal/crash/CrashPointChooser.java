@@ -5,6 +5,7 @@ import io.schism.nemesis.internal.crash.CrashPoint.Situation;
 import io.schism.nemesis.internal.crash.CrashPoint.Step;
 import io.schism.nemesis.internal.crash.CrashPointEntry.Outcome;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -32,6 +33,7 @@ final class CrashPointChooser {
     private final Set<CrashPoint> points = new LinkedHashSet<>();
     private final Set<Step> steps = new HashSet<>();
     private final Set<Step> hitSteps = new HashSet<>();
+    private final Set<CrashPoint> missed = new HashSet<>();
     private final Map<CrashPoint, Crash> precursors = new HashMap<>();
     private final Map<Crash, Integer> tries = new HashMap<>();
     private final Random random;
@@ -78,10 +80,13 @@ final class CrashPointChooser {
     synchronized void count(CrashPointEntry entry) {
         CrashPointEntry.Attempt attempt = entry.attempt();
         if (attempt != null) {
-            boolean missed = attempt.outcome() == Outcome.MISSED;
-            tries.merge(new Crash(entry.point(), attempt.mode()), missed ? MISS_WEIGHT : 1, Integer::sum);
-            if (!missed) {
+            boolean hit = attempt.outcome() != Outcome.MISSED;
+            tries.merge(new Crash(entry.point(), attempt.mode()), hit ? 1 : MISS_WEIGHT, Integer::sum);
+            if (hit) {
                 hitSteps.add(entry.point().step());
+                missed.remove(entry.point());
+            } else {
+                missed.add(entry.point());
             }
         }
     }
@@ -92,7 +97,7 @@ final class CrashPointChooser {
      */
     synchronized List<CrashPoint> points() {
         return points.stream()
-                .filter(point -> !points.contains(new CrashPoint(Situation.LOAD, point.step()))
+                .filter(point -> !occursUnderLoad(point.step())
                         || switch (point.situation()) {
                             case LOAD, RECOVERY -> true;
                             case COMPACTION, CATCH_UP -> point.step().operation() == Kind.SYNC;
@@ -118,21 +123,44 @@ final class CrashPointChooser {
                 .toList());
     }
 
-    /** Returns a crash at the earliest new step of a situation that takes no precursor and is not excluded. */
-    synchronized Optional<Crash> nextNew(Situation situation, List<Step> excluded) {
-        return points().stream()
-                .filter(point -> point.situation() == situation && isNew(point))
-                .filter(point -> !precursors.containsKey(point) && !excluded.contains(point.step()))
-                .findFirst()
-                .flatMap(point -> leastTried(List.of(point)));
+    /**
+     * Returns a crash at a step that a node is about to take in its recovery, if the step was never hit. A step that
+     * nodes also take under load qualifies only once it was missed there.
+     *
+     * @param last the crash from which the node recovers
+     * @param uncounted the attempts that {@link #count} has not seen yet
+     */
+    synchronized Optional<Crash> nextAfter(Crash last, Step step, Collection<Crash> uncounted) {
+        if (!steps.contains(step)
+                || hitSteps.contains(step)
+                || occursUnderLoad(step)
+                || uncounted.stream().anyMatch(crash -> crash.point().step().equals(step))) {
+            return Optional.empty();
+        }
+        CrashPoint resumed = new CrashPoint(Situation.CATCH_UP, step);
+        CrashPoint point = last.point().situation() == Situation.CATCH_UP && points.contains(resumed)
+                ? resumed
+                : new CrashPoint(Situation.RECOVERY, step);
+        if (points.add(point)) {
+            precursors.put(point, last);
+        }
+        // An operation that fails has no phase after it, so a step that was missed is tried before it takes effect.
+        return tries(point) == 0
+                ? leastTried(List.of(point))
+                : Optional.of(new Crash(point, CrashMode.KILL_BEFORE)).filter(crash -> tries(crash) <= MISS_WEIGHT);
     }
 
     /** Returns whether the point is untried, and its step was neither hit elsewhere nor is easier to hit under load. */
     private boolean isNew(CrashPoint point) {
         return tries(point) == 0
                 && !hitSteps.contains(point.step())
-                && (point.situation() == Situation.LOAD
-                        || !points.contains(new CrashPoint(Situation.LOAD, point.step())));
+                && (point.situation() == Situation.LOAD || !occursUnderLoad(point.step()));
+    }
+
+    /** Returns whether load provokes the step. One that was missed there, such as the growth of a file, needs more. */
+    private boolean occursUnderLoad(Step step) {
+        CrashPoint point = new CrashPoint(Situation.LOAD, step);
+        return points.contains(point) && !missed.contains(point);
     }
 
     /** Among equals, prefers new steps, then points that take one crash, then cheap situations, then renames. */

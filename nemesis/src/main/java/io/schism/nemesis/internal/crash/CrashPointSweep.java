@@ -27,6 +27,7 @@ import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
@@ -220,17 +221,17 @@ public final class CrashPointSweep {
             restartLeader();
         }
         Node node = victim(first.point().situation());
-        int fault = provoke(first.point().situation(), node, () -> arm(first, node));
+        int fault = provoke(first.point().situation(), node, () -> arm(first, node, Duration.ZERO));
         int down = keepDown(fault, first, node);
         if (precursor != null) {
-            fault = arm(crash, node);
+            fault = arm(crash, node, Duration.ZERO);
             faults.heal(down);
             awaitStep(fault, node);
             down = keepDown(fault, crash, node);
-        } else if (faults.fired(fault)) {
-            down = crashAgain(crash, node, down);
         }
-        faults.heal(down);
+        if (faults.fired(fault)) {
+            recover(crash, node, down);
+        }
         Outcome outcome = awaitRecovery() || healthy(node) ? Outcome.RECOVERED : Outcome.NOT_RECOVERED;
         pending.forEach((id, armed) -> {
             if (faults.verified(id) || !faults.stopped()) {
@@ -242,44 +243,42 @@ public final class CrashPointSweep {
             }
         });
         pending.clear();
-        faults.await(() -> false, SETTLE_TIME);
     }
 
     /**
-     * Crashes a node at new steps of a situation that it resumes when it restarts. This saves a recovery and a
-     * provocation for each.
+     * Restarts a crashed node, and crashes it again whenever it takes a new step before it has recovered. A restart is
+     * the dearest part of a crash, and this way each one ends in a hit.
      *
      * @param firstDown the fault that keeps the node down after the first crash
-     * @return the fault that keeps it down after the last
      */
-    private int crashAgain(Crash first, Node node, int firstDown) {
-        Situation situation = first.point().situation();
-        boolean resumes = situation == Situation.RECOVERY || situation == Situation.CATCH_UP;
+    private void recover(Crash first, Node node, int firstDown) {
         Crash last = first;
         int down = firstDown;
-        while (resumes && pending.size() < MAX_CRASHES_IN_A_ROW) {
-            Optional<Crash> next = chooser.nextNew(
-                    situation,
-                    pending.values().stream().map(crash -> crash.point().step()).toList());
-            if (next.isEmpty()) {
-                break;
+        while (true) {
+            int fault = restart(node, last, down);
+            if (fault == SweepFaults.NONE) {
+                return;
             }
-            observeRecovery(node, last);
-            last = next.get();
-            int fault = arm(last, node);
-            faults.heal(down);
+            last = Objects.requireNonNull(pending.get(fault));
             awaitStep(fault, node);
             down = keepDown(fault, last, node);
-            if (!faults.fired(fault)) {
-                if (situation == Situation.CATCH_UP) {
-                    // The node may have got past the step before its last crash, so this was no fair attempt.
-                    pending.remove(fault);
-                }
-                return down;
-            }
         }
-        observeRecovery(node, last);
-        return down;
+    }
+
+    /** Waits until the node has recovered from a crash, or the next is armed. Returns the fault of the latter. */
+    private int restart(Node node, Crash last, int down) {
+        observers.put(node, step -> chooser.passedAfter(last, step));
+        Ambush ambush = new Ambush(
+                step -> chooser.nextAfter(last, step, pending.values()), (crash, waited) -> arm(crash, node, waited));
+        Interest interest = new Interest(EnumSet.allOf(Kind.class), Set.of(Phase.BEFORE));
+        try (PerNode<Subscription> listener = PerNode.of(
+                observesFiles && pending.size() < MAX_CRASHES_IN_A_ROW ? List.of(node) : List.of(),
+                each -> controls.get(Control.DISKS).listen(each, interest, ambush))) {
+            faults.heal(down);
+            faults.await(() -> ambush.armed() || healthy(node));
+            faults.await(ambush::armed, SETTLE_TIME);
+            return ambush.end();
+        }
     }
 
     /** A leader that has sent a snapshot may keep its log for a while, so that the next follower would need none. */
@@ -289,12 +288,8 @@ public final class CrashPointSweep {
         awaitRecovery();
     }
 
-    private void observeRecovery(Node node, Crash crash) {
-        observers.put(node, step -> chooser.passedAfter(crash, step));
-    }
-
-    private int arm(Crash crash, Node node) {
-        int fault = faults.arm(crash, node);
+    private int arm(Crash crash, Node node, Duration watched) {
+        int fault = faults.arm(crash, node, watched);
         pending.put(fault, crash);
         return fault;
     }

@@ -73,16 +73,20 @@ final class SweepFaults {
         return nemesis.stopped();
     }
 
-    /** Arms a crash, and returns its fault without waiting for the node to take the step. */
-    int arm(Crash crash, Node node) {
+    /**
+     * Arms a crash, and returns its fault without waiting for the node to take the step.
+     *
+     * @param watched how long the caller has already watched for the step
+     */
+    int arm(Crash crash, Node node, Duration watched) {
         Step step = crash.point().step();
         Trigger trigger = trigger(crash, node);
         return switch (crash.mode().effect) {
-            case KILL -> request("kill@one", node, Map.of(), trigger);
+            case KILL -> request("kill@one", node, Map.of(), trigger, watched);
             case POWER ->
                 crash.mode().phase == Phase.BEFORE
-                        ? request("power@one", node, POWER, trigger)
-                        : armLatePower(node, trigger);
+                        ? request("power@one", node, POWER, trigger, watched)
+                        : armLatePower(node, trigger, watched);
             case IO_ERROR ->
                 request(
                         "disk:io-error",
@@ -94,16 +98,17 @@ final class SweepFaults {
                                 crash.mode().phase.id(),
                                 "path",
                                 step.pattern()),
-                        trigger);
+                        trigger,
+                        watched);
         };
     }
 
     /** Lets the operation return but no later sync, so that the node can act on what is not durable before the power fails. */
-    private int armLatePower(Node node, Trigger trigger) {
+    private int armLatePower(Node node, Trigger trigger, Duration watched) {
         Map<String, String> delayed = new TreeMap<>(trigger.conditions());
         delayed.put(Trigger.AFTER.name(), "200ms");
-        int power = request("power@one", node, POWER, new Trigger(trigger.event(), delayed));
-        stalls.put(power, request("disk:slow-fsync", node, Map.of("delay", "60s"), trigger));
+        int power = request("power@one", node, POWER, new Trigger(trigger.event(), delayed), watched);
+        stalls.put(power, request("disk:slow-fsync", node, Map.of("delay", "60s"), trigger, watched));
         return power;
     }
 
@@ -125,11 +130,11 @@ final class SweepFaults {
 
     /** Injects a fault that lasts until it is healed, and returns it when it has begun or was skipped. */
     int inject(String label, Node node) {
-        return awaitBegun(request(label, node, Map.of(), null));
+        return awaitBegun(request(label, node, Map.of(), null, Duration.ZERO));
     }
 
     int cutPower(Node node) {
-        return awaitBegun(request("power@one", node, POWER, null));
+        return awaitBegun(request("power@one", node, POWER, null, Duration.ZERO));
     }
 
     /** Injects an instantaneous fault, and returns it when it is over. */
@@ -158,12 +163,13 @@ final class SweepFaults {
         return fault;
     }
 
-    private int request(String label, Node node, Map<String, String> parameters, @Nullable Trigger trigger) {
+    private int request(
+            String label, Node node, Map<String, String> parameters, @Nullable Trigger trigger, Duration watched) {
         FaultLabel fault = FaultLabel.parse(label);
         Map<String, String> all = new TreeMap<>(parameters);
         all.put(PlannedFault.NODES.name(), node.name());
         try {
-            return nemesis.inject(fault.fault(), fault.variant(), all, Optional.ofNullable(trigger));
+            return nemesis.inject(fault.fault(), fault.variant(), all, Optional.ofNullable(trigger), watched);
         } catch (IllegalStateException e) {
             if (!stopped()) {
                 throw e;

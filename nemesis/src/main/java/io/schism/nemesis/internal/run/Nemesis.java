@@ -129,16 +129,25 @@ public final class Nemesis implements AutoCloseable {
     }
 
     /** Like {@link #inject(String, String, Map)}, but starts on a trigger, which is armed when this returns. */
+    public int inject(String family, String variantName, Map<String, String> parameters, Optional<Trigger> on) {
+        return inject(family, variantName, parameters, on, Duration.ZERO);
+    }
+
+    /**
+     * Like {@link #inject(String, String, Map, Optional)}, for a caller that holds the event already.
+     *
+     * @param watched how long the caller has watched for the event; a replay arms the trigger that much earlier
+     */
     public synchronized int inject(
-            String family, String variantName, Map<String, String> parameters, Optional<Trigger> on) {
+            String family, String variantName, Map<String, String> parameters, Optional<Trigger> on, Duration watched) {
         if (stopping.getCount() == 0) {
             throw new IllegalStateException("the run is ending, so no fault can be injected");
         }
         FaultVariant variant = catalog.variant(family, variantName);
         int id = lastId + 1;
         Duration hold = variant.instantaneous() ? Duration.ZERO : INDEFINITELY;
-        PlannedFault fault =
-                new PlannedFault(id, now(), hold, family, variantName, id, parameters, on, Optional.empty());
+        PlannedFault fault = new PlannedFault(
+                id, now().minus(watched), hold, family, variantName, id, parameters, on, Optional.empty());
         catalog.check(new Plan(List.of(fault)), controls);
         lastId = id;
         CountDownLatch release = new CountDownLatch(1);

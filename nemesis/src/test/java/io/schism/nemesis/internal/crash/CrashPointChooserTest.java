@@ -78,17 +78,32 @@ final class CrashPointChooserTest {
     }
 
     @Test
-    void continuesARecoveryOnlyWithItsOwnNewSteps() {
+    void continuesARecoveryOnlyWithStepsThatWereNeverHit() {
         CrashPointChooser chooser = new CrashPointChooser(new Random(1));
         chooser.passed(Situation.LOAD, APPEND);
-        chooser.passed(Situation.RECOVERY, APPEND);
-        chooser.passed(Situation.RECOVERY, PURGE);
+        Crash first = chooser.next().orElseThrow();
+        chooser.passedAfter(first, PURGE);
 
-        Crash crash = chooser.nextNew(Situation.RECOVERY, List.of()).orElseThrow();
-        chooser.passedAfter(crash, new Step(Kind.RENAME, "damaged"));
+        Crash second = chooser.nextAfter(first, PURGE, List.of()).orElseThrow();
 
-        assertThat(crash.point().step()).isEqualTo(PURGE);
-        assertThat(chooser.nextNew(Situation.RECOVERY, List.of(PURGE))).isEmpty();
+        assertThat(second.point()).isEqualTo(new CrashPoint(Situation.RECOVERY, PURGE));
+        assertThat(chooser.nextAfter(second, PURGE, List.of(second))).isEmpty();
+        chooser.count(new CrashPointEntry(second.point(), new Attempt(second.mode(), "n1", 1, Outcome.RECOVERED)));
+        assertThat(chooser.nextAfter(first, PURGE, List.of())).isEmpty();
+    }
+
+    @Test
+    void leavesAStepToTheLoadUntilItIsMissedThere() {
+        CrashPointChooser chooser = new CrashPointChooser(new Random(1));
+        chooser.passed(Situation.LOAD, APPEND);
+        chooser.passed(Situation.SNAPSHOT, APPEND);
+        Crash first = chooser.next().orElseThrow();
+
+        assertThat(chooser.points()).containsExactly(first.point());
+        assertThat(chooser.nextAfter(first, APPEND, List.of())).isEmpty();
+        chooser.count(new CrashPointEntry(first.point(), new Attempt(first.mode(), "n1", 1, Outcome.MISSED)));
+        assertThat(chooser.next().orElseThrow().point().situation()).isEqualTo(Situation.SNAPSHOT);
+        assertThat(chooser.nextAfter(first, APPEND, List.of())).isPresent();
     }
 
     @Test
