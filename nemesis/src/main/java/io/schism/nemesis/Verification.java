@@ -21,6 +21,12 @@ public record Verification(boolean verified, boolean idle, String message, Map<S
      */
     public static final String UNSYNCED_FOR = "unsyncedNanos";
 
+    /** The key under which a power failure records the paths of the files that lost data, as a list for each node. */
+    public static final String LOST_FILES = "lostFiles";
+
+    /** Like {@link #LOST_FILES}, for the directory changes that were undone, such as {@code rename of a.tmp to a}. */
+    public static final String UNDONE = "undone";
+
     /** Creates the result for a fault that is not idle. */
     public Verification(boolean verified, String message, Map<String, Object> measurements) {
         this(verified, false, message, measurements);

@@ -1,6 +1,7 @@
 package io.schism.results;
 
 import io.schism.checkers.history.FaultPeriod.Family;
+import io.schism.nemesis.Verification;
 import io.schism.nemesis.control.Link;
 import java.util.Collections;
 import java.util.LinkedHashMap;
@@ -114,6 +115,22 @@ public record FaultWindow(
             }
         }
         return false;
+    }
+
+    /** Returns the files of a node that lost data in this power failure, relative to its data directory. */
+    public List<String> lostFiles(String node) {
+        return measuredOn(node, Verification.LOST_FILES);
+    }
+
+    /** Returns the directory changes of a node that this power failure undid, such as {@code rename of a.tmp to a}. */
+    public List<String> undone(String node) {
+        return measuredOn(node, Verification.UNDONE);
+    }
+
+    private List<String> measuredOn(String node, String key) {
+        return measures.get(key) instanceof Map<?, ?> byNode && byNode.get(node) instanceof List<?> items
+                ? items.stream().map(String::valueOf).toList()
+                : List.of();
     }
 
     /** Returns whether the fault suspends its nodes, so that they resume with their state intact. */

@@ -128,8 +128,16 @@ record PowerFailure(List<Node> nodes, Duration stall, double undoneShare, DiskCo
     }
 
     private Verification verify(Map<Node, Loss> lost, long stalledSince) {
-        Map<String, Long> measurements = new LinkedHashMap<>();
-        lost.forEach((node, loss) -> measurements.put(node.name(), loss.bytes()));
+        Map<String, Object> measurements = new LinkedHashMap<>();
+        Map<String, List<String>> lostFiles = new LinkedHashMap<>();
+        Map<String, List<String>> undone = new LinkedHashMap<>();
+        lost.forEach((node, loss) -> {
+            measurements.put(node.name(), loss.bytes());
+            lostFiles.put(node.name(), List.copyOf(loss.files().keySet()));
+            undone.put(node.name(), loss.undone());
+        });
+        measurements.put(Verification.LOST_FILES, lostFiles);
+        measurements.put(Verification.UNDONE, undone);
         measurements.put(Verification.UNSYNCED_FOR, System.nanoTime() - stalledSince);
         String summary = lost.entrySet().stream()
                 .map(entry ->
