@@ -134,11 +134,12 @@ public record RunInfo(
 
     /**
      * Returns whether each client is pinned to one node, so that responses can be attributed to nodes. jetcd clients
-     * are not: they use all members round-robin.
+     * are not: they use all members round-robin. Nor are those of {@code pipeline}, which send everything to the leader.
      */
     public boolean hasPinnedClients() {
         return concurrency > 0
                 && !nodes.isEmpty()
+                && !workload.equals("pipeline")
                 && !(configuration.get("set") instanceof Map<?, ?> set
                         && String.valueOf(set.get("client")).startsWith("jetcd"));
     }

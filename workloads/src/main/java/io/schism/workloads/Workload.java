@@ -77,11 +77,19 @@ public interface Workload {
     }
 
     /**
-     * Returns whether the workload tests a client library rather than the store. If so, {@code --faults targeted}
-     * chooses scenarios that break and stall the clients' connections.
+     * Returns whether the workload tests a client library rather than the store. If so, targeted runs keep the
+     * servers' timeouts, because those of the library would not shrink with them.
      */
     default boolean testsClients() {
         return false;
+    }
+
+    /**
+     * Returns the name of the built-in scenarios of {@code --faults targeted}. By default that is {@code cluster}, or for
+     * a client library {@code clients}, which break and stall the clients' connections.
+     */
+    default String scenarios() {
+        return testsClients() ? "clients" : "cluster";
     }
 
     /**

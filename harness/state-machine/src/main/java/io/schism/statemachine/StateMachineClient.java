@@ -11,6 +11,7 @@ import io.schism.checkers.replay.StoreResponse;
 import io.schism.checkers.replay.StoreResponse.WatchResponse;
 import io.schism.workloads.client.KeyValue;
 import io.schism.workloads.client.Locks;
+import io.schism.workloads.client.Pipeline;
 import io.schism.workloads.client.Replica;
 import io.schism.workloads.client.RevisionedKeyValue;
 import io.schism.workloads.client.RevisionedStore;
@@ -24,11 +25,13 @@ import io.schism.workloads.client.Transactions;
 import io.schism.workloads.client.WatchableStore;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -52,7 +55,7 @@ public final class StateMachineClient implements Session {
     private static final Duration WATCH_POLL_INTERVAL = Duration.ofMillis(10);
 
     private final Transport transport;
-    private final List<Object> capabilities;
+    private final List<Object> capabilities = new ArrayList<>();
 
     /**
      * Creates a session that owns the transport and closes it.
@@ -72,7 +75,10 @@ public final class StateMachineClient implements Session {
         this.transport = Objects.requireNonNull(transport, "transport");
         RevisionedStore store = new Store(transport);
         RevisionedKeyValue keys = new RevisionedKeyValue(store);
-        this.capabilities = List.of(keys, new Locks(keys), store, replica);
+        capabilities.addAll(List.of(keys, new Locks(keys), store, replica));
+        if (transport instanceof PipelinedTransport pipelined) {
+            capabilities.add(new StorePipeline(pipelined));
+        }
     }
 
     @Override
@@ -102,14 +108,18 @@ public final class StateMachineClient implements Session {
 
         @Override
         public StoreResponse execute(StoreRequest request) {
+            requireSupported(request);
+            boolean serializable = request instanceof Get get && get.serializable();
+            return send(serializable ? Route.LOCAL : request.readOnly() ? Route.READ : Route.WRITE, request);
+        }
+
+        private static void requireSupported(StoreRequest request) {
             if (!isSupported(request, true)) {
                 throw new StoreException(
                         Kind.INVALID_REQUEST,
                         "the state machine does not support " + request.f() + " " + request.json(),
                         null);
             }
-            boolean serializable = request instanceof Get get && get.serializable();
-            return send(serializable ? Route.LOCAL : request.readOnly() ? Route.READ : Route.WRITE, request);
         }
 
         private StoreResponse send(Route route, StoreRequest request) {
@@ -159,6 +169,15 @@ public final class StateMachineClient implements Session {
                     // Polling holds no resources.
                 }
             };
+        }
+    }
+
+    private record StorePipeline(PipelinedTransport transport) implements Pipeline {
+        @Override
+        public Supplier<StoreResponse> send(StoreRequest request) {
+            Store.requireSupported(request);
+            Supplier<byte[]> response = transport.submit(Messages.request(Route.WRITE, request.f(), request.json()));
+            return () -> StoreResponse.of(request, Messages.result(response.get()));
         }
     }
 

@@ -7,7 +7,8 @@ import java.io.IOException;
 @FunctionalInterface
 public interface Transport extends AutoCloseable {
     /**
-     * Sends a request once and returns the node's response. Must not retry, because a write could be applied twice.
+     * Sends a request once and returns the node's response. Must not retry, unless the nodes detect duplicates,
+     * because a write could be applied twice.
      *
      * @throws StoreException with {@link StoreException.Kind#NOT_SENT} if the request certainly never reached the node,
      *     and with {@link StoreException.Kind#TIMEOUT} if the call timeout passed

@@ -10,6 +10,7 @@ import io.schism.workloads.internal.ids.UniqueIdsWorkload;
 import io.schism.workloads.internal.lease.LeaseWorkload;
 import io.schism.workloads.internal.lock.LockWorkload;
 import io.schism.workloads.internal.lock.TimedLockWorkload;
+import io.schism.workloads.internal.pipeline.PipelineWorkload;
 import io.schism.workloads.internal.queue.QueueWorkload;
 import io.schism.workloads.internal.register.RegisterWorkload;
 import io.schism.workloads.internal.saga.SagaWorkload;
@@ -50,7 +51,8 @@ public final class Workloads {
             MixWorkload.kubernetes(),
             new ElectionWorkload(),
             new DiscoveryWorkload(),
-            new ApplicationWorkload());
+            new ApplicationWorkload(),
+            new PipelineWorkload());
 
     private Workloads() {}
 

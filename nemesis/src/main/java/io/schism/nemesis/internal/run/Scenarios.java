@@ -31,9 +31,9 @@ public record Scenarios(List<FaultScenario> all) {
                 .toList());
     }
 
-    /** Returns the scenarios that test the retries, streams and timers of a client library. */
-    public static Scenarios forClients(FaultCatalog catalog) {
-        return new Scenarios(read(builtIn("clients"), catalog));
+    /** Returns the built-in scenarios with a name: {@code cluster}, or {@code clients} or {@code pipeline} for a client library. */
+    public static Scenarios named(String name, FaultCatalog catalog) {
+        return name.equals("cluster") ? forCluster(catalog) : new Scenarios(read(builtIn(name), catalog));
     }
 
     /**

@@ -224,7 +224,7 @@ class ScenarioSchedulerTest {
     @Test
     void runsEveryClientScenarioInTheFirstRoundForAClientLibrary() {
         List<PlannedFault> round =
-                round(forClients(), Scenarios.forClients(catalog).all().size());
+                round(forClients(), Scenarios.named("clients", catalog).all().size());
 
         catalog.check(new Plan(round), cluster.allControls());
         assertThat(round)
@@ -277,7 +277,7 @@ class ScenarioSchedulerTest {
 
     private ScenarioScheduler forClients() {
         return new ScenarioScheduler(
-                Scenarios.forClients(catalog), catalog, cluster.allControls(), timing(RUN, 1000), 1);
+                Scenarios.named("clients", catalog), catalog, cluster.allControls(), timing(RUN, 1000), 1);
     }
 
     private ScenarioScheduler scheduler(Controls controls, Duration timeLimit, long seed) {

@@ -141,9 +141,7 @@ final class FaultPlanning {
         if (configuration.scenarios().isPresent()) {
             return Scenarios.read(configuration.scenarios().get(), catalog);
         }
-        return configuration.selectedWorkload().testsClients()
-                ? Scenarios.forClients(catalog)
-                : Scenarios.forCluster(catalog);
+        return Scenarios.named(configuration.selectedWorkload().scenarios(), catalog);
     }
 
     /** Returns the controls that the environment and the system offer to faults. */
