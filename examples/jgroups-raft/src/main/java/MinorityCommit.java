@@ -17,6 +17,7 @@ final class MinorityCommit implements Symptom {
     /** The anomalies that the store workload reports when two histories use the same revisions. */
     private static final Set<String> ANOMALIES = Set.of(
             "lost-write",
+            "missed-events",
             "missing-event",
             "replicas-diverged",
             "revision-used-twice",
