@@ -3,6 +3,7 @@ package io.schism.api.system;
 import io.schism.api.environment.Launcher;
 import io.schism.workloads.client.Session;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
@@ -86,10 +87,10 @@ public interface Database extends Launcher {
     Set<Class<?>> capabilities();
 
     /**
-     * Returns the option that reduces the {@link #capabilities}, such as {@code --set client=old}, so that the error
-     * for an unsupported workload can name it. Empty by default.
+     * Returns the option that removes some capabilities from the {@link #capabilities}, such as {@code --set client=old},
+     * so that the error for an unsupported workload can name it. Empty by default.
      */
-    default Optional<String> capabilitiesLimitedBy() {
+    default Optional<String> capabilitiesLimitedBy(List<Class<?>> missing) {
         return Optional.empty();
     }
 

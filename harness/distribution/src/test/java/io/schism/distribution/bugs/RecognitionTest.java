@@ -320,6 +320,7 @@ class RecognitionTest extends RecognitionFixture {
                 .extracting(Baseline.Entry::id)
                 .containsExactlyInAnyOrder(
                         "ratis-linearizable-reads",
+                        "ratis-unsynced-snapshot",
                         "ratis-stuck-after-snapshot",
                         "ratis-stuck-first-leader",
                         "ratis-unwritten-acks",
@@ -327,6 +328,7 @@ class RecognitionTest extends RecognitionFixture {
                         "ratis-unsynced-term",
                         "ratis-forgotten-vote",
                         "etcd-unsynced-recovery",
+                        "etcd-skipped-snapshot",
                         "etcd-stale-linearizable-reads",
                         "etcd-renewed-leases",
                         "etcd-leases-after-partition",

@@ -70,6 +70,11 @@ final class BugPage {
                 Apache Ratis 3.3.0. A server renames `raft-meta` into place without syncing its directory, so a power failure can undo its term and vote, and a term can get two leaders.
                 `term-decreased`, `vote-changed` and `two-leaders` count as this bug only if the server that gave the later of the two responses lost power between them.
 
+                ## ratis-unsynced-snapshot
+
+                Apache Ratis 3.3.0. A follower does not sync a snapshot that it installs, and cannot start once a power failure has emptied the file. See [the report](../found/ratis-unsynced-snapshot.md).
+                A stuck server counts as this bug only if a power failure took data from its newest snapshot.
+
                 ## ratis-stuck-after-snapshot
 
                 Apache Ratis 3.3.0. A follower installs a snapshot and never applies another entry. [The report](../found/ratis-snapshot-while-writing.md) withholds the reproduction.

@@ -88,14 +88,15 @@ final class RunFacts {
 
     /** Throws an {@link IllegalArgumentException} if the system lacks a capability that the workload needs. */
     static void requireCapabilities(Workload workload, Database system) {
-        String missingCapabilities = workload.requiredCapabilities().stream()
+        List<Class<?>> missing = workload.requiredCapabilities().stream()
                 .filter(capability -> !system.capabilities().contains(capability))
-                .map(Class::getSimpleName)
-                .collect(Collectors.joining(" and "));
-        if (!missingCapabilities.isEmpty()) {
+                .toList();
+        if (!missing.isEmpty()) {
+            String missingCapabilities =
+                    missing.stream().map(Class::getSimpleName).collect(Collectors.joining(" and "));
             throw new IllegalArgumentException("workload (" + workload.name() + ") requires " + missingCapabilities
                     + ", which "
-                    + system.capabilitiesLimitedBy()
+                    + system.capabilitiesLimitedBy(missing)
                             .map(option -> option + " does not support; change that option or choose another")
                             .orElse(system.name() + " does not support; choose another --system or")
                     + " --workload");

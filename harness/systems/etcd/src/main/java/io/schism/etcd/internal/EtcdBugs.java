@@ -46,6 +46,8 @@ final class EtcdBugs {
             + WITHOUT_FAST_RENEWAL + " --faults pause@";
     private static final String LATE_STATE =
             ETCD + "--binary 3.7 --workload lease --call-timeout 3s" + " --plan builtin:slow-db-fsync --time-limit 34s";
+    private static final String LAGGING =
+            ETCD + "--binary 3.7 --set snapshot-threshold=100 --set catch-up-entries=100 --rate 300 --time-limit 12s";
 
     static final List<KnownBug> ALL = List.of(
             entry("etcd-serializable-reads", "etcd 3.4.23, serializable reads", "partition, pause")
@@ -217,6 +219,15 @@ final class EtcdBugs {
                     .reproduction(STRICT + " --plan builtin:restart-while-syncing")
                     .control(STRICT + " --plan builtin:restart-after-syncing")
                     .reproduced(2, 2, 27),
+            entry("etcd-skipped-snapshot", "etcd 3.7.5, snapshot installation", "power failure of a follower")
+                    .breaks("replica consistency", """
+                            A member renames a received snapshot over its database without syncing the directory, and \
+                            stores the new consistent index in the old file. If a power failure undoes the rename, the \
+                            member takes its old data to be current. The control run kills the member instead""")
+                    .recognizedBy(Signature.of(new SkippedSnapshot(), Map.of()).seenIn("3.7"))
+                    .reproduction(LAGGING + " --plan builtin:power-failure-after-snapshot")
+                    .control(LAGGING + " --plan builtin:kill-after-snapshot")
+                    .reproduced(2, 2, 20),
             entry("etcd-unsafe-no-fsync", "etcd 3.4.23, --unsafe-no-fsync", "power failure of all nodes")
                     .documented()
                     .requires(onPath("3.4.23"))

@@ -522,7 +522,7 @@ final class EtcdSystem
     }
 
     @Override
-    public Optional<String> capabilitiesLimitedBy() {
+    public Optional<String> capabilitiesLimitedBy(List<Class<?>> missing) {
         return apiServer
                 .map(any -> "--set api-server")
                 .or(() -> jetcd.map(any -> "--set client=" + settings.get(EtcdSettings.CLIENT)));

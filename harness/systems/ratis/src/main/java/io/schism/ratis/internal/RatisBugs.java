@@ -38,6 +38,8 @@ final class RatisBugs {
     private static final String SLOW_LOG = "--system ratis --nodes 5 --set read=logged --set heartbeat=200ms"
             + " --set election-timeout=1500ms --rate 6 --concurrency 8n --time-limit 45s"
             + " --plan builtin:slow-fsync-then-partition-leader";
+    private static final String FAILOVERS = "--time-limit 40s --plan builtin:kill-leaders-with-writes-in-flight";
+    private static final String RAFT_CLIENT = "--system ratis --nodes 3 --set client=ratis";
 
     static final List<KnownBug> ALL = List.of(
             entry("ratis-default-reads", "Apache Ratis 3.3.0, default reads", LEADER_DROP_INBOUND)
@@ -80,6 +82,27 @@ final class RatisBugs {
                     .reproduction(SLOW_LOG + " --set append=composed")
                     .control(SLOW_LOG)
                     .reproduced(3, 3, 87),
+            entry("ratis-retry-applied-twice", "Apache Ratis 3.3.0, RaftClient", "lost responses, restart of all nodes")
+                    .breaks("at-most-once writes", """
+                            A server fills its retry cache as it applies the log, and a snapshot does not contain the \
+                            cache. A leader that has restarted from a snapshot therefore takes the retry of a \
+                            committed write for a new one. The control run takes no snapshot before the restart""")
+                    .recognizedBy(Signature.of(RetriedWrites.APPLIED_TWICE, Map.of("client", "ratis"))
+                            .seenIn("3.3.0"))
+                    .reproduction(RAFT_CLIENT + " --time-limit 13s --plan builtin:restart-from-snapshots")
+                    .control(RAFT_CLIENT + " --time-limit 13s --plan builtin:restart-from-logs")
+                    .reproduced(3, 3, 30),
+            entry("ratis-reordered-writes", "Apache Ratis 3.3.0, RaftClient", "crash of the leader")
+                    .breaks("order of asynchronous writes", """
+                            A new leader answers a client's first retry from its retry cache, so the client resends \
+                            all pending writes. The leader rejects some because it is not ready, becomes ready, and \
+                            accepts the rest; the rejected ones are retried behind them. The control run has the same \
+                            faults, but each client waits for one write before it sends the next""")
+                    .recognizedBy(Signature.of(RetriedWrites.REORDERED, Map.of("client", "ratis"))
+                            .seenIn("3.3.0"))
+                    .reproduction(RAFT_CLIENT + " " + FAILOVERS)
+                    .control(RAFT_CLIENT + " --workload append --set read=logged --rate 100 " + FAILOVERS)
+                    .reproduced(3, 3, 30),
             entry("ratis-lease-reads", "Apache Ratis 3.3.0, leader lease", "pause, partition, clock skew")
                     .breaks("linearizable lease reads", """
                             No run has violated this guarantee so far. Ratis measures the lease on the monotonic \
@@ -94,6 +117,10 @@ final class RatisBugs {
 
     /** The bugs that disable a server. They are recognized, but their reproductions are withheld. */
     static final List<KnownBugs.Recognizable> STUCK_SERVERS = List.of(
+            new KnownBugs.Recognizable(
+                    "ratis-unsynced-snapshot",
+                    Signature.of(StuckServer.LOST_SNAPSHOT, Map.of()).seenIn("3.3.0"),
+                    "give the group an empty member in place of that server"),
             new KnownBugs.Recognizable(
                     "ratis-stuck-after-snapshot",
                     Signature.of(StuckServer.AFTER_SNAPSHOT, Map.of()).seenIn("3.3.0"),

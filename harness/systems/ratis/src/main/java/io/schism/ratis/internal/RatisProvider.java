@@ -15,6 +15,9 @@ import io.schism.nemesis.schedule.Parameter;
 import io.schism.results.NodeEvent;
 import io.schism.results.logs.LogFormat;
 import io.schism.results.logs.LogLine;
+import io.schism.workloads.Workload;
+import io.schism.workloads.internal.pipeline.PipelineWorkload;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -136,6 +139,26 @@ public final class RatisProvider
     @Override
     public Optional<NodeEvent.Kind> event(String line) {
         return line.contains(SNAPSHOT_INSTALLED) ? Optional.of(NodeEvent.Kind.SNAPSHOT_INSTALLED) : Optional.empty();
+    }
+
+    @Override
+    public Optional<String> defaultWorkload(Map<String, String> settings) {
+        return usesLibrary(settings) ? Optional.of(PipelineWorkload.NAME) : Optional.empty();
+    }
+
+    /** Uses three nodes to test the client, because they restart sooner than five. */
+    @Override
+    public int defaultNodeCount(Workload workload) {
+        return workload.testsClients() ? 3 : defaultNodeCount();
+    }
+
+    @Override
+    public Duration defaultCallTimeout(Workload workload, Map<String, String> settings) {
+        return usesLibrary(settings) ? LibraryTransport.CALL_TIMEOUT : workload.defaultCallTimeout();
+    }
+
+    private static boolean usesLibrary(Map<String, String> settings) {
+        return RatisSettings.of(settings).get(RatisSettings.CLIENT) == RatisSettings.ClientMode.RATIS;
     }
 
     /** Makes snapshots frequent, and with them log rolls and purges. */

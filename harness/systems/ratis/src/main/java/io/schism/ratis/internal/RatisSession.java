@@ -1,20 +1,26 @@
 package io.schism.ratis.internal;
 
+import io.schism.api.system.ClientContext;
 import io.schism.grpc.internal.PinnedChannel;
 import io.schism.ratis.internal.store.NodeReport;
 import io.schism.statemachine.Route;
 import io.schism.statemachine.StateMachineClient;
 import io.schism.statemachine.Transport;
+import io.schism.workloads.client.Pipeline;
 import io.schism.workloads.client.Replica;
 import io.schism.workloads.client.Session;
 import io.schism.workloads.client.StoreException;
 import io.schism.workloads.client.StoreException.Kind;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Creates client sessions for a node of the Ratis store. */
 final class RatisSession {
     static final Set<Class<?>> CAPABILITIES = StateMachineClient.CAPABILITIES;
+    static final Set<Class<?>> LIBRARY_CAPABILITIES =
+            Stream.concat(CAPABILITIES.stream(), Stream.of(Pipeline.class)).collect(Collectors.toUnmodifiableSet());
 
     private RatisSession() {}
 
@@ -25,6 +31,11 @@ final class RatisSession {
      */
     static Session create(PinnedChannel channel, boolean retryWrites) {
         return new StateMachineClient(new RatisTransport(channel, retryWrites), new RatisReplica(channel));
+    }
+
+    /** Returns a session whose writes go through Ratis' own client. It owns the channel and closes it. */
+    static Session withLibrary(ClientContext context, PinnedChannel channel) {
+        return new StateMachineClient(new LibraryTransport(context, channel), new RatisReplica(channel));
     }
 
     private record RatisTransport(PinnedChannel channel, boolean retryWrites) implements Transport {

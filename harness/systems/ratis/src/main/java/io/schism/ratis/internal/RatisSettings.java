@@ -56,7 +56,8 @@ final class RatisSettings {
             "client",
             ClientMode.PINNED,
             "With `retrying`, a client retries a write once after a timeout, as many clients do. This is a deliberate"
-                    + " client bug: the first attempt may have been applied.");
+                    + " client bug: the first attempt may have been applied. With `ratis`, writes go through Ratis'"
+                    + " own `RaftClient`, which finds the leader, retries and pipelines.");
 
     static final List<Parameter<?>> ALL = List.of(
             READ,
@@ -89,7 +90,8 @@ final class RatisSettings {
 
     enum ClientMode {
         PINNED,
-        RETRYING
+        RETRYING,
+        RATIS
     }
 
     /**

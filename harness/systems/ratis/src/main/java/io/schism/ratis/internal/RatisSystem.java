@@ -31,6 +31,7 @@ import io.schism.nemesis.control.SnapshotControl;
 import io.schism.process.internal.JvmOptions;
 import io.schism.ratis.internal.RatisSettings.Append;
 import io.schism.ratis.internal.RatisSettings.Bootstrap;
+import io.schism.ratis.internal.RatisSettings.ClientMode;
 import io.schism.ratis.internal.RatisSettings.Flush;
 import io.schism.ratis.internal.node.NodeOptions;
 import io.schism.ratis.internal.node.RatisNode;
@@ -167,7 +168,8 @@ final class RatisSystem
                 settings.get(RatisSettings.FLUSH) == Flush.UNSAFE,
                 joining.contains(site.node()),
                 settings.get(RatisSettings.BOOTSTRAP) == Bootstrap.COMMON,
-                settings.get(RatisSettings.APPEND) == Append.COMPOSED);
+                settings.get(RatisSettings.APPEND) == Append.COMPOSED,
+                usesLibrary());
         List<String> command = new ArrayList<>(JAVA_COMMAND);
         command.addAll(options.arguments());
         // Pass the class path in the environment; it would make the command line too long for the process table.
@@ -274,14 +276,26 @@ final class RatisSystem
 
     @Override
     public Set<Class<?>> capabilities() {
-        return RatisSession.CAPABILITIES;
+        return usesLibrary() ? RatisSession.LIBRARY_CAPABILITIES : RatisSession.CAPABILITIES;
+    }
+
+    @Override
+    public Optional<String> capabilitiesLimitedBy(List<Class<?>> missing) {
+        return RatisSession.LIBRARY_CAPABILITIES.containsAll(missing)
+                ? Optional.of("--set client=" + settings.text(RatisSettings.CLIENT))
+                : Optional.empty();
     }
 
     @Override
     public Session connect(ClientContext context) {
-        return RatisSession.create(
-                PinnedChannel.open(context.address(), context.timeout(), PinnedChannel::transportError),
-                settings.get(RatisSettings.CLIENT) == RatisSettings.ClientMode.RETRYING);
+        PinnedChannel channel = PinnedChannel.open(context.address(), context.timeout(), PinnedChannel::transportError);
+        return usesLibrary()
+                ? RatisSession.withLibrary(context, channel)
+                : RatisSession.create(channel, settings.get(RatisSettings.CLIENT) == ClientMode.RETRYING);
+    }
+
+    private boolean usesLibrary() {
+        return settings.get(RatisSettings.CLIENT) == ClientMode.RATIS;
     }
 
     /** Finds the node that a majority reports as leader. Only the leader accepts admin changes. */

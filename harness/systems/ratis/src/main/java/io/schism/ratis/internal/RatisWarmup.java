@@ -91,7 +91,8 @@ public final class RatisWarmup implements Warmup {
                     /* unsafeFlush= */ false,
                     /* joining= */ false,
                     /* commonBootstrap= */ true,
-                    /* composedAppend= */ false);
+                    /* composedAppend= */ false,
+                    /* raftClients= */ false);
         }
     }
 }

@@ -13,12 +13,15 @@ import java.util.regex.Pattern;
 
 /** The ways in which a single server of Ratis is known to stop applying entries while the others go on. */
 enum StuckServer implements Symptom {
-    /** The server installed a snapshot and applied nothing after it. */
+    /** A power failure took the contents of a snapshot that the server had installed, and it applied nothing after it. */
+    LOST_SNAPSHOT,
+    /** The server installed a snapshot, kept it, and applied nothing after it. */
     AFTER_SNAPSHOT,
     /** The group's first leader applied no more than the first entry. */
     FIRST_LEADER;
 
     private static final Pattern SNAPSHOT_INDEX = Pattern.compile("entire snapshot-(\\d{1,18})");
+    private static final Pattern SNAPSHOT_FILE = Pattern.compile("[^/]+/sm/snapshot\\.\\d+_(\\d{1,18})");
 
     @Override
     public boolean resembles(Violation violation) {
@@ -31,8 +34,11 @@ enum StuckServer implements Symptom {
         }
         long applied = details.appliedIndex().get();
         Matcher snapshot = SNAPSHOT_INDEX.matcher(details.lastSnapshot().orElse(""));
+        long installed = snapshot.find() ? Long.parseLong(snapshot.group(1)) : -1;
+        boolean lost = lostSnapshot(violation, details, Math.max(applied, installed));
         return switch (this) {
-            case AFTER_SNAPSHOT -> snapshot.find() && applied <= Long.parseLong(snapshot.group(1));
+            case LOST_SNAPSHOT -> lost;
+            case AFTER_SNAPSHOT -> !lost && installed >= 0 && applied <= installed;
             case FIRST_LEADER ->
                 applied <= 0
                         && violation.run().roles().stream()
@@ -41,5 +47,16 @@ enum StuckServer implements Symptom {
                                 .filter(first -> List.of(first.node()).equals(details.nodes()))
                                 .isPresent();
         };
+    }
+
+    /** The state machine syncs its own snapshots, so only an installed one can lose data. */
+    private static boolean lostSnapshot(Violation violation, Incident.Details details, long reached) {
+        String node = details.nodes().size() == 1 ? details.nodes().get(0) : "";
+        return violation.run().faults().stream()
+                .filter(fault -> fault.start() <= details.timeNanos())
+                .filter(fault -> fault.undone(node).stream().noneMatch(change -> change.endsWith("/sm")))
+                .flatMap(fault -> fault.lostFiles(node).stream())
+                .map(SNAPSHOT_FILE::matcher)
+                .anyMatch(file -> file.matches() && Long.parseLong(file.group(1)) >= reached);
     }
 }

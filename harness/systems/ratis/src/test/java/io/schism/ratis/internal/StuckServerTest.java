@@ -6,6 +6,8 @@ import io.schism.api.bugs.Violation;
 import io.schism.checkers.Evidence;
 import io.schism.checkers.SystemFailure;
 import io.schism.checkers.history.History;
+import io.schism.nemesis.Verification;
+import io.schism.results.FaultWindow;
 import io.schism.results.Incident;
 import io.schism.results.RoleChange;
 import io.schism.results.RunInfo;
@@ -28,6 +30,34 @@ class StuckServerTest {
     })
     void explainsOnlyAServerThatStoppedAtTheKnownPoint(
             StuckServer symptom, String node, long applied, String snapshot, boolean expected) {
+        assertThat(symptom.resembles(stall(node, applied, snapshot, List.of()))).isEqualTo(expected);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "n2, g/sm/snapshot.1_40, none, 30, true",
+        "n2, g/sm/snapshot.1_20, none, 30, false",
+        "n2, g/sm/snapshot.1_40, none, 41, false",
+        "n2, g/sm/snapshot.1_40, rename of g/tmp/snapshot-1 to g/sm, 30, false",
+        "n2, g/current/log_inprogress_41, none, 30, false",
+        "n3, g/sm/snapshot.1_40, none, 30, false"
+    })
+    void blamesAPowerFailureOnlyIfItDamagedTheNewestSnapshot(
+            String node, String file, String undone, long applied, boolean expected) {
+        Map<String, Object> loss = Map.of(
+                Verification.LOST_FILES,
+                Map.of(node, List.of(file)),
+                Verification.UNDONE,
+                Map.of(node, List.of(undone)));
+        FaultWindow power = new FaultWindow(
+                1, "power", "one", "", List.of(node), null, 5L, 6L, true, "", "", null, List.of(), List.of(), loss);
+        Violation violation = stall("n2", applied, "snapshot-40", List.of(power));
+
+        assertThat(StuckServer.LOST_SNAPSHOT.resembles(violation)).isEqualTo(expected);
+        assertThat(StuckServer.AFTER_SNAPSHOT.resembles(violation)).isEqualTo(!expected && applied <= 40);
+    }
+
+    private static Violation stall(String node, long applied, String snapshot, List<FaultWindow> faults) {
         Incident.NodeFacts facts = new Incident.NodeFacts(null, applied, "successfully install the entire " + snapshot);
         Evidence stall = new Incident.Failed(
                         9, SystemFailure.NO_PROGRESS, "node not ready", List.of(node), "", facts, List.of())
@@ -47,8 +77,7 @@ class StuckServerTest {
         List<RoleChange> roles = List.of(
                 new RoleChange("n1", 0, 0, RoleChange.Role.LEADER, 1),
                 new RoleChange("n2", 1, 1, RoleChange.Role.LEADER, 2));
-        RunRecord run = new RunRecord(info, History.of(List.of()), List.of(), null, List.of(), roles);
-
-        assertThat(symptom.resembles(new Violation(run, stall))).isEqualTo(expected);
+        RunRecord run = new RunRecord(info, History.of(List.of()), faults, null, List.of(), roles);
+        return new Violation(run, stall);
     }
 }

@@ -52,13 +52,14 @@ final class LocalServer {
     private final RaftServer server;
     private final ReplicatedStore stateMachine;
     private final ReadMode read;
-    private final ClientId client = ClientId.randomId();
+    private final ClientId client;
     private final AtomicLong callIds = new AtomicLong();
 
     LocalServer(RaftServer server, ReplicatedStore stateMachine, ReadMode read) {
         this.server = server;
         this.stateMachine = stateMachine;
         this.read = read;
+        this.client = stateMachine.localClient();
     }
 
     RaftPeerId id() {

@@ -29,6 +29,7 @@ import java.util.OptionalInt;
  * @param joining whether an empty node waits to be added to an existing cluster instead of bootstrapping a new one
  * @param commonBootstrap whether all empty nodes start from the same initial snapshot; see {@link ReplicatedStore}
  * @param composedAppend whether a follower chains its appends, the Ratis default; see {@link RatisConfiguration}
+ * @param raftClients whether the client port also serves Ratis' {@code RaftClient}
  */
 public record NodeOptions(
         String name,
@@ -47,7 +48,8 @@ public record NodeOptions(
         boolean unsafeFlush,
         boolean joining,
         boolean commonBootstrap,
-        boolean composedAppend) {
+        boolean composedAppend,
+        boolean raftClients) {
     /**
      * Name of the backup file in the data directory from which an empty node restores its state, if it exists. The
      * format is that of {@code KeyValueStore.save}.
@@ -96,6 +98,7 @@ public record NodeOptions(
         arguments.add("joining=" + joining);
         arguments.add("common-beginning=" + commonBootstrap);
         arguments.add("composed-append=" + composedAppend);
+        arguments.add("raft-clients=" + raftClients);
         return arguments;
     }
 
@@ -134,7 +137,8 @@ public record NodeOptions(
                 Boolean.parseBoolean(required(values, "unsafe-flush")),
                 Boolean.parseBoolean(required(values, "joining")),
                 Boolean.parseBoolean(required(values, "common-beginning")),
-                Boolean.parseBoolean(required(values, "composed-append")));
+                Boolean.parseBoolean(required(values, "composed-append")),
+                Boolean.parseBoolean(required(values, "raft-clients")));
     }
 
     private static String required(Map<String, String> values, String name) {

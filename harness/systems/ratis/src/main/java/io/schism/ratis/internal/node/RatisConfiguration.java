@@ -15,8 +15,10 @@ import org.apache.ratis.util.SizeInBytes;
 import org.apache.ratis.util.TimeDuration;
 
 /** Translates {@link NodeOptions} into Ratis configuration. */
-final class RatisConfiguration {
-    static final RaftGroupId GROUP = RaftGroupId.valueOf(UUID.fromString("5c415300-0000-4000-8000-000000000001"));
+public final class RatisConfiguration {
+    /** The only Raft group. */
+    public static final RaftGroupId GROUP =
+            RaftGroupId.valueOf(UUID.fromString("5c415300-0000-4000-8000-000000000001"));
 
     private RatisConfiguration() {}
 
@@ -44,8 +46,13 @@ final class RatisConfiguration {
         configureLog(properties, options);
         configureReads(properties, options);
         RaftServerConfigKeys.LeaderElection.setPreVote(properties, options.preVote());
-        // Each request is sent once with a unique call ID, so the retry cache is not needed.
-        RaftServerConfigKeys.RetryCache.setExpiryTime(properties, TimeDuration.ONE_SECOND);
+        if (options.raftClients()) {
+            GrpcConfigKeys.Client.setHost(properties, options.listenHost());
+            GrpcConfigKeys.Client.setPort(properties, options.clientPort());
+        } else {
+            // Each request is sent once with a unique call ID, so the retry cache is not needed.
+            RaftServerConfigKeys.RetryCache.setExpiryTime(properties, TimeDuration.ONE_SECOND);
+        }
         return properties;
     }
 

@@ -4,7 +4,6 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import org.apache.ratis.conf.Parameters;
 import org.apache.ratis.grpc.GrpcConfigKeys;
@@ -35,7 +34,6 @@ public final class RatisNode {
         // The server opens its port during construction, so early requests must wait for the router.
         CompletableFuture<RequestRouter> routerReady = new CompletableFuture<>();
         NodeService service = new NodeService(request -> routerReady.thenCompose(router -> router.handle(request)));
-        ExecutorService workers = Executors.newFixedThreadPool(8);
         Parameters parameters = new Parameters();
         GrpcConfigKeys.Server.setServicesCustomizer(parameters, (builder, types) -> builder.addService(service));
         RaftServer server = RaftServer.newBuilder()
@@ -54,10 +52,14 @@ public final class RatisNode {
                 options.electionTimeout().multipliedBy(2));
         server.start();
         routerReady.complete(router);
+        if (options.raftClients()) {
+            // Ratis has opened the client port, and the customizer has added the service to it.
+            Thread.currentThread().join();
+        }
         Server clientServer = NettyServerBuilder.forAddress(
                         new InetSocketAddress(options.listenHost(), options.clientPort()))
                 .addService(service)
-                .executor(workers)
+                .executor(Executors.newFixedThreadPool(8))
                 .build()
                 .start();
         clientServer.awaitTermination();

@@ -13,6 +13,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import org.apache.ratis.io.MD5Hash;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
+import org.apache.ratis.protocol.ClientId;
 import org.apache.ratis.protocol.Message;
 import org.apache.ratis.protocol.RaftClientRequest;
 import org.apache.ratis.protocol.RaftGroupId;
@@ -48,6 +49,7 @@ final class ReplicatedStore extends BaseStateMachine {
 
     private final boolean commonBootstrap;
     private final Path restoreFile;
+    private final ClientId localClient = ClientId.randomId();
     private final Set<Long> proposed = ConcurrentHashMap.newKeySet();
 
     /**
@@ -68,6 +70,11 @@ final class ReplicatedStore extends BaseStateMachine {
 
     KeyValueStateMachine store() {
         return store;
+    }
+
+    /** Returns the client whose requests {@link #wasProposed} tracks. */
+    ClientId localClient() {
+        return localClient;
     }
 
     /**
@@ -137,7 +144,7 @@ final class ReplicatedStore extends BaseStateMachine {
     @Override
     public TransactionContext preAppendTransaction(TransactionContext context) {
         RaftClientRequest request = context.getClientRequest();
-        if (request != null) {
+        if (request != null && request.getClientId().equals(localClient)) {
             proposed.add(request.getCallId());
         }
         return context;

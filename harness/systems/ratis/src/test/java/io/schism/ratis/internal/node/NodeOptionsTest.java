@@ -31,7 +31,8 @@ class NodeOptionsTest {
                 false,
                 true,
                 true,
-                false);
+                false,
+                true);
 
         assertThat(NodeOptions.parse(options.arguments())).isEqualTo(options);
     }
