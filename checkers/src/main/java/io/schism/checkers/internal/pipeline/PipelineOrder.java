@@ -25,7 +25,7 @@ import java.util.stream.LongStream;
  * <p>Operations: {@code append} with the value n sends the elements 0 to n - 1 to a key that no other operation writes,
  * and {@code read} returns the key's list. Anomalies: {@code duplicate-write}, {@code reordered-writes},
  * {@code lost-write} and {@code unexpected-element}, each reported once per key. Incremental; retains the append of each
- * key, and ignores the budget.
+ * key.
  */
 public final class PipelineOrder implements IncrementalChecker {
     public static final String APPEND = "append";
@@ -45,7 +45,7 @@ public final class PipelineOrder implements IncrementalChecker {
 
     @Override
     public IncrementalCheck start(Budget budget, HistoryArchive archive) {
-        return new Check();
+        return new Check(budget);
     }
 
     private static final class Check extends PairedCheck {
@@ -54,8 +54,8 @@ public final class PipelineOrder implements IncrementalChecker {
         private long reads;
         private long completeReads;
 
-        Check() {
-            super(new ViolationCollector(NAME));
+        Check(Budget budget) {
+            super(new ViolationCollector(NAME, budget));
         }
 
         @Override

@@ -245,7 +245,8 @@ public final class Nemesis implements AutoCloseable {
     }
 
     private boolean rejoined(Node node) {
-        return controls.cluster().reportsRole(node) && controls.cluster().leader().isPresent();
+        return controls.cluster().reportsRole(node)
+                && controls.cluster().leader().isPresent();
     }
 
     private boolean recovered(Node node) {

@@ -47,7 +47,7 @@ final class EtcdBugs {
     private static final String LATE_STATE =
             ETCD + "--binary 3.7 --workload lease --call-timeout 3s" + " --plan builtin:slow-db-fsync --time-limit 34s";
     private static final String LAGGING =
-            ETCD + "--binary 3.7 --set snapshot-threshold=100 --set catch-up-entries=100 --rate 300 --time-limit 12s";
+            ETCD + "--binary 3.7 --set snapshot-threshold=20 --set catch-up-entries=20 --rate 300 --time-limit 15s";
 
     static final List<KnownBug> ALL = List.of(
             entry("etcd-serializable-reads", "etcd 3.4.23, serializable reads", "partition, pause")
@@ -227,7 +227,7 @@ final class EtcdBugs {
                     .recognizedBy(Signature.of(new SkippedSnapshot(), Map.of()).seenIn("3.7"))
                     .reproduction(LAGGING + " --plan builtin:power-failure-after-snapshot")
                     .control(LAGGING + " --plan builtin:kill-after-snapshot")
-                    .reproduced(2, 2, 20),
+                    .reproduced(1, 2, 22),
             entry("etcd-unsafe-no-fsync", "etcd 3.4.23, --unsafe-no-fsync", "power failure of all nodes")
                     .documented()
                     .requires(onPath("3.4.23"))

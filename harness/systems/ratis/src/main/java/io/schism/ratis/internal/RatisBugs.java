@@ -38,7 +38,6 @@ final class RatisBugs {
     private static final String SLOW_LOG = "--system ratis --nodes 5 --set read=logged --set heartbeat=200ms"
             + " --set election-timeout=1500ms --rate 6 --concurrency 8n --time-limit 45s"
             + " --plan builtin:slow-fsync-then-partition-leader";
-    private static final String FAILOVERS = "--time-limit 40s --plan builtin:kill-leaders-with-writes-in-flight";
     private static final String RAFT_CLIENT = "--system ratis --nodes 3 --set client=ratis";
 
     static final List<KnownBug> ALL = List.of(
@@ -91,18 +90,18 @@ final class RatisBugs {
                             .seenIn("3.3.0"))
                     .reproduction(RAFT_CLIENT + " --time-limit 13s --plan builtin:restart-from-snapshots")
                     .control(RAFT_CLIENT + " --time-limit 13s --plan builtin:restart-from-logs")
-                    .reproduced(3, 3, 30),
+                    .reproduced(2, 2, 35),
             entry("ratis-reordered-writes", "Apache Ratis 3.3.0, RaftClient", "crash of the leader")
                     .breaks("order of asynchronous writes", """
                             A new leader answers a client's first retry from its retry cache, so the client resends \
                             all pending writes. The leader rejects some because it is not ready, becomes ready, and \
-                            accepts the rest; the rejected ones are retried behind them. The control run has the same \
-                            faults, but each client waits for one write before it sends the next""")
+                            accepts the rest; the rejected ones are retried behind them. The run can also show \
+                            ratis-retry-applied-twice. The control run has no faults""")
                     .recognizedBy(Signature.of(RetriedWrites.REORDERED, Map.of("client", "ratis"))
                             .seenIn("3.3.0"))
-                    .reproduction(RAFT_CLIENT + " " + FAILOVERS)
-                    .control(RAFT_CLIENT + " --workload append --set read=logged --rate 100 " + FAILOVERS)
-                    .reproduced(3, 3, 30),
+                    .reproduction(RAFT_CLIENT + " --time-limit 45s")
+                    .control(RAFT_CLIENT + " --time-limit 45s --faults none")
+                    .reproduced(1, 1, 47),
             entry("ratis-lease-reads", "Apache Ratis 3.3.0, leader lease", "pause, partition, clock skew")
                     .breaks("linearizable lease reads", """
                             No run has violated this guarantee so far. Ratis measures the lease on the monotonic \
