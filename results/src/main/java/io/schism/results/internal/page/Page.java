@@ -18,6 +18,9 @@ import java.util.List;
 public final class Page {
     private static final String D3 = "/META-INF/resources/webjars/d3/7.9.0/dist/d3.min.js";
     private static final String STYLE = readResource("page.css");
+    private static final List<String> CHARTS =
+            List.of("cluster.js", "timeline.js", "charts.js", "resources.js", "logs.js", "issue.js");
+    private static final List<String> RAFT_VIEW = List.of("texts.js", "dom.js", "topology.js", "raft.js", "replay.js");
     private static final Mustache.Compiler TEMPLATES = Mustache.compiler()
             .escapeHTML(true)
             .strictSections(true)
@@ -35,27 +38,25 @@ public final class Page {
      * @param data the data for the scripts, which is embedded as JSON
      */
     public static String withCharts(String title, String template, Object model, Object data) {
-        return withData(
-                title,
-                template,
-                model,
-                data,
-                "cluster.js",
-                "timeline.js",
-                "charts.js",
-                "resources.js",
-                "logs.js",
-                "issue.js");
+        return withData(title, template, model, data, CHARTS, STYLE);
+    }
+
+    /** Like {@link #withCharts}, with a player for the member {@code replay} of the data. */
+    public static String withReplay(String title, String template, Object model, Object data) {
+        List<String> scripts = new ArrayList<>(CHARTS);
+        scripts.addAll(RAFT_VIEW);
+        scripts.add("report-replay.js");
+        return withData(title, template, model, data, scripts, STYLE + readResource("raft.css"));
     }
 
     /** Renders a page with timeout-tuning charts. The parameters are those of {@link #withCharts}. */
     public static String withTimeouts(String title, String template, Object model, Object data) {
-        return withData(title, template, model, data, "tune.js");
+        return withData(title, template, model, data, List.of("tune.js"), STYLE);
     }
 
     /**
      * Renders a page that fetches its data from the server that serves it. Its scripts can use D3, the helpers of
-     * {@code page.js} and the cluster timeline.
+     * {@code page.js}, the cluster timeline and the view of Raft.
      *
      * @param body trusted HTML
      * @param style rules in addition to those of all pages
@@ -64,8 +65,9 @@ public final class Page {
      */
     public static String live(String title, String body, String style, List<String> ownScripts, Object data) {
         List<String> scripts = new ArrayList<>(List.of(read(D3), readResource("page.js"), readResource("cluster.js")));
+        RAFT_VIEW.forEach(script -> scripts.add(readResource(script)));
         scripts.addAll(ownScripts);
-        return assemble(title, body + dataElement(data), scripts, STYLE + style, "; connect-src 'self'");
+        return assemble(title, body + dataElement(data), scripts, STYLE + readResource("raft.css") + style, "; connect-src 'self'");
     }
 
     /** Renders a page without scripts. */
@@ -78,12 +80,12 @@ public final class Page {
         return TEMPLATES.compile(readResource(template + ".mustache")).execute(model);
     }
 
-    private static String withData(String title, String template, Object model, Object data, String... scriptNames) {
+    private static String withData(String title, String template, Object model, Object data, List<String> scriptNames, String style) {
         List<String> scripts = new ArrayList<>(List.of(read(D3), readResource("page.js")));
         for (String script : scriptNames) {
             scripts.add(readResource(script));
         }
-        return assemble(title, fill(template, model) + dataElement(data), scripts);
+        return assemble(title, fill(template, model) + dataElement(data), scripts, style, "");
     }
 
     private static String dataElement(Object data) {

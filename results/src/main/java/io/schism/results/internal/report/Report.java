@@ -1,5 +1,6 @@
 package io.schism.results.internal.report;
 
+import io.schism.results.internal.replay.Replay;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Verdict;
 import io.schism.checkers.internal.Formats;
@@ -64,24 +65,25 @@ public final class Report {
                 JsonLines.read(directory.path().resolve(CrashPointEntry.FILE), CrashPointEntry.class),
                 run.faults(),
                 run.result() == null ? OptionalLong.empty() : run.result().firstViolationTime());
-        String html = html(run, path, bug, points, logs, EvidenceSections.MAX_SECTIONS);
+        Optional<Replay> replay = ViolationReplay.of(run, directory.path());
+        String html = html(run, path, bug, points, replay, logs, EvidenceSections.MAX_SECTIONS);
         if (bytes(html) <= MAX_BYTES) {
             return html;
         }
-        Fitted bare = withoutLogs(run, path, bug, points);
+        Fitted bare = withoutLogs(run, path, bug, points, replay);
         long room = Math.min(MAX_LOG_BYTES, MAX_BYTES - LOG_MARKUP_BYTES - bytes(bare.html()));
         return room <= 0
                 ? bare.html()
-                : html(run, path, bug, points, logs(run, directory, logFormat, room), bare.sections());
+                : html(run, path, bug, points, replay, logs(run, directory, logFormat, room), bare.sections());
     }
 
     /** A page, and the maximum number of evidence sections with which it was rendered. */
     private record Fitted(String html, int sections) {}
 
     /** Renders the page without node logs, and halves the evidence until it fits. Large values can fill a page. */
-    private static Fitted withoutLogs(RunRecord run, String directory, Optional<BugLabel> bug, CrashPointTable points) {
+    private static Fitted withoutLogs(RunRecord run, String directory, Optional<BugLabel> bug, CrashPointTable points, Optional<Replay> replay) {
         for (int sections = EvidenceSections.MAX_SECTIONS; ; sections /= 2) {
-            String html = html(run, directory, bug, points, MergedLog.EMPTY, sections);
+            String html = html(run, directory, bug, points, replay, MergedLog.EMPTY, sections);
             if (bytes(html) <= MAX_BYTES || sections == 0) {
                 return new Fitted(html, sections);
             }
@@ -94,7 +96,7 @@ public final class Report {
      * @param directory the run directory, as the user typed it
      */
     public static String html(RunRecord run, String directory) {
-        return withoutLogs(run, directory, Optional.empty(), CrashPointTable.EMPTY)
+        return withoutLogs(run, directory, Optional.empty(), CrashPointTable.EMPTY, Optional.empty())
                 .html();
     }
 
@@ -127,6 +129,7 @@ public final class Report {
             String directory,
             Optional<BugLabel> label,
             CrashPointTable points,
+            Optional<Replay> replay,
             MergedLog logs,
             int maxSections) {
         RunInfo info = run.info();
@@ -148,6 +151,7 @@ public final class Report {
         Model model = new Model(
                 headline,
                 cluster,
+                replay.isPresent(),
                 heading,
                 subheading(info),
                 bug.orElse(null),
@@ -189,6 +193,7 @@ public final class Report {
                         evidence.violationTimes(),
                         RunDiagram.violationTime(run).orElse(-1)),
                 cluster.empty() ? null : cluster.json(),
+                replay.orElse(null),
                 charts.empty()
                         ? null
                         : charts.json(
@@ -200,7 +205,7 @@ public final class Report {
                 leaseIds.all(),
                 info.origin() == null ? null : info.origin().toEpochMilli());
         String title = model.headline().verdict() + ": " + model.heading() + ", seed " + info.seed();
-        return Page.withCharts(title, "report", model, data);
+        return replay.isPresent() ? Page.withReplay(title, "report", model, data) : Page.withCharts(title, "report", model, data);
     }
 
     /** Returns the violation as a standalone SVG; empty if the run has none. */
@@ -241,6 +246,7 @@ public final class Report {
     record Model(
             Headline headline,
             RunDiagram cluster,
+            boolean replay,
             String heading,
             String subheading,
             @Nullable BugLabel bug,
@@ -303,6 +309,7 @@ public final class Report {
             Map<String, Timeline> timelines,
             Axis axis,
             Diagram.@Nullable Data cluster,
+            @Nullable Replay replay,
             ChartData.@Nullable Charts charts,
             Map<String, ResourceSection.Plot> resources,
             MergedLog.@Nullable Data logs,

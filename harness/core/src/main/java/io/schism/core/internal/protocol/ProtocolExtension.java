@@ -1,5 +1,7 @@
 package io.schism.core.internal.protocol;
 
+import io.schism.checkers.raft.RaftEvent;
+import java.util.function.Consumer;
 import io.schism.api.environment.Environment;
 import io.schism.api.event.EventChecker;
 import io.schism.api.event.RunEvent;
@@ -32,6 +34,7 @@ public final class ProtocolExtension implements RunExtension {
     private final ProtocolMode mode;
     private final long diskBudget;
     private final MessageGate gate;
+    private final Consumer<RaftEvent> observer;
     private Runnable onDetach = () -> {};
     private volatile ProtocolReport report = ProtocolReport.notChecked("the system supplies no Raft events");
     private volatile boolean detached;
@@ -41,8 +44,10 @@ public final class ProtocolExtension implements RunExtension {
      *
      * @param diskBudget limits the stored trace, in bytes
      * @param gate the run's {@link #gate}
+     * @param observer receives each decoded event after the checker
      */
-    public ProtocolExtension(ProtocolMode mode, long diskBudget, MessageGate gate) {
+    public ProtocolExtension(ProtocolMode mode, long diskBudget, MessageGate gate, Consumer<RaftEvent> observer) {
+        this.observer = observer;
         this.mode = mode;
         this.diskBudget = diskBudget;
         this.gate = gate;
@@ -106,7 +111,7 @@ public final class ProtocolExtension implements RunExtension {
                 run.events()::note);
         long capacity = Math.min(MAX_QUEUE_BYTES, Runtime.getRuntime().maxMemory() / 8);
         DecodingTap tap =
-                new DecodingTap(protocol, nodes, journal, gate, run.events()::nanos, capacity, trace.andThen(checker));
+                new DecodingTap(protocol, nodes, journal, gate, run.events()::nanos, capacity, trace.andThen(checker).andThen(observer));
         environment.tap(tap);
         CompletableFuture<Void> done = CompletableFuture.runAsync(
                 () -> {

@@ -1,5 +1,6 @@
 package io.schism.core.internal.run;
 
+import io.schism.checkers.raft.RaftEvent;
 import io.schism.api.environment.Environment;
 import io.schism.api.environment.EnvironmentException;
 import io.schism.api.event.EventStream;
@@ -58,8 +59,12 @@ final class Deployment implements AutoCloseable {
         this.directory = directory;
     }
 
-    /** Creates the environment, attaches the extensions, and returns the faults that it is prepared for. */
-    FaultPlanning.Faults prepare() {
+    /**
+     * Creates the environment, attaches the extensions, and returns the faults that it is prepared for.
+     *
+     * @param raftObserver see {@link TestRun#observeRaft}
+     */
+    FaultPlanning.Faults prepare(Consumer<RaftEvent> raftObserver) {
         FaultPlanning planning = run.planning();
         boolean disks = planning.needs().contains(Control.DISKS);
         environment = Environments.create(configuration, system, directory.path(), disks, run.progressLog());
@@ -73,7 +78,7 @@ final class Deployment implements AutoCloseable {
                 .map(RunExtension.class::cast)
                 .forEach(this::attach);
         attach(new ProtocolExtension(
-                configuration.protocol(), configuration.soak().diskBudget(), messages));
+                configuration.protocol(), configuration.soak().diskBudget(), messages, raftObserver));
         configuration.plugins().services(RunExtension.class).forEach(this::attach);
         environment.prepare(faults.needs());
         Lifecycle.of(system).prepare(environment, directory.path());

@@ -1,5 +1,6 @@
 package io.schism.core.internal.run;
 
+import io.schism.checkers.raft.RaftEvent;
 import io.schism.api.environment.Environment;
 import io.schism.api.environment.EnvironmentException;
 import io.schism.api.event.EventStream;
@@ -33,6 +34,7 @@ public final class TestRun {
     private final ClientLoad load;
     private final FailFast failFast;
     private @Nullable BiFunction<RunRecord, List<Failure>, List<Decision>> baseline;
+    private Consumer<RaftEvent> raftObserver = event -> {};
     private volatile @Nullable Thread runner;
     private volatile @Nullable LiveCluster cluster;
 
@@ -83,7 +85,7 @@ public final class TestRun {
         FaultPlanning.Faults faults;
         RunRecording recording;
         try {
-            faults = deployment.prepare();
+            faults = deployment.prepare(raftObserver);
             deployment.start();
             load.prepare(deployment.environment());
             recording = new RunRecording(run.events(), directory, info, load.checking(), Clock.startingNow());
@@ -189,6 +191,16 @@ public final class TestRun {
      */
     public void continuePast(BiFunction<RunRecord, List<Failure>, List<Decision>> baseline) {
         this.baseline = baseline;
+    }
+
+    /**
+     * Adds an observer of the decoded Raft events, which are too many for {@link #events}. Call this before
+     * {@link #execute}.
+     *
+     * @param observer called on the decoder's thread, which it must not block; never called if the run decodes nothing
+     */
+    public void observeRaft(Consumer<RaftEvent> observer) {
+        raftObserver = raftObserver.andThen(observer);
     }
 
     /** Returns the events of the run. Subscribe before {@link #execute} to receive all of them. */

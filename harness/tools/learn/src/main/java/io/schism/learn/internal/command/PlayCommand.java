@@ -67,7 +67,7 @@ public final class PlayCommand extends Subcommand {
     @Option(
             names = "--faults",
             paramLabel = "LIST",
-            description = "Faults to offer (default: partition, packet, kill, pause, restart, clock and power). "
+            description = "Faults to offer (default: partition, packet, message, kill, pause, restart, clock and power). "
                     + "Without power, nodes use the real disk instead of FUSE.")
     private @Nullable String faults;
 

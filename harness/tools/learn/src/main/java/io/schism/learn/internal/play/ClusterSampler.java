@@ -1,5 +1,12 @@
 package io.schism.learn.internal.play;
 
+import io.schism.checkers.replay.StoreRequest.Get;
+import io.schism.checkers.replay.StoreRequest.Part;
+import io.schism.results.internal.replay.ReplayRecorder;
+import org.jspecify.annotations.Nullable;
+import java.util.Optional;
+import io.schism.workloads.client.KeyValue.Versioned;
+import io.schism.workloads.client.RevisionedStore;
 import io.schism.api.system.ClientContext;
 import io.schism.core.internal.run.LiveCluster;
 import io.schism.nemesis.control.Link;
@@ -54,12 +61,16 @@ final class ClusterSampler {
         this.running = running;
     }
 
-    /** Starts polling, for as long as the condition holds. */
-    static ClusterSampler start(LiveCluster cluster, BooleanSupplier running) {
+    /**
+     * Starts polling, for as long as the condition holds.
+     *
+     * @param values receives each node's own copy of the user's register; null to leave it unread
+     */
+    static ClusterSampler start(LiveCluster cluster, BooleanSupplier running, @Nullable ReplayRecorder values) {
         ClusterSampler sampler = new ClusterSampler(cluster, running);
         if (cluster.system().capabilities().contains(Replica.class)) {
             for (Node node : cluster.environment().nodes()) {
-                DaemonThread.start("schism-live-" + node, () -> sampler.pollStatus(node));
+                DaemonThread.start("schism-live-" + node, () -> sampler.pollStatus(node, values));
             }
         }
         DaemonThread.start("schism-live-links", sampler::sample);
@@ -77,7 +88,7 @@ final class ClusterSampler {
         return samples.stream().filter(sample -> sample.time() <= time).reduce(Sample.NONE, (earlier, later) -> later);
     }
 
-    private void pollStatus(Node node) {
+    private void pollStatus(Node node, @Nullable ReplayRecorder values) {
         try (Session session =
                 cluster.system().connect(ClientContext.of(cluster.environment(), node, STATUS_TIMEOUT))) {
             do {
@@ -89,7 +100,21 @@ final class ClusterSampler {
                     readings.computeIfPresent(
                             node.name(), (name, last) -> new Reading(last.time(), last.status(), false));
                 }
+                if (values != null) {
+                    localValue(session).ifPresent(value -> values.applied(cluster.nanos(), node.name(), value));
+                }
             } while (Polling.sleep(PERIOD) && running.getAsBoolean());
+        }
+    }
+
+    /** Reads without consensus. Empty if the key is missing, the node does not respond, or it has no such read. */
+    private static Optional<String> localValue(Session session) {
+        try {
+            Get local = new Get(new Get(PlayWorkload.USER_KEY_NAME).keys(), 0, 0, null, Part.ENTRIES, true);
+            return Versioned.read(session.require(RevisionedStore.class).execute(local))
+                    .map(found -> OutsideWrites.display(found.value()));
+        } catch (RuntimeException unavailable) {
+            return Optional.empty();
         }
     }
 

@@ -21,7 +21,13 @@ enum FaultAction {
     CUT(2, "partition", "one-link", Map.of()),
     /** Drops the traffic from the first node to the second. */
     DROP(2, "partition", "one-link-drop-outbound", Map.of()),
-    DELAY(2, "packet", "delay", Map.of("links", "between", "delay", "300ms"));
+    DELAY(2, "packet", "delay", Map.of("links", "between", "delay", "300ms")),
+    /** Holds messages: all, those that one node sends, or those from the first node to the second. */
+    HOLD(FaultAction.ANY_ARITY, "message", "hold", Map.of()),
+    /** Drops the messages that {@link #HOLD} would hold. */
+    DISCARD(FaultAction.ANY_ARITY, "message", "drop", Map.of());
+
+    private static final int ANY_ARITY = -1;
 
     private final int arity;
     private final String family;
@@ -66,16 +72,25 @@ enum FaultAction {
      * Returns the parameters of the fault.
      *
      * @param leader the current leader, which lets a replay choose the nodes with the same roles
-     * @throws IllegalArgumentException if the number of nodes is wrong
+     * @throws IllegalArgumentException if the number of nodes is wrong, or the type of message is missing
      */
-    Map<String, String> parameters(List<String> nodes, Optional<String> leader) {
-        if (nodes.size() != arity || nodes.stream().distinct().count() != arity) {
+    Map<String, String> parameters(PageRequest request, Optional<String> leader) {
+        List<String> nodes = request.texts("nodes");
+        if (arity == ANY_ARITY && nodes.isEmpty()) {
+            return Map.of("target", "all", "type", request.text("type"));
+        }
+        int expected = arity == ANY_ARITY ? Math.min(2, nodes.size()) : arity;
+        if (nodes.size() != expected || nodes.stream().distinct().count() != expected) {
             throw new IllegalArgumentException(id() + " needs " + (arity == 1 ? "one node" : "two different nodes"));
         }
         Map<String, String> parameters = new LinkedHashMap<>();
         parameters.put(PlannedFault.NODES.name(), String.join(",", nodes));
         leader.ifPresent(node -> parameters.put(PlannedFault.LEADER.name(), node));
         parameters.putAll(fixed);
+        if (arity == ANY_ARITY) {
+            parameters.put("links", nodes.size() == 1 ? "peers-out" : "one-way");
+            parameters.put("type", request.text("type"));
+        }
         return parameters;
     }
 }

@@ -52,6 +52,15 @@ final class OutsideWrites implements IncrementalChecker {
         return operation.f().equals(PlayWorkload.READ) && operation.errorKind() == ErrorKind.CONFLICT;
     }
 
+    /** Returns a stored value without what looks like a tag, and abbreviated. */
+    static String display(String stored) {
+        return abbreviated(stored.replaceFirst("#\\p{XDigit}{4}$", ""));
+    }
+
+    private static String abbreviated(String value) {
+        return value.length() > MAX_QUOTED_LENGTH ? value.substring(0, MAX_QUOTED_LENGTH) + "…" : value;
+    }
+
     /** Returns a client that tags what it writes to the session's {@link KeyValue}, and tests what it reads. */
     Client guard(Session session, Function<Session, Client> clients) {
         Client client = clients.apply(new CompositeSession(() -> {}, new Tagged(session.require(KeyValue.class))));
@@ -102,7 +111,7 @@ final class OutsideWrites implements IncrementalChecker {
             String plain = value.substring(0, Math.max(0, value.lastIndexOf('#')));
             if (!value.equals(tagged(plain))) {
                 throw new OutsideWriteException("returned \""
-                        + (value.length() > MAX_QUOTED_LENGTH ? value.substring(0, MAX_QUOTED_LENGTH) + "…" : value)
+                        + abbreviated(value)
                         + "\", which Schism did not write");
             }
             return plain;

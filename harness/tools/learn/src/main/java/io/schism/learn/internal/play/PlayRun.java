@@ -1,5 +1,6 @@
 package io.schism.learn.internal.play;
 
+import io.schism.nemesis.control.MessageControl.Fate;
 import io.schism.api.system.SystemWorkloads;
 import io.schism.core.internal.run.LiveCluster;
 import io.schism.core.internal.run.RunConfiguration;
@@ -52,7 +53,7 @@ public final class PlayRun {
      * @throws io.schism.api.environment.EnvironmentException if the system's binary is missing
      */
     public PlayRun(PlayOptions options, Consumer<String> progressLog) {
-        this(options, Load.DEFAULT, progressLog);
+        this(options, Load.NONE, progressLog);
     }
 
     private PlayRun(PlayOptions options, Load load, Consumer<String> progressLog) {
@@ -124,9 +125,15 @@ public final class PlayRun {
 
     void inject(PageRequest request, Optional<String> leader) {
         FaultAction action = FaultAction.parse(request.text("action"));
-        List<String> nodes = request.texts("nodes");
-        nodes.forEach(this::indexOf);
-        cluster().inject(action.family(), action.variant(), action.parameters(nodes, leader));
+        request.texts("nodes").forEach(this::indexOf);
+        cluster().inject(action.family(), action.variant(), action.parameters(request, leader));
+    }
+
+    void settle(PageRequest request) {
+        Fate fate = request.flag("deliver") ? Fate.DELIVER : Fate.DROP;
+        if (!cluster().messages().settle(request.number("id", Integer.MAX_VALUE), fate)) {
+            throw new IllegalStateException("this message is no longer held");
+        }
     }
 
     void heal(PageRequest request) {

@@ -1,5 +1,8 @@
 package io.schism.learn.internal.play;
 
+import io.schism.results.internal.replay.Replay;
+import io.schism.results.internal.replay.ReplayRecorder;
+import io.schism.core.internal.protocol.MessageGate.HeldMessage;
 import io.schism.api.event.RunEvent.FaultChanged;
 import io.schism.api.event.RunEvent.OperationRecorded;
 import io.schism.checkers.history.Operation;
@@ -32,9 +35,16 @@ import org.jspecify.annotations.Nullable;
 /** Observes one run, and describes it for the page. It never changes the run. Thread-safe. */
 final class RunView {
     private static final Duration START_POLL = Duration.ofMillis(50);
+    private static final int REPLAY_STEPS = 6_000;
+    private static final int MAX_HELD = 40;
+
+    /** Covers the time between two polls of the page, and the delay of the decoder. */
+    private static final Duration RECENT = Duration.ofMillis(600);
 
     private final int number;
     private final TestRun run;
+    private final boolean showsRegister;
+    private final ReplayRecorder raft = new ReplayRecorder(REPLAY_STEPS);
     private final RecentCalls calls = new RecentCalls();
     private final AtomicBoolean explaining = new AtomicBoolean();
     private final AtomicInteger notices = new AtomicInteger();
@@ -55,16 +65,34 @@ final class RunView {
     private record Result(
             String verdict, String reason, List<String> notes, String report, String directory, String replay) {}
 
+    /**
+     * What the decoded messages show now.
+     *
+     * @param held the oldest of the {@code heldCount} messages that are held
+     * @param gap why messages are no longer decoded, or null
+     */
+    private record Raft(
+            List<Replay.Member> members, List<ReplayRecorder.Recent> recent, List<Held> held, int heldCount, @Nullable String gap) {}
+
+    /** A held message, with the id by which the page releases or drops it. */
+    private record Held(long id, Replay.Message message) {}
+
     private record Ending(Result result, Frame frame, Diagram.Data timeline) {}
 
-    private RunView(int number, TestRun run) {
+    private RunView(int number, TestRun run, boolean showsRegister) {
+        this.showsRegister = showsRegister;
         this.number = number;
         this.run = run;
     }
 
-    /** Starts observing a run that has not been executed yet. */
-    static RunView of(int number, TestRun run) {
-        RunView view = new RunView(number, run);
+    /**
+     * Starts observing a run that has not been executed yet.
+     *
+     * @param showsRegister whether to poll each node's copy of the user's register
+     */
+    static RunView of(int number, TestRun run, boolean showsRegister) {
+        RunView view = new RunView(number, run, showsRegister);
+        run.observeRaft(view.raft);
         run.events().subscribe(OperationRecorded.class, event -> view.onOperation(event.operation()));
         run.events().subscribe(FaultChanged.class, event -> view.onFault(event.fault()));
         run.events().subscribe(InterimVerdict.Changed.class, event -> view.onVerdict(event.verdict()));
@@ -76,7 +104,7 @@ final class RunView {
         while (run.cluster().isEmpty() && nodesExist() && Polling.sleep(START_POLL)) {
             // The nodes are starting.
         }
-        run.cluster().ifPresent(cluster -> sampler = ClusterSampler.start(cluster, this::nodesExist));
+        run.cluster().ifPresent(cluster -> sampler = ClusterSampler.start(cluster, this::nodesExist, showsRegister ? raft : null));
     }
 
     private boolean nodesExist() {
@@ -212,6 +240,25 @@ final class RunView {
         });
     }
 
+    /** Returns the Raft events that can be stepped through. */
+    Replay replay() {
+        return raft.replay(run.cluster().map(this::logs).map(Logs::faults).orElse(List.of()));
+    }
+
+    private Optional<Raft> raft(LiveCluster cluster) {
+        List<HeldMessage> held = cluster.messages().held();
+        return Optional.of(new Raft(
+                        raft.members(),
+                        raft.sentSince(cluster.nanos() - RECENT.toNanos()),
+                        held.stream()
+                                .limit(MAX_HELD)
+                                .map(message -> new Held(message.id(), raft.undelivered(message.sent())))
+                                .toList(),
+                        held.size(),
+                        raft.gap().orElse(null)))
+                .filter(state -> !state.members().isEmpty());
+    }
+
     /** Returns everything that changes often. */
     State state() {
         RunConfiguration configuration = run.configuration();
@@ -232,6 +279,7 @@ final class RunView {
                         .map(verdict -> verdict.verdict().id())
                         .orElse(null),
                 frame().orElse(null),
+                run.cluster().flatMap(this::raft).orElse(null),
                 explanation != null,
                 notice,
                 end == null ? null : end.result());
@@ -249,6 +297,7 @@ final class RunView {
             @Nullable OperationCounts operations,
             @Nullable String verdict,
             @Nullable Frame frame,
+            @Nullable Raft raft,
             boolean explained,
             @Nullable Notice notice,
             @Nullable Result result) {}

@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Stage implements AutoCloseable {
     private static final List<String> SCRIPTS =
-            List.of("strings.js", "dom.js", "topology.js", "controls.js", "lessons.js", "live.js");
+            List.of("strings.js", "requests.js", "controls.js", "messages.js", "lessons.js", "live.js");
 
     /** How long {@link #close} waits for an open page to fetch the final state. */
     private static final Duration FAREWELL = Duration.ofMillis(700);
@@ -76,7 +76,9 @@ public final class Stage implements AutoCloseable {
         server.json("state", () -> Optional.of(state()));
         server.json("timeline", () -> view().flatMap(RunView::timeline));
         server.json("violation", () -> view().flatMap(RunView::explanation));
+        server.json("replay", () -> view().map(RunView::replay));
         if (mode != Mode.WATCH) {
+            server.command("settle", request -> controls().settle(request));
             server.command(
                     "inject",
                     request -> controls()
@@ -96,12 +98,12 @@ public final class Stage implements AutoCloseable {
 
     /** Shows a run, read-only, in place of the previous one. Call this before the run is executed. */
     public void show(TestRun run) {
-        replace(new Scene(RunView.of(numbers.incrementAndGet(), run), run, Optional.empty()));
+        replace(new Scene(RunView.of(numbers.incrementAndGet(), run, false), run, Optional.empty()));
     }
 
     /** Shows a run with its controls, in place of the previous one. Call this before the run is executed. */
     public void show(PlayRun run) {
-        replace(new Scene(RunView.of(numbers.incrementAndGet(), run.test()), run.test(), Optional.of(run)));
+        replace(new Scene(RunView.of(numbers.incrementAndGet(), run.test(), true), run.test(), Optional.of(run)));
     }
 
     /** Stops showing the current run. */

@@ -45,7 +45,8 @@ final class UserRequests implements Generator {
      * @param reads whether half of the operations are reads; otherwise all are writes
      */
     record Load(int rate, boolean reads) {
-        static final Load DEFAULT = new Load(10, false);
+        /** The default, in which the logs hold only what the user wrote. */
+        static final Load NONE = new Load(0, false);
     }
 
     /**

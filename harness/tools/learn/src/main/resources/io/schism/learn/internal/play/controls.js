@@ -51,11 +51,11 @@ function whileBusy(element, command) {
 }
 
 /** Shows what can be done to the selected node or link. `offer` is null unless the cluster accepts commands. */
-function drawInspector(selected, frame, offer) {
+function drawInspector(selected, frame, offer, decoded) {
   const actions = offer && selected.length ? actionsFor(selected, frame) : [];
-  render($('inspector'), [selected, actions, !!offer], () => {
+  render($('inspector'), [selected, actions, !!offer, decoded], () => {
     if (!actions.length) {
-      return offer && h('p', { class: 'hint' }, t('select'));
+      return offer && [h('p', { class: 'hint' }, t('select')), decoded && messageControls(selected, offer)];
     }
     const reasons = d3.groups(
       actions.filter(({ action }) => offer.unavailable[action]),
@@ -82,6 +82,7 @@ function drawInspector(selected, frame, offer) {
           ),
         ),
       ),
+      decoded && messageControls(selected, offer),
       reasons.map(([reason, [{ action, nodes }]]) =>
         h('p', { class: 'hint' }, t('do.' + action, ...nodes) + ': ' + reason),
       ),
@@ -283,4 +284,40 @@ function drawSettings(run, controls, ready) {
     h('form', { onsubmit: restart }, controls.settings.map(field), h('button', { id: 'restart' }, t('settings.apply'))),
   ]);
   $('restart').toggleAttribute('disabled', !ready);
+}
+
+/** Draws a bar per log, if its entries are unknown: solid up to the applied index, and light up to the commit index. */
+function drawLogProgress(element, frame) {
+  const nodes = frame.nodes.filter(node => node.applied >= 0),
+    end = node => Math.max(node.commit, node.applied);
+  render(
+    element,
+    ['progress', nodes.map(node => node.name)],
+    () =>
+      nodes.length > 0 && [
+        h('div', { class: 'heading' }, h('h3', {}, t('logs')), h('p', { class: 'range' })),
+        nodes.map(node =>
+          h(
+            'div',
+            { class: 'replica' },
+            h('b', {}, node.name),
+            h('div', { class: 'track' }, h('i', { class: 'committed' }), h('i', { class: 'applied' })),
+            h('span', { class: 'lag' }),
+          ),
+        ),
+      ],
+  );
+  if (nodes.length) {
+    const last = d3.max(nodes, end),
+      first = Math.max(0, d3.min(nodes, node => node.applied) - 40);
+    const width = index => (100 * (index - first)) / Math.max(1, last - first) + '%';
+    const rows = d3.select(element).selectAll('.replica').data(nodes);
+    rows.select('.committed').style('width', node => width(end(node)));
+    rows.select('.applied').style('width', node => width(node.applied));
+    // Nodes are polled at slightly different times, so a small difference means nothing.
+    rows
+      .select('.lag')
+      .text(node => formatCount(end(node)) + (last - end(node) > 5 ? ' (−' + formatCount(last - end(node)) + ')' : ''));
+    setText(element.querySelector('.range'), t('logs.range', formatCount(first), formatCount(last)));
+  }
 }

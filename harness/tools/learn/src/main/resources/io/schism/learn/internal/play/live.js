@@ -16,13 +16,38 @@
     noticed = null,
     latestLook = null;
 
-  const drawTopology = topology($('topology'), (nodes, byKeyboard) => {
+  const diagram = topology($('topology'), select, message => rewind.inspect(message));
+  const rewind = player($('player'), onRewind, () => get('replay').catch(() => toast(t('offline'))));
+
+  function select(nodes, byKeyboard) {
     selected = String(selected) === String(nodes) && !byKeyboard ? [] : nodes;
     draw();
     if (byKeyboard) {
       /** @type {HTMLElement} */ ($('inspector').querySelector('button:enabled'))?.focus();
     }
-  });
+  }
+
+  function onRewind() {
+    frozen &&= !!rewind.frame();
+    draw();
+  }
+
+  /** Shows the moment of the violation, with the messages that led to it, or returns from there. */
+  function freeze(on) {
+    rewind.close();
+    frozen = on && !!violation;
+    if (frozen) {
+      rewind.open(violation.replay, violation.frame.time, {}, true);
+    }
+    draw();
+  }
+
+  /** Fetches the violation, and the messages before newer ones replace them. */
+  async function fetchViolation() {
+    const [found, replay] = await Promise.all([get('violation'), violation?.replay ?? get('replay')]);
+    violation = found && { ...found, replay: replay?.steps[0]?.time <= found.frame.time ? replay : null };
+    freeze(true);
+  }
 
   function verdictOf(run, controls) {
     if (run.result) {
@@ -85,10 +110,7 @@
     const result = run?.result,
       playing = page.data.mode === 'play',
       inLesson = page.data.mode === 'learn';
-    const toggle = () => {
-      frozen = !frozen;
-      draw();
-    };
+    const toggle = () => freeze(!frozen);
     render($('banners'), [online, state.failure, violation?.message, frozen, result, !!looking], () => [
       !online && h('div', { class: 'banner' }, h('p', {}, t('offline'))),
       state.failure && h('div', { class: 'banner unknown' }, h('h2', {}, t('failure')), h('p', {}, state.failure)),
@@ -128,8 +150,25 @@
     ]);
   }
 
-  /** Returns the moment to show: a frame, the timeline around it and, for some lessons, the entries of the logs. */
+  /** Returns the moment to show: a frame, and the timeline around it. */
   function moment() {
+    const rewound = rewind.frame(),
+      shown = unwound();
+    if (!rewound) {
+      return shown;
+    }
+    const when = page.formatTime(rewound.time);
+    return {
+      timeline: shown.timeline,
+      frame: rewound,
+      time: rewound.time,
+      caption: looking ? looking.source + ' · ' + when : t(frozen ? 'frozen' : 'rewound', when),
+      still: true,
+    };
+  }
+
+  /** Returns the moment to show unless the user has rewound. */
+  function unwound() {
     if (looking) {
       const line = looking.data.lines[looking.line];
       return {
@@ -147,17 +186,25 @@
       };
     }
     const live = online && state.run && !state.run.result;
-    return { frame: state.run?.frame, timeline, caption: live ? t('live') : '', still: !live };
+    const { frame, raft } = state.run ?? {},
+      decoded = raft && !raft.gap;
+    return {
+      frame: decoded ? withRaft(frame, raft) : frame && { ...frame, note: raft && t('undecoded', raft.gap) },
+      sent: live && decoded ? raft.recent : null,
+      timeline,
+      caption: live ? t('live') : '',
+      still: !live,
+    };
   }
 
   /** Draws the timeline with the component of the report, and marks the moment if it is not now. */
   function drawTimeline(data, time) {
-    const element = /** @type {HTMLElement & {data?: object, width?: number}} */ ($('history'));
+    const element = /** @type {HTMLElement & {data?: object, width?: number, time?: number}} */ ($('history'));
     $('cluster').hidden = !data;
-    if (!data || (element.data === data && element.width === element.clientWidth)) {
+    if (!data || (element.data === data && element.width === element.clientWidth && element.time === time)) {
       return;
     }
-    Object.assign(element, { data, width: element.clientWidth });
+    Object.assign(element, { data, time, width: element.clientWidth });
     const x = d3.scaleLinear(data.view || [0, data.end], [
       data.nodes.some(node => node.name.length > 3) ? 84 : 36,
       element.width - 18,
@@ -195,6 +242,7 @@
       drawLessons(state.lessons, looking, look);
     }
     $('stage').className = [
+      'raft',
       shown.still && 'still',
       !offer && 'watching',
       looking && 'looking',
@@ -207,13 +255,18 @@
     setText($('moment'), frame ? shown.caption : '');
     setText($('waiting'), frame || state.failure ? '' : t(run ? 'waiting' : 'waiting.lesson'));
     if (frame) {
-      drawTopology(frame, offer ? selected : []);
-      drawInspector(selected, run?.frame, offer);
-      (shown.logs
-        ? () => drawLogEntries($('replication'), shown.logs)
-        : () => drawLogProgress($('replication'), frame))();
-      drawFaults(offer ? run.frame : frame, !!offer);
+      const members = frame.nodes.map(node => node.raft).filter(Boolean);
+      diagram.draw(frame, offer ? selected : [], shown.sent);
+      drawInspector(selected, run?.frame, offer, !!run?.raft && !run.raft.gap);
+      if (members.length) {
+        drawLogEntries($('replication'), members, frame.entryNames);
+      } else {
+        drawLogProgress($('replication'), frame);
+      }
+      drawFaults(offer || frame.packets ? (run?.frame ?? frame) : frame, !!offer);
     }
+    $('player').hidden = looking ? !looking.data.replay : !run?.raft;
+    drawHeld(looking ? null : run?.raft, !!offer);
     drawClient(run, offer ? controls : null, violation);
     drawFailovers(state.failovers);
     drawSettings(run, controls, online && (!!offer || !!run?.result || !!state.failure));
@@ -228,6 +281,8 @@
     });
     const last = data.lines.findLastIndex(each => each.time !== null);
     looking = { name, source, data, line: line ?? (last < 0 ? data.lines.length - 1 : last) };
+    rewind.close();
+    rewind.open(data.replay, data.lines[looking.line].time ?? Infinity, data.entryNames);
     draw();
     if (line !== undefined) {
       ($('map').hidden ? $('cluster') : $('map')).scrollIntoView({ block: 'nearest' });
@@ -257,8 +312,9 @@
   /** Follows the lesson: shows each new result, and gives way to a new run. */
   async function followLesson(next) {
     const latest = next.lessons.current?.entries.findLast(entry => entry.look);
-    if (!latest || (next.run && next.run.number !== state?.run?.number)) {
+    if (looking && (!latest || (next.run && next.run.number !== state?.run?.number))) {
       looking = null;
+      rewind.close();
     }
     if (latest && latest.look !== latestLook && !next.run) {
       await look(latest);
@@ -274,13 +330,15 @@
     }
     if (run?.number !== state?.run?.number) {
       [timeline, violation, frozen, selected] = [null, null, false, []];
+      if (!looking) {
+        rewind.close();
+      }
     }
     if (run?.result && !state?.run?.result) {
-      [timeline, violation] = await Promise.all([get('timeline'), get('violation')]);
-      frozen = !!violation;
+      timeline = await get('timeline');
+      await fetchViolation();
     } else if (run?.explained && !violation) {
-      violation = await get('violation');
-      frozen = !!violation;
+      await fetchViolation();
     }
     const notice = run?.notice && run.number + '/' + run.notice.number;
     if (notice && notice !== noticed && state) {
@@ -292,7 +350,7 @@
   async function pollTimeline() {
     const number = state?.run?.number,
       current = () => state.run?.number === number && !state.run.result;
-    if (number && current() && !frozen && !document.hidden) {
+    if (number && current() && !frozen && !rewind.frame() && !document.hidden) {
       const next = await get('timeline');
       timeline = current() ? next : timeline;
     }

@@ -1,8 +1,7 @@
-// The texts of the live page, in English and Chinese. {0} is the placeholder for the first argument.
+// The texts that the live page adds to those of texts.js.
 'use strict';
 
-const TEXTS = {
-  cluster: ['Cluster', '集群'],
+Object.assign(TEXTS, {
   timeline: ['Timeline', '时间线'],
   'timeline.recent': ['The last 30 seconds', '最近 30 秒'],
   live: ['● Live', '● 实时'],
@@ -39,36 +38,15 @@ const TEXTS = {
   'result.saved': ['Saved in {0}. To replay its faults:', '已保存在 {0}。重放这些故障：'],
   report: ['Open the report', '打开报告'],
   again: ['Start a new cluster', '启动新集群'],
-  'role.leader': ['leader', '领导者'],
-  'role.stale': ['stale leader', '过期的领导者'],
-  'role.follower': ['follower', '跟随者'],
-  'role.candidate': ['candidate', '候选者'],
-  'role.unknown': ['no role', '无角色'],
-  term: ['term {0}', '任期 {0}'],
-  commit: ['commit {0}', '已提交 {0}'],
-  applied: ['applied {0}', '已应用 {0}'],
-  'down.kill': ['killed', '已终止'],
-  'down.pause': ['paused', '已暂停'],
-  'down.power': ['no power', '已断电'],
-  'down.restart': ['restarting', '重启中'],
-  isolated: ['isolated', '已隔离'],
-  silent: ['no response', '无响应'],
-  skewed: ['clock skewed', '时钟偏移'],
   fault: ['fault', '故障'],
   partition: ['partition', '网络分区'],
   'outcome.ok': ['ok', '成功'],
   'outcome.fail': ['unavailable', '不可用'],
   'outcome.info': ['indeterminate', '不确定'],
-  link: ['Link {0} – {1}', '链路 {0} – {1}'],
-  'link.cut': ['cut', '已切断'],
-  'link.impaired': ['degraded', '已降级'],
-  'link.open': ['open', '畅通'],
-  logs: ['Logs', '日志'],
   'logs.range': [
     'Entries {0} to {1}; solid: applied, light: committed',
     '第 {0} 到 {1} 条；深色：已应用，浅色：已提交',
   ],
-  'logs.entries': ['Solid: the node knows that the entry is committed', '实心：该节点知道此条目已提交'],
   select: ['Select a node or a link to break it.', '选择一个节点或一条链路来制造故障。'],
   'do.isolate': ['Isolate', '隔离'],
   'undo.isolate': ['Reconnect', '重新连接'],
@@ -141,10 +119,24 @@ const TEXTS = {
   'lessons.about': ['Predict what will happen, see it happen, and fix it.', '先预测，再观察，最后修复。'],
   'lessons.all': ['All lessons', '全部课程'],
   'lessons.look': ['Select a line to look at it.', '选择一行即可查看那一刻。'],
-};
-
-const hasText = key => Object.hasOwn(TEXTS, key);
-
-/** Returns a text in the page's language. */
-const t = (key, ...values) =>
-  TEXTS[key][page.data.language === 'zh' ? 1 : 0].replace(/\{(\d)}/g, (placeholder, i) => values[i]);
+  'rewound': ['Rewound to {0}', '已回退到 {0}'],
+  'rivals': ['Votes are split in term {0}: {1} each voted for itself.', '任期 {0} 的选票被分散：{1} 各自投给了自己。'],
+  'undecoded': ['Messages are no longer shown: {0}', '不再显示消息：{0}'],
+  'messages.0': ['Messages of all nodes:', '所有节点的消息：'],
+  'messages.1': ['Messages from {0}:', '{0} 发出的消息：'],
+  'messages.2': ['Messages:', '消息：'],
+  'kind.votes': ['vote requests', '投票请求'],
+  'kind.vote-responses': ['vote responses', '投票响应'],
+  'kind.pre-votes': ['pre-vote requests', '预投票请求'],
+  'kind.appends': ['appends and heartbeats', '追加请求和心跳'],
+  'kind.acknowledgements': ['acknowledgements', '确认'],
+  'kind.all': ['all', '全部'],
+  'do.hold': ['Hold', '扣留'],
+  'about.hold': ['Keep these messages on their link until you release or drop them', '把这些消息留在链路上，直到你放行或丢弃'],
+  'do.discard': ['Drop', '丢弃'],
+  'about.discard': ['Drop these messages until you heal the fault', '持续丢弃这些消息，直到故障恢复'],
+  'release': ['Release', '放行'],
+  'held': ['Held messages', '被扣留的消息'],
+  'held.oldest': ['The oldest {0} of {1}', '共 {1} 条，显示最早的 {0} 条'],
+  'held.about': ['On a shared connection, a message waits for those before it, and dropping one resets the connection.', '同一连接上的消息要等待排在前面的消息；丢弃其中一条会重置该连接。'],
+});

@@ -1,14 +1,26 @@
-// Draws the cluster at one moment: its nodes, its links, and how far each log has come.
-// See io.schism.learn.internal.play.Frame for the data format.
+// Draws the cluster at one moment: its nodes, its links, and the messages on them. A frame is as in
+// io.schism.learn.internal.play.Frame. If messages are decoded, it has `packets`, and each node has a member `raft`.
 'use strict';
 
 /** Returns the role to show for a node: "stale" for a leader of an outdated term, and "unknown" if there is none. */
 function roleOf(node, frame) {
   const role = (node.role || 'unknown').toLowerCase();
-  return role === 'leader' && frame.nodes.some(other => other.role === node.role && other.term > node.term)
+  return role === 'leader' && frame.nodes.some(other => other.role?.toLowerCase() === role && other.term > node.term)
     ? 'stale'
     : role;
 }
+
+const quorumOf = frame => Math.floor(frame.nodes.length / 2) + 1;
+
+/** Returns whether a node runs, and has open links in both directions to a majority, which includes itself. */
+function reachesQuorum(node, frame) {
+  const cut = (from, to) => frame.links.some(link => link.cut && link.from === from.name && link.to === to.name);
+  const reached = frame.nodes.filter(other => !other.down && !cut(node, other) && !cut(other, node));
+  return !node.down && reached.length >= quorumOf(frame);
+}
+
+/** Returns whether the system has terms, and therefore presumably quorums. */
+const hasTerms = frame => frame.nodes.some(node => node.term > 0);
 
 /** Returns what keeps a node from working, or an empty string. */
 function troubleOf(node, frame) {
@@ -17,7 +29,10 @@ function troubleOf(node, frame) {
     return hasText('down.' + node.down) ? t('down.' + node.down) : node.down;
   }
   if (peers.length && peers.every(link => link.cut)) {
-    return t('isolated');
+    return t('isolated') + (hasTerms(frame) ? ', ' + t('no-quorum') : '');
+  }
+  if (hasTerms(frame) && !reachesQuorum(node, frame)) {
+    return t('no-quorum');
   }
   if (node.silent) {
     return t('silent');
@@ -38,22 +53,31 @@ const describeLink = link =>
     .join(', ');
 
 /**
- * Creates the diagram in an element, and returns a function (frame, selected) that updates it. A selection is an array of
- * one node name, or of the two ends of a link.
+ * Creates the diagram in an element. A selection is an array of one node name, or of the two ends of a link.
+ *
+ * @param onSelect called with a selection and whether the keyboard made it; null if nothing can be selected
+ * @param onInspect called with a message that was chosen
  */
-function topology(element, onSelect) {
-  const CARD = { width: 132, height: 84 },
+function topology(element, onSelect, onInspect) {
+  const CARD = { width: 146, height: 84 },
     MARGIN = 16,
-    LANE = 5;
+    LANE = 7,
+    FLIGHT_MILLIS = 700;
   const svg = d3.select(element).append('svg').attr('role', 'group').attr('aria-label', t('cluster'));
   const linkLayer = svg.append('g'),
-    nodeLayer = svg.append('g');
+    nodeLayer = svg.append('g'),
+    flyingLayer = svg.append('g').attr('class', 'flying').attr('aria-hidden', true),
+    packetLayer = svg.append('g');
+  const remark = d3.select(element).append('p').attr('class', 'remark').attr('id', 'remark').attr('role', 'status');
+  /** The last message that was launched, by link and type. */
+  const launched = new Map();
+  let places = new Map();
 
   /** Places the nodes on an ellipse that fills the element. A narrow element scales the drawing down. */
   function layout(names) {
     const count = names.length;
-    const width = Math.max(Math.min(element.clientWidth, count <= 3 ? 600 : 720), count <= 3 ? 340 : 92 * count);
-    const height = count <= 2 ? 130 : count === 3 ? 320 : Math.max(420, 70 * count);
+    const width = Math.max(Math.min(element.clientWidth, count <= 3 ? 680 : 780), count <= 3 ? 440 : 110 * count);
+    const height = count <= 2 ? 130 : count === 3 ? 330 : Math.max(440, 75 * count);
     const start = count === 2 ? Math.PI : count === 4 ? (-3 * Math.PI) / 4 : -Math.PI / 2;
     const points = names
       .map((name, i) => start + (2 * Math.PI * i) / count)
@@ -69,19 +93,21 @@ function topology(element, onSelect) {
     return new Map(names.map((name, i) => [name, [x(points[i][0]), y(points[i][1])]]));
   }
 
-  const selectable = (group, names) =>
+  const selectable = (group, names) => (onSelect ? operable(group, (d, byKey) => onSelect(names(d), byKey)) : group);
+
+  const operable = (group, action) =>
     group
       .attr('tabindex', 0)
       .attr('role', 'button')
-      .on('click', (event, d) => onSelect(names(d), false))
+      .on('click', (event, d) => action(d, false))
       .on('keydown', (event, d) => {
         if (event.key === 'Enter' || event.key === ' ') {
           event.preventDefault();
-          onSelect(names(d), true);
+          action(d, true);
         }
       });
 
-  function drawLinks(frame, places, selected) {
+  function drawLinks(frame, selected) {
     const names = [...places.keys()],
       find = (from, to) => frame.links.find(link => link.from === from && link.to === to);
     const pairs = d3
@@ -150,7 +176,7 @@ function topology(element, onSelect) {
       .data(pair => pair.lanes.map((link, i) => ({ ...link, length: pair.length, back: i === 1 })))
       .classed('cut', lane => lane.cut)
       .classed('impaired', lane => lane.impaired)
-      .classed('busy', lane => lane.bytesPerSecond > 0)
+      .classed('busy', lane => lane.bytesPerSecond > 0 && !frame.packets)
       .each(function (lane) {
         const y = lane.back ? LANE : -LANE;
         d3.select(this)
@@ -176,7 +202,7 @@ function topology(element, onSelect) {
     return forth.impaired || back.impaired ? 'M-7,0q3.5,-8 7,0t7,0' : 'M-5,-2.5H5l-3,-3M5,2.5H-5l3,3';
   }
 
-  function drawNodes(frame, places, selected) {
+  function drawNodes(frame, selected) {
     const left = -CARD.width / 2,
       top = -CARD.height / 2;
     const groups = nodeLayer
@@ -212,8 +238,9 @@ function topology(element, onSelect) {
         text('part', left + 12, 47);
         text('indexes', left + 12, 63);
         text('indexes applied', left + 12, 76);
+        text('value', -left - 12, 76);
         const tag = group.append('g').attr('class', 'tag').attr('transform', `translate(0,${top})`);
-        tag.append('rect').attr('x', -48).attr('y', -11).attr('width', 96).attr('height', 19).attr('rx', 9.5);
+        tag.append('rect').attr('y', -11).attr('height', 19).attr('rx', 9.5);
         tag.append('text').attr('y', 3);
         return group;
       });
@@ -224,7 +251,7 @@ function topology(element, onSelect) {
       .attr('transform', node => `translate(${places.get(node.name)})`)
       .attr('data-role', role)
       .classed('down', node => !!node.down)
-      .classed('silent', node => node.silent)
+      .classed('silent', node => !!node.silent)
       .attr('aria-pressed', node => String(selected) === node.name)
       .attr('aria-label', node =>
         [node.name, t('role.' + role(node)), index('term', node.term), trouble(node)].filter(Boolean).join(', '),
@@ -233,9 +260,20 @@ function topology(element, onSelect) {
     groups.select('.epoch').text(node => index('term', node.term));
     groups
       .select('.part')
-      .text(node => (({ leader: '★ ', stale: '☆ ', candidate: '◆ ' })[role(node)] || '') + t('role.' + role(node)));
-    groups.select('.indexes').text(node => index('commit', node.commit));
-    groups.select('.applied').text(node => index('applied', node.applied));
+      .text(node => (({ leader: '★ ', stale: '☆ ', candidate: '◆ ', 'pre-candidate': '◇ ' })[role(node)] || '') + t('role.' + role(node)));
+    const vote = node => (node.raft.term === node.term && !node.down ? describeVote(node.raft, frame.nodes.length) : '');
+    groups.select('.indexes').text(node => (node.raft ? vote(node) : index('commit', node.commit)));
+    groups
+      .select('.applied')
+      .text(node => (node.raft ? index('commit', node.raft.commit) : index('applied', node.applied)));
+    groups
+      .select('.value')
+      .text(node => (node.raft?.value && !node.down ? page.fit(t('value', node.raft.value), 66, '700 12.5px') : ''));
+    const tagWidth = node => page.textWidth(trouble(node), '700 11.5px') + 18;
+    groups
+      .select('.tag rect')
+      .attr('x', node => -tagWidth(node) / 2)
+      .attr('width', tagWidth);
     groups
       .select('.tag')
       .attr('display', node => (trouble(node) ? null : 'none'))
@@ -243,71 +281,93 @@ function topology(element, onSelect) {
       .text(trouble);
   }
 
-  return (frame, selected) => {
-    const places = layout(frame.nodes.map(node => node.name));
-    drawLinks(frame, places, selected);
-    drawNodes(frame, places, selected);
-  };
-}
-
-/** Draws one bar per node for the end of its log: solid up to the applied index, and light up to the commit index. */
-function drawLogProgress(element, frame) {
-  const nodes = frame.nodes.filter(node => node.applied >= 0),
-    end = node => Math.max(node.commit, node.applied);
-  render(
-    element,
-    ['progress', nodes.map(node => node.name)],
-    () =>
-      nodes.length > 0 && [
-        h('div', { class: 'heading' }, h('h3', {}, t('logs')), h('p', { class: 'range' })),
-        nodes.map(node =>
-          h(
-            'div',
-            { class: 'replica' },
-            h('b', {}, node.name),
-            h('div', { class: 'track' }, h('i', { class: 'committed' }), h('i', { class: 'applied' })),
-            h('span', { class: 'lag' }),
-          ),
-        ),
-      ],
-  );
-  if (nodes.length) {
-    const last = d3.max(nodes, end),
-      first = Math.max(0, d3.min(nodes, node => node.applied) - 40);
-    const width = index => (100 * (index - first)) / Math.max(1, last - first) + '%';
-    const rows = d3.select(element).selectAll('.replica').data(nodes);
-    rows.select('.committed').style('width', node => width(end(node)));
-    rows.select('.applied').style('width', node => width(node.applied));
-    // Nodes are polled at slightly different times, so a small difference means nothing.
-    rows
-      .select('.lag')
-      .text(node => formatCount(end(node)) + (last - end(node) > 5 ? ' (−' + formatCount(last - end(node)) + ')' : ''));
-    setText(element.querySelector('.range'), t('logs.range', formatCount(first), formatCount(last)));
+  /** Returns the transform that puts a message on its lane, between the sender's edge (0) and the receiver's (1). */
+  function along({ from, to }, progress) {
+    const [ax, ay] = places.get(from),
+      [bx, by] = places.get(to),
+      [dx, dy] = [bx - ax, by - ay];
+    const edge = Math.min((CARD.width / 2 + 14) / Math.abs(dx), (CARD.height / 2 + 14) / Math.abs(dy)),
+      share = edge + progress * (1 - 2 * edge),
+      aside = (LANE + 4) / Math.hypot(dx, dy);
+    return `translate(${ax + share * dx + aside * dy},${ay + share * dy - aside * dx})`;
   }
-}
 
-/** Draws every entry of each log, for lessons. An entry shows its value and its term, and is solid once committed. */
-function drawLogEntries(element, logs) {
-  render(element, ['entries', logs], () => [
-    h('div', { class: 'heading' }, h('h3', {}, t('logs')), h('p', {}, t('logs.entries'))),
-    logs.map(log =>
-      h(
-        'div',
-        { class: 'replica entries' },
-        h('b', {}, log.node),
-        h(
-          'div',
-          {},
-          log.entries.map((entry, i) =>
-            h(
-              'span',
-              { class: 'entry' + (i < log.commit ? ' committed' : '') },
-              h('b', {}, entry.value),
-              h('small', {}, t('term', entry.term)),
-            ),
-          ),
-        ),
-      ),
-    ),
-  ]);
+  const isPlaced = message => places.has(message.from) && places.has(message.to);
+
+  function drawDot(group, message) {
+    const symbol = symbolOfMessage(message),
+      radius = symbol ? 9 : 3.5;
+    group.append('circle').attr('class', 'halo').attr('r', radius + 4);
+    group.append('circle').attr('r', radius);
+    group.append('text').attr('y', 4).text(symbol);
+  }
+
+  /** Draws the messages that stand still, because they are held or the time does. */
+  function drawPackets(packets) {
+    const describe = ({ message, fate }) => describeMessage(message) + (fate ? ' · ' + t('message.' + fate) : '');
+    packetLayer
+      .selectAll('g.packet')
+      .data(
+        packets.filter(packet => isPlaced(packet.message)),
+        packet => packet.message.id,
+      )
+      .join(enter =>
+        page
+          .addTooltip(
+            operable(enter.append('g'), packet => onInspect(packet.message)),
+            describe,
+          )
+          .each(function (packet) {
+            drawDot(d3.select(this), packet.message);
+          }),
+      )
+      .attr('class', packet => [classOfMessage(packet.message), packet.fate, packet.current ? 'current' : ''].join(' '))
+      .attr('aria-label', describe)
+      .attr('transform', packet => along(packet.message, packet.progress));
+  }
+
+  /**
+   * Animates messages that were just sent, far slower than they travel, and only some of a steady stream.
+   * One that was not delivered vanishes on the way.
+   */
+  function launch(messages) {
+    const moving = !matchMedia('(prefers-reduced-motion: reduce)').matches,
+      now = performance.now();
+    for (const { message, delivered } of messages.filter(each => isPlaced(each.message))) {
+      const key = [message.type, message.from, message.to].join(),
+        last = launched.get(key);
+      if (document.hidden || last?.id === message.id || now - last?.time < FLIGHT_MILLIS / 2) {
+        continue;
+      }
+      launched.set(key, { id: message.id, time: now });
+      const end = delivered ? 1 : 0.35;
+      flyingLayer
+        .append('g')
+        .attr('class', classOfMessage(message))
+        .call(drawDot, message)
+        .attr('transform', along(message, moving ? 0 : 0.25))
+        .transition()
+        .duration(FLIGHT_MILLIS * end)
+        .ease(d3.easeLinear)
+        .attr('transform', along(message, moving ? end : 0.25))
+        .remove();
+    }
+  }
+
+  /** Updates the diagram. `sent` are the latest messages of a live cluster. */
+  function draw(frame, selected, sent) {
+    places = layout(frame.nodes.map(node => node.name));
+    drawLinks(frame, selected);
+    drawNodes(frame, selected);
+    drawPackets(frame.packets ?? []);
+    if (sent) {
+      launch(sent);
+    } else {
+      flyingLayer.selectChildren().remove();
+    }
+    const stuck = hasTerms(frame) && !frame.nodes.some(node => reachesQuorum(node, frame));
+    setText(remark.node(), stuck ? t('no-quorum.cluster', quorumOf(frame), frame.nodes.length) : frame.note || '');
+  }
+
+  return { draw };
 }

@@ -1,0 +1,95 @@
+// The controls for single Raft messages: which to hold or drop, and the list of those that are held.
+'use strict';
+
+/** The types of message that each choice selects, as the fault `message` names them. */
+const MESSAGE_KINDS = {
+  votes: 'vote',
+  'vote-responses': 'vote-response',
+  'pre-votes': 'pre-vote',
+  appends: 'append,heartbeat,snapshot',
+  acknowledgements: 'append-response,heartbeat-response,snapshot-response',
+  all: 'any',
+};
+
+let messageKind = 'votes';
+
+/** Returns the row that holds or drops the messages of a selection: of a node, of a link, or with none, of all nodes. */
+function messageControls(selected, offer) {
+  const scopes = selected.length === 2 ? [selected, selected.toReversed()] : [selected];
+  const command = (action, nodes) =>
+    button(
+      [action, ...nodes].join('-'),
+      nodes.length === 2 ? t('do.' + action) + ' ' + nodes.join(' → ') : t('do.' + action),
+      event => whileBusy(event.currentTarget, () => send('inject', { action, nodes, type: MESSAGE_KINDS[messageKind] })),
+      { disabled: !!offer.unavailable[action], title: offer.unavailable[action] || t('about.' + action) },
+    );
+  return h(
+    'div',
+    { class: 'buttons intercept', role: 'group' },
+    h('label', { for: 'kind' }, t('messages.' + selected.length, ...selected)),
+    h(
+      'select',
+      { id: 'kind', onchange: event => (messageKind = event.target.value) },
+      Object.keys(MESSAGE_KINDS).map(kind =>
+        h('option', { value: kind, selected: kind === messageKind }, t('kind.' + kind)),
+      ),
+    ),
+    ['hold', 'discard'].map(action => scopes.map(nodes => command(action, nodes))),
+  );
+}
+
+/** Lists the oldest held messages. Rows are keyed, so that new arrivals do not swallow a click. */
+function drawHeld(raft, operable) {
+  const ROWS = 6,
+    panel = $('held'),
+    held = raft?.held.slice(0, ROWS) ?? [];
+  panel.hidden = !held.length;
+  const settle = (id, deliver) =>
+    button((deliver ? 'release-' : 'lose-') + id, t(deliver ? 'release' : 'do.discard'), () =>
+      send('settle', { id, deliver }),
+    );
+  d3.select($('held-list'))
+    .selectAll('.held-row')
+    .data(held, row => row.id)
+    .join(enter =>
+      enter.append(({ id, message }) =>
+        h(
+          'div',
+          { class: 'held-row', role: 'group', 'aria-label': describeMessage(message) },
+          h(
+            'div',
+            {},
+            h('b', {}, `${message.from} → ${message.to}: ${nameOfMessage(message)}`),
+            h('small', {}, fieldsOfMessage(message)),
+          ),
+          operable && [settle(id, true), settle(id, false)],
+        ),
+      ),
+    );
+  setText($('held-count'), raft?.heldCount > ROWS ? t('held.oldest', ROWS, formatCount(raft.heldCount)) : '');
+}
+
+/** Adds what the messages show to a live frame. A node's own status is more recent about who leads. */
+function withRaft(frame, raft) {
+  const nodes = frame.nodes.map(node => {
+    const member = raft.members.find(each => each.name === node.name);
+    const informed = member && node.role && node.role !== 'LEADER' && member.role !== 'leader';
+    return informed
+      ? { ...node, raft: member, role: member.role, term: Math.max(node.term, member.term) }
+      : { ...node, raft: member };
+  });
+  const packets = d3
+    .groups(raft.held, ({ message }) => message.from + '>' + message.to)
+    .flatMap(([, queue]) =>
+      queue.slice(0, 3).map(({ message }, i) => ({ message, progress: 0.3 - 0.15 * i, fate: 'held' })),
+    );
+  const [term, rivals] = d3.greatest(
+    d3.groups(
+      nodes.filter(node => node.role === 'candidate' && !node.down),
+      node => node.term,
+    ),
+    ([, candidates]) => candidates.length,
+  ) ?? [0, []];
+  const note = rivals.length > 1 ? t('rivals', term, rivals.map(node => node.name).join(', ')) : '';
+  return { ...frame, nodes, packets, note };
+}

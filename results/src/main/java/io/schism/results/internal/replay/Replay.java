@@ -1,0 +1,108 @@
+package io.schism.results.internal.replay;
+
+import com.fasterxml.jackson.annotation.JsonInclude;
+import io.schism.checkers.raft.RaftMessage;
+import io.schism.checkers.raft.RaftMessage.MessageType;
+import io.schism.nemesis.control.Link;
+import io.schism.results.FaultWindow;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A stretch of a Raft trace, as {@code replay.js} steps through it. Times are nanoseconds since the start of the run,
+ * and 0 while the cluster starts. Immutable.
+ *
+ * @param members the state of each member before the first step
+ */
+public record Replay(List<Member> members, List<Step> steps, List<Fault> faults) {
+    /**
+     * What the events so far show of a member.
+     *
+     * @param role {@code follower}, {@code pre-candidate}, {@code candidate} or {@code leader}
+     * @param vote whom it voted for in this term, or an empty string
+     * @param votes who voted for it in this term
+     * @param value its own copy of the register of the live page, or null if that is unknown
+     */
+    @JsonInclude(JsonInclude.Include.NON_NULL)
+    public record Member(
+            String name,
+            String role,
+            long term,
+            String vote,
+            List<String> votes,
+            long commit,
+            TermLog log,
+            @Nullable String value) {}
+
+    /**
+     * One event.
+     *
+     * @param number its position in the whole trace
+     * @param event {@code sent}, {@code delivered}, {@code written}, {@code synced}, {@code started},
+     *     {@code power-lost}, {@code data-lost} or {@code applied}
+     * @param state the member afterwards, or null if it has not changed
+     */
+    @JsonInclude(JsonInclude.Include.NON_NULL)
+    public record Step(
+            long number,
+            long time,
+            String event,
+            String member,
+            @Nullable Message message,
+            @Nullable Member state) {}
+
+    /**
+     * A {@link RaftMessage} without its payload. An append without entries counts as a heartbeat.
+     *
+     * @param id the number of the step that sent it
+     */
+    @JsonInclude(JsonInclude.Include.NON_DEFAULT)
+    public record Message(
+            long id,
+            String type,
+            String from,
+            String to,
+            long term,
+            long index,
+            long logTerm,
+            long commit,
+            boolean rejected,
+            int entries) {
+        static Message of(long id, RaftMessage message) {
+            boolean empty =
+                    message.type() == MessageType.APPEND && message.entries().isEmpty();
+            return new Message(
+                    id,
+                    (empty ? MessageType.HEARTBEAT : message.type()).id(),
+                    message.from(),
+                    message.to(),
+                    message.term(),
+                    message.index(),
+                    message.logTerm(),
+                    message.commit(),
+                    message.rejected(),
+                    message.entries().size());
+        }
+    }
+
+    /** The part of a {@link FaultWindow} that the diagram draws. {@code healed} is null while it is active. */
+    public record Fault(
+            String fault,
+            String name,
+            List<String> targets,
+            long begun,
+            @Nullable Long healed,
+            List<String> down,
+            List<Link> cut) {
+        static Fault of(FaultWindow fault) {
+            return new Fault(
+                    fault.fault(),
+                    fault.name(),
+                    fault.targets(),
+                    fault.start(),
+                    fault.healed(),
+                    fault.down(),
+                    fault.cut());
+        }
+    }
+}
