@@ -31,9 +31,9 @@ public final class LessonPages {
         StringBuilder list = new StringBuilder(ReferencePage.HEADER + """
                 # Lessons
 
-                `./schism learn NUMBER` starts a lesson: you predict what will happen, see it on real servers on this machine or in a simulation, and choose the fix.
+                `./schism learn NUMBER` starts a lesson: you predict what will happen, see it on real servers on this machine, and choose the fix.
                 `./schism learn --web` plays the lessons in your browser, beside the [live page](../how-to/play.md) of the cluster. There you can look at each
-                event that a lesson mentions, and in lessons 1, 3 and 13 you can break the cluster yourself.
+                event that a lesson mentions and step through the Raft messages of lessons 2, 4, 5 and 16 to 18. In lessons 1, 3 and 13 you can break the cluster yourself.
                 `--lang zh` switches to Chinese. These pages contain the answers, so play first.
 
                 | | lesson | approximate duration |
@@ -48,7 +48,7 @@ public final class LessonPages {
                             lesson.number(),
                             phrases.format("title"),
                             file,
-                            lesson.simulated() ? "instant (simulated)" : lesson.seconds() + " s"));
+                            lesson.seconds() + " s"));
         }
         pages.put("README.md", list.toString());
         return pages;
@@ -101,6 +101,6 @@ public final class LessonPages {
     }
 
     private static String command(Experiment experiment) {
-        return experiment instanceof ClusterRun run ? "\n```\n./schism test " + run.arguments() + "\n```\n" : "";
+        return experiment instanceof ClusterRun run && !run.scripted() ? "\n```\n./schism test " + run.arguments() + "\n```\n" : "";
     }
 }

@@ -5,7 +5,7 @@ import io.schism.checkers.raft.RaftEvent.Written;
 import io.schism.checkers.raft.RaftMessage;
 import io.schism.checkers.raft.RaftMessage.LogEntry;
 import io.schism.checkers.raft.RaftMessage.MessageType;
-import io.schism.results.internal.replay.Replay.Member;
+import io.schism.results.internal.replay.RaftReplay.Member;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
@@ -109,7 +109,12 @@ final class MemberModel {
     void written(Written write) {
         HardState state = write.state();
         if (state != null && state.term() >= term) {
+            boolean campaigns = state.term() > term && state.vote().equals(name);
             enter(state.term());
+            if (campaigns) {
+                role = "candidate";
+                votes.add(name);
+            }
             vote = state.vote();
             commit = Math.max(commit, state.commit());
         }

@@ -11,10 +11,9 @@ import io.schism.checkers.raft.RaftEvent.Started;
 import io.schism.checkers.raft.RaftEvent.Synced;
 import io.schism.checkers.raft.RaftEvent.Written;
 import io.schism.checkers.raft.RaftMessage;
-import io.schism.results.FaultWindow;
-import io.schism.results.internal.replay.Replay.Member;
-import io.schism.results.internal.replay.Replay.Message;
-import io.schism.results.internal.replay.Replay.Step;
+import io.schism.results.internal.replay.RaftReplay.Member;
+import io.schism.results.internal.replay.RaftReplay.Message;
+import io.schism.results.internal.replay.RaftReplay.Step;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -172,19 +171,11 @@ public final class ReplayRecorder implements Consumer<RaftEvent> {
         return new ArrayList<>(last.values());
     }
 
-    /** Returns the steps that are kept, with those of the faults that were active meanwhile. */
-    public synchronized Replay replay(List<FaultWindow> faults) {
+    /** Returns the steps that are kept, without faults and step-downs. */
+    public synchronized RaftReplay replay() {
         List<Step> all = Stream.concat(steps.stream(), heartbeats.stream())
                 .sorted(Comparator.comparingLong(Step::number))
                 .toList();
-        long from = all.stream().mapToLong(Step::time).min().orElse(0);
-        long to = all.stream().mapToLong(Step::time).max().orElse(0);
-        return new Replay(
-                List.copyOf(earliest.values()),
-                all,
-                faults.stream()
-                        .filter(fault -> fault.begun() != null && fault.start() <= to && fault.endOr(to) >= from)
-                        .map(Replay.Fault::of)
-                        .toList());
+        return new RaftReplay(List.copyOf(earliest.values()), all, List.of(), List.of());
     }
 }

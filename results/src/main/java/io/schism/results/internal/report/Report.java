@@ -1,6 +1,6 @@
 package io.schism.results.internal.report;
 
-import io.schism.results.internal.replay.Replay;
+import io.schism.results.internal.replay.RaftReplay;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Verdict;
 import io.schism.checkers.internal.Formats;
@@ -65,7 +65,7 @@ public final class Report {
                 JsonLines.read(directory.path().resolve(CrashPointEntry.FILE), CrashPointEntry.class),
                 run.faults(),
                 run.result() == null ? OptionalLong.empty() : run.result().firstViolationTime());
-        Optional<Replay> replay = ViolationReplay.of(run, directory.path());
+        Optional<RaftReplay> replay = ViolationReplay.of(run, directory.path());
         String html = html(run, path, bug, points, replay, logs, EvidenceSections.MAX_SECTIONS);
         if (bytes(html) <= MAX_BYTES) {
             return html;
@@ -81,7 +81,7 @@ public final class Report {
     private record Fitted(String html, int sections) {}
 
     /** Renders the page without node logs, and halves the evidence until it fits. Large values can fill a page. */
-    private static Fitted withoutLogs(RunRecord run, String directory, Optional<BugLabel> bug, CrashPointTable points, Optional<Replay> replay) {
+    private static Fitted withoutLogs(RunRecord run, String directory, Optional<BugLabel> bug, CrashPointTable points, Optional<RaftReplay> replay) {
         for (int sections = EvidenceSections.MAX_SECTIONS; ; sections /= 2) {
             String html = html(run, directory, bug, points, replay, MergedLog.EMPTY, sections);
             if (bytes(html) <= MAX_BYTES || sections == 0) {
@@ -129,7 +129,7 @@ public final class Report {
             String directory,
             Optional<BugLabel> label,
             CrashPointTable points,
-            Optional<Replay> replay,
+            Optional<RaftReplay> replay,
             MergedLog logs,
             int maxSections) {
         RunInfo info = run.info();
@@ -309,7 +309,7 @@ public final class Report {
             Map<String, Timeline> timelines,
             Axis axis,
             Diagram.@Nullable Data cluster,
-            @Nullable Replay replay,
+            @Nullable RaftReplay replay,
             ChartData.@Nullable Charts charts,
             Map<String, ResourceSection.Plot> resources,
             MergedLog.@Nullable Data logs,

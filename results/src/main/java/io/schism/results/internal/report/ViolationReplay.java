@@ -7,7 +7,7 @@ import io.schism.checkers.internal.raft.RaftTraceReader;
 import io.schism.checkers.raft.RaftEvent;
 import io.schism.results.RunRecord;
 import io.schism.results.internal.cluster.RunDiagram;
-import io.schism.results.internal.replay.Replay;
+import io.schism.results.internal.replay.RaftReplay;
 import io.schism.results.internal.replay.ReplayRecorder;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -29,7 +29,7 @@ final class ViolationReplay implements Consumer<RaftEvent> {
     }
 
     /** Returns the last steps before the violation; empty if there is none, or if the trace ends before it. */
-    static Optional<Replay> of(RunRecord run, Path directory) {
+    static Optional<RaftReplay> of(RunRecord run, Path directory) {
         Optional<Path> trace = Stream.of(RaftTraceReader.COMPRESSED_FILE, RaftTraceReader.FILE)
                 .map(directory::resolve)
                 .filter(Files::isRegularFile)
@@ -40,7 +40,7 @@ final class ViolationReplay implements Consumer<RaftEvent> {
         }
         ViolationReplay events = new ViolationReplay(time.getAsLong());
         RaftTraceReader.read(trace.get(), events);
-        return Optional.of(events.recorder.replay(run.faults()))
+        return Optional.of(events.recorder.replay().with(run.faults(), run.roles()))
                 .filter(replay ->
                         !replay.steps().isEmpty() && events.recorder.gap().isEmpty());
     }

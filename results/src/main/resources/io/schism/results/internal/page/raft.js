@@ -1,4 +1,4 @@
-// Describes Raft messages and members in words, and draws their logs. See io.schism.results.internal.replay.Replay.
+// Describes Raft messages and members in words, and draws their logs. See io.schism.results.internal.replay.RaftReplay.
 'use strict';
 
 const isResponse = message => message.type.endsWith('-response');
@@ -48,8 +48,8 @@ const classOfMessage = message =>
     .join(' ');
 
 /** Returns the votes that a member has, or whom it voted for, in its term. */
-function describeVote(member, size) {
-  if (member.vote === member.name && member.votes.length) {
+function describeVote(member, role, size) {
+  if (member.votes.length && ['candidate', 'leader', 'stale'].includes(role)) {
     return t('votes', member.votes.length, size);
   }
   return member.vote && member.vote !== member.name ? t('voted', member.vote) : '';

@@ -1,13 +1,14 @@
-// Steps through recorded Raft events. See io.schism.results.internal.replay.Replay for the data format.
+// Steps through recorded Raft events. See io.schism.results.internal.replay.RaftReplay for the data format.
 'use strict';
 
-/** Returns the steps of a replay with its faults among them. Times are made to increase, as the order is what counts. */
+/** Returns the steps of a replay with its faults and step-downs among them. Times are made to increase, as the order is what counts. */
 function stepsWithFaults(replay) {
   const changes = replay.faults
     .flatMap(fault => [
       { time: fault.begun, event: 'injected', fault },
       { time: fault.healed ?? Infinity, event: 'healed', fault },
     ])
+    .concat(replay.stepDowns.map(change => ({ ...change, event: 'stepped-down' })))
     .filter(change => change.time >= replay.steps[0].time && change.time < Infinity);
   let time = 0;
   const steps = replay.steps.map(step => ({ ...step, time: (time = Math.max(time, step.time)) }));
@@ -46,12 +47,19 @@ function frameAt(replay, steps, flights, position) {
     names = [...members.keys()];
   const nodes = [...members.values()].map(raft => {
     const down = faults.find(fault => fault.down.includes(raft.name))?.fault;
-    return { name: raft.name, role: down && down !== 'pause' ? null : raft.role, term: raft.term, down, raft };
+    const resigned = replay.stepDowns.some(
+      change => change.member === raft.name && change.term === raft.term && change.time <= time,
+    );
+    const role = resigned && raft.role === 'leader' ? 'follower' : raft.role;
+    return { name: raft.name, role: down && down !== 'pause' ? null : role, term: raft.term, down, raft };
   });
   const links = d3
     .cross(names, names, (from, to) => ({ from, to, bytesPerSecond: -1 }))
     .filter(({ from, to }) => from !== to)
-    .map(link => ({ ...link, cut: faults.some(fault => fault.cut.some(([a, b]) => a === link.from && b === link.to)) }));
+    .map(link => ({
+      ...link,
+      cut: faults.some(fault => fault.cut.some(([a, b]) => a === link.from && b === link.to)),
+    }));
   const packets = flights
     .filter(({ sent, delivered }) => sent <= position && current <= (delivered ?? sent + LOST_FOR_STEPS))
     .map(({ message, sent, delivered }) => ({
@@ -68,7 +76,14 @@ function splitVoters(steps, position, term) {
   const ofTerm = type => step => step.message?.type === type && step.message.term === term;
   return steps.some(step => step.state?.role === 'leader' && step.state.term === term)
     ? []
-    : [...new Set(steps.slice(0, position + 1).filter(ofTerm('vote')).map(step => step.message.from))].sort();
+    : [
+        ...new Set(
+          steps
+            .slice(0, position + 1)
+            .filter(ofTerm('vote'))
+            .map(step => step.message.from),
+        ),
+      ].sort();
 }
 
 /** Returns what happened in a step, and the details. */
@@ -78,7 +93,13 @@ function describeStep(steps, flights, position) {
     return [t('step.' + event, fault.name), ''];
   }
   if (!message) {
-    return [t('step.' + event, member, state?.value), ''];
+    const stored = event === 'written' &&
+      state && [
+        t('term', state.term),
+        state.vote && t('voted', state.vote),
+        t('field.last', state.log.last, termOfEntry(state.log, state.log.last)),
+      ];
+    return [t('step.' + event, member, state?.value), (stored || []).filter(Boolean).join(' · ')];
   }
   const lost = flights.find(flight => flight.message.id === message.id).delivered === undefined;
   return [

@@ -260,8 +260,13 @@ function topology(element, onSelect, onInspect) {
     groups.select('.epoch').text(node => index('term', node.term));
     groups
       .select('.part')
-      .text(node => (({ leader: '★ ', stale: '☆ ', candidate: '◆ ', 'pre-candidate': '◇ ' })[role(node)] || '') + t('role.' + role(node)));
-    const vote = node => (node.raft.term === node.term && !node.down ? describeVote(node.raft, frame.nodes.length) : '');
+      .text(
+        node =>
+          (({ leader: '★ ', stale: '☆ ', candidate: '◆ ', 'pre-candidate': '◇ ' })[role(node)] || '') +
+          t('role.' + role(node)),
+      );
+    const vote = node =>
+      node.raft.term === node.term && !node.down ? describeVote(node.raft, role(node), frame.nodes.length) : '';
     groups.select('.indexes').text(node => (node.raft ? vote(node) : index('commit', node.commit)));
     groups
       .select('.applied')
@@ -297,7 +302,10 @@ function topology(element, onSelect, onInspect) {
   function drawDot(group, message) {
     const symbol = symbolOfMessage(message),
       radius = symbol ? 9 : 3.5;
-    group.append('circle').attr('class', 'halo').attr('r', radius + 4);
+    group
+      .append('circle')
+      .attr('class', 'halo')
+      .attr('r', radius + 4);
     group.append('circle').attr('r', radius);
     group.append('text').attr('y', 4).text(symbol);
   }

@@ -1,5 +1,10 @@
 package io.schism.core.internal.run;
 
+import java.util.ArrayList;
+import org.junit.jupiter.api.Tag;
+import picocli.CommandLine;
+import io.schism.cli.Main;
+import io.schism.learn.internal.lessons.Experiment.ClusterRun;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.schism.api.Await;
@@ -36,7 +41,7 @@ import org.junit.jupiter.api.io.TempDir;
 class LivePageIT {
     private static final String OVERFLOWS = "document.documentElement.scrollWidth > innerWidth";
 
-    /** Starting a browser costs more than a simulated lesson, so the tests share one. */
+    /** Starting a browser is slow, so the tests share one. */
     @SuppressWarnings("NullAway.Init")
     private static Browser browser;
 
@@ -123,43 +128,112 @@ class LivePageIT {
     }
 
     @Test
-    void playsSimulatedLessonAndShowsEachStep() {
-        Scores scores = Scores.of(Map.of(), runs);
+    void causesSplitVoteByClickingAndStepsThroughIt() {
+        Requires.etcd();
+        Plugins plugins = Plugins.installed();
+        PlayOptions options = new PlayOptions(
+                plugins,
+                List.of("schism"),
+                plugins.system("etcd"),
+                3,
+                Optional.empty(),
+                Map.of("pre-vote", "off"),
+                "message",
+                Duration.ofMinutes(9),
+                runs);
+        try (Stage stage = new Stage(Stage.Mode.PLAY, "en", 0)) {
+            Playground playground = new Playground(stage, new PlayRun(options, line -> {}), line -> {});
+            CompletableFuture<Void> session = CompletableFuture.runAsync(() -> playground.run(outcome -> {}));
+            try {
+                browser.setViewport(1400, false);
+                browser.open(stage.address());
+                browser.await("document.querySelector('.member .value')?.textContent");
+
+                // No vote request arrives and no leader is heard, so two nodes stand in one term, however slow they are.
+                browser.clickOn("#hold");
+                browser.await("document.querySelectorAll('.fault-row').length === 1");
+                browser.evaluate("$('kind').value = 'appends'; $('kind').dispatchEvent(new Event('change'))");
+                browser.clickOn("#discard");
+                browser.await("$('remark').textContent.startsWith('Votes are split')");
+                assertThat(text("held-list")).contains("vote request", "last entry");
+
+                // Stepping starts from the end, and leaves the votes held.
+                browser.clickOn("#back");
+                browser.await("$('moment').textContent.startsWith('Rewound')");
+                browser.evaluate("$('position').value = 0; $('position').dispatchEvent(new Event('input'))");
+                browser.evaluate("$('forward').focus()");
+                List<String> steps = new ArrayList<>();
+                while (steps.stream().noneMatch(step -> step.startsWith("Fault: hold vote")) || !remark().startsWith("Split vote in term")) {
+                    assertThat(browser.evaluate("$('position').value < +$('position').max")
+                                    .asBoolean())
+                            .as("a split vote among %s", steps)
+                            .isTrue();
+                    browser.pressEnter();
+                    steps.add(text("step"));
+                }
+                assertThat(steps).anyMatch(step -> step.contains("vote granted"));
+                assertThat(text("step")).contains("vote");
+                assertThat(count(".member[data-role=candidate]")).isGreaterThan(1);
+                assertThat(count(".packet.election.current")).isOne();
+
+                browser.clickOn("#live");
+                String release = browser.await("document.querySelector('.held-row button')?.id")
+                        .asText();
+                browser.clickOn("#" + release);
+                browser.await("!$('" + release + "')");
+                browser.clickOn("#heal-all");
+                browser.await("$('held').hidden");
+                callUntilOk("write", leaderOtherThan("none"));
+                browser.setViewport(400, false);
+                browser.await("!(" + OVERFLOWS + ")");
+                assertThat(browser.consoleErrors()).isEmpty();
+            } finally {
+                playground.stop();
+                session.join();
+            }
+        }
+    }
+
+    @Test
+    @Tag("soak")
+    void playsLessonOnRealServersAndShowsEachStep() {
         try (Stage stage = new Stage(Stage.Mode.LEARN, "en", 0)) {
-            WebLessons lessons =
-                    new WebLessons(stage, Phrases.in("en"), scores, lesson -> Optional.empty(), (run, attempt) -> {
-                        throw new AssertionError("a simulated lesson starts no cluster");
-                    });
+            WebLessons lessons = new WebLessons(
+                    stage, Phrases.in("en"), Scores.of(Map.of(), runs), lesson -> Optional.empty(), this::configure);
             CompletableFuture<Void> session = CompletableFuture.runAsync(lessons::run);
             try {
-                browser.setViewport(400, false);
+                browser.setViewport(1400, false);
                 browser.open(stage.address());
-                assertThat(text("lesson-18")).contains("Simulated");
-                browser.clickOn("#lesson-18");
+                browser.clickOn("#lesson-17");
 
-                choose("No. n2 and n3 have A");
-                assertThat(browser.await("document.querySelector('.text.wrong')?.textContent")
-                                .asText())
-                        .contains("It only compares the last terms");
-                browser.await("document.querySelector('#node-n5')?.dataset.role === 'leader'");
+                choose("Only n2.");
                 browser.clickOn("#" + buttonWith("n1 commits A"));
-                browser.await("document.querySelector('#node-n1').dataset.role === 'leader'");
-                assertThat(browser.evaluate(
-                                        "[...document.querySelectorAll('.entry b')].map(b => b.textContent).join('')")
-                                .asText())
-                        .isEqualTo("AAAB");
-                choose("When a majority also has");
-                choose("No.");
-                browser.clickOn("#done");
-
-                browser.await("$('lesson-18')?.textContent.includes('2 of 3 points')");
-                assertThat(browser.evaluate(OVERFLOWS).asBoolean()).isFalse();
+                browser.await("document.querySelector('#log-n2 .entry b')?.textContent === 'A'");
+                assertThat(count("#log-n3 .entry b")).isZero();
+                browser.clickOn("#" + buttonWith("stored on n3"));
+                browser.await("document.querySelector('#log-n3 .entry b')?.textContent === 'A'");
+                assertThat(count("#node-n2[data-role=leader]")).isOne();
                 assertThat(browser.consoleErrors()).isEmpty();
             } finally {
                 lessons.stop();
                 session.join();
             }
         }
+    }
+
+    private RunConfiguration configure(ClusterRun experiment, int attempt) {
+        RunOptions options = new RunOptions();
+        Main.withConventions(new CommandLine(options)).parseArgs(experiment.arguments().split(" "));
+        return options.seed(attempt).runs(runs).build();
+    }
+
+    private static String remark() {
+        return browser.evaluate("$('remark').textContent").asText();
+    }
+
+    private static int count(String selector) {
+        return browser.evaluate("document.querySelectorAll('" + selector + "').length")
+                .asInt();
     }
 
     private static void choose(String answer) {

@@ -131,7 +131,7 @@ public final class LearnCommand extends Subcommand {
         requireSystems(lesson, phrases);
         Phrases lessonPhrases = phrases.of(lesson);
         print(out, lessonPhrases.format("head", lesson.number(), lessonPhrases.format("title")));
-        print(out, lessonPhrases.format(lesson.simulated() ? "duration.none" : "duration", lesson.seconds()));
+        print(out, lessonPhrases.format("duration", lesson.seconds()));
         try {
             LessonRuns laboratory = new LessonRuns(runs, lessonPhrases, out);
             Random random = new Random();
@@ -200,7 +200,7 @@ public final class LearnCommand extends Subcommand {
                             missing.isPresent()
                                     ? phrases.format("list.missing", missing.get())
                                     : phrases.format(
-                                            lesson.simulated() ? "list.takes-none" : "list.takes", lesson.seconds()))
+                                            "list.takes", lesson.seconds()))
                     .append(
                             points.isEmpty()
                                     ? ""

@@ -1,5 +1,7 @@
 package io.schism.learn.internal.command;
 
+import java.util.function.Supplier;
+import io.schism.learn.internal.lessons.LessonScript;
 import io.schism.api.environment.EnvironmentException;
 import io.schism.cli.Main;
 import io.schism.cli.internal.console.Interrupts;
@@ -49,17 +51,26 @@ final class LessonRuns implements Playthrough.ExperimentRunner {
     @Override
     public LessonResult attempt(ClusterRun run, int attempt) {
         RunConfiguration configuration = configuration(run, attempt, runs);
+        if (run.scripted()) {
+            LearnCommand.print(out, phrases.format("running.script", configuration.nodes()));
+            LessonScript script = new LessonScript(run, configuration);
+            return follow(script.run().test(), script.run()::stop, script::execute);
+        }
         LearnCommand.print(
                 out,
                 phrases.format(
                         "running", configuration.nodes(), ClusterRun.expectedSeconds(configuration.timeLimit())));
         TestRun test = new TestRun(configuration, line -> {});
-        try (Interrupts interrupts = Interrupts.handledBy(test::stop);
+        return follow(test, test::stop, () -> Inspection.of(run, test.execute()));
+    }
+
+    private LessonResult follow(TestRun test, Runnable stop, Supplier<LessonResult> execute) {
+        try (Interrupts interrupts = Interrupts.handledBy(stop);
                 ProgressLine line = new ProgressLine(out, true)) {
             if (live) {
                 line.follow(() -> describeProgress(test.progress()));
             }
-            LessonResult result = Inspection.of(run, test.execute());
+            LessonResult result = execute.get();
             if (interrupts.stopRequested()) {
                 throw new EnvironmentException(phrases.format("stopped"));
             }

@@ -27,6 +27,10 @@ public sealed interface Experiment {
         SAME_LEADER,
         /** The leader changes repeatedly. */
         MANY_LEADERS,
+        /** An entry has survived a change of leader. */
+        KEPT,
+        /** A later leader has overwritten an entry. */
+        OVERWRITTEN,
         /** The run was inconclusive and may be retried. */
         INCONCLUSIVE;
 
@@ -41,10 +45,30 @@ public sealed interface Experiment {
      *
      * @param arguments the arguments of {@code ./schism test}, without the seed and the run directory
      * @param requiredEvent the event that must occur for a valid run to be conclusive
+     * @param script the steps of a {@link LessonScript}, which replace the workload and the faults; usually none
      */
-    record ClusterRun(String arguments, RequiredEvent requiredEvent, Outcome expected) implements Experiment {
+    record ClusterRun(String arguments, RequiredEvent requiredEvent, Outcome expected, List<String> script) implements Experiment {
         /** Approximate time for startup, shutdown and checking on two cores, in seconds. */
         private static final int OVERHEAD_SECONDS = 14;
+
+        public ClusterRun {
+            script = List.copyOf(script);
+        }
+
+        /** Creates an ordinary run, without a script. */
+        public ClusterRun(String arguments, RequiredEvent requiredEvent, Outcome expected) {
+            this(arguments, requiredEvent, expected, List.of());
+        }
+
+        /** Returns whether a script steers the run. */
+        public boolean scripted() {
+            return !script.isEmpty();
+        }
+
+        /** Returns whether the experiment is about what clients do to each other, rather than about the servers. */
+        boolean aboutClients() {
+            return arguments.contains("--workload lock") || arguments.contains("--workload bank");
+        }
 
         /** Returns the approximate duration of a run whose workload has the given time limit. */
         public static long expectedSeconds(Duration timeLimit) {
@@ -71,57 +95,6 @@ public sealed interface Experiment {
         /** A client requested revisions that had already been compacted. */
         COMPACTION
     }
-
-    /**
-     * A deterministic simulation of a cluster led by n1, in which links are cut permanently after one second.
-     *
-     * @param preVote whether nodes use pre-vote
-     * @param electionTimeout the maximum election timeout
-     * @param cut the directed links that drop all messages, such as {@code 1>3} for n1 to n3
-     */
-    record Simulated(int nodes, boolean preVote, Duration electionTimeout, List<String> cut, Outcome expected)
-            implements Experiment {
-        public Simulated {
-            cut = List.copyOf(cut);
-        }
-
-        /**
-         * Returns a simulation of a partition between two sides, given as node numbers such as {@code 12} and
-         * {@code 345}.
-         */
-        static Simulated split(String side, String other, Outcome expected) {
-            List<String> cut = new ArrayList<>();
-            for (String one : side.split("")) {
-                for (String two : other.split("")) {
-                    cut.add(one + ">" + two);
-                    cut.add(two + ">" + one);
-                }
-            }
-            return new Simulated(side.length() + other.length(), true, Duration.ofSeconds(1), cut, expected);
-        }
-    }
-
-    /**
-     * A step-by-step simulation of Raft's log replication, in which n1 starts as the leader of term 1. A message is
-     * delivered only if the script says so.
-     *
-     * @param rule when a leader commits an entry and acknowledges it to the client
-     * @param script the steps, with nodes as numbers: {@code write LEADER VALUE}, {@code send LEADER FOLLOWERS},
-     *     {@code elect CANDIDATE VOTERS}, {@code crash NODE} and {@code start NODE}; for example {@code send 1 23}
-     */
-    record Replicated(int nodes, CommitRule rule, List<String> script, Outcome expected) implements Experiment {
-        public Replicated {
-            script = List.copyOf(script);
-        }
-    }
-
-    /**
-     * The condition for committing an entry, and with it all earlier ones.
-     *
-     * @param copies the number of nodes that must store the entry, including the leader
-     * @param ownTermOnly whether the entry must be from the leader's own term, as Raft requires
-     */
-    record CommitRule(int copies, boolean ownTermOnly) {}
 
     /**
      * A hand-written history of one register with initial value 0, checked by the same checker as real runs.

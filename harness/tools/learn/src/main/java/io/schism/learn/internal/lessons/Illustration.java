@@ -1,5 +1,7 @@
 package io.schism.learn.internal.lessons;
 
+import io.schism.results.internal.replay.RaftReplay;
+import java.util.stream.IntStream;
 import io.schism.checkers.history.Operation;
 import io.schism.learn.internal.lessons.Counterexample.EventTime;
 import io.schism.learn.internal.lessons.Phrases.Phrase;
@@ -30,8 +32,14 @@ public final class Illustration {
      * @param timeline the data of the cluster timeline, or null if the experiment has no times
      * @param calls the calls that the lesson speaks of, in the timeline's format
      * @param lines one moment for each line of the result, and at least one
+     * @param replay the Raft events, or null if the lesson is not about them
+     * @param entryNames the letters by which the lesson calls log entries, by {@code index/term}
      */
-    record Drawing(Diagram.@Nullable Data timeline, List<List<Object>> calls, List<Moment> lines) {}
+    record Drawing(Diagram.@Nullable Data timeline, List<List<Object>> calls, List<Moment> lines, @Nullable RaftReplay replay, Map<String, String> entryNames) {
+        Drawing(Diagram.@Nullable Data timeline, List<List<Object>> calls, List<Moment> lines) {
+            this(timeline, calls, lines, null, Map.of());
+        }
+    }
 
     /**
      * What the page shows for one line.
@@ -39,23 +47,11 @@ public final class Illustration {
      * @param frame the cluster at that moment, or null if there is no cluster
      * @param time when it happened, in nanoseconds since the start; null if the line has no time
      * @param call whether the line speaks of one of the calls
-     * @param logs the entries of each node's log, or null if they are unknown
      */
     record Moment(
             @Nullable Frame frame,
             @Nullable Long time,
-            boolean call,
-            @Nullable List<Log> logs) {}
-
-    /**
-     * The log of a node.
-     *
-     * @param commit the number of entries that the node knows to be committed
-     */
-    record Log(String node, List<Entry> entries, int commit) {}
-
-    /** A log entry. */
-    record Entry(String value, long term) {}
+            boolean call) {}
 
     private Illustration(Supplier<Drawing> drawing) {
         this.drawing = drawing;
@@ -65,14 +61,33 @@ public final class Illustration {
         return drawing.get();
     }
 
-    /** Illustrates a sequence of steps without times. */
-    static Illustration ofSteps(List<Moment> moments) {
-        return new Illustration(() -> new Drawing(null, List.of(), moments));
+    /** Returns a copy with the run's Raft events, in which some entries have a name. */
+    Illustration with(RaftReplay replay, Map<String, String> entryNames) {
+        return new Illustration(() -> {
+            Drawing plain = draw();
+            return new Drawing(plain.timeline(), plain.calls(), plain.lines(), replay, entryNames);
+        });
     }
 
-    /** Illustrates a run, real or simulated. A line that has the time of a call's request or response speaks of it. */
-    static Illustration ofRun(RunRecord run, long end, List<Phrase> lines, boolean violation) {
+    /** Like {@link #ofRun}, but with a row for each client in place of the cluster. */
+    static Illustration ofClients(RunRecord run, List<Phrase> lines, boolean violation) {
+        List<String> clients = IntStream.range(0, run.info().concurrency())
+                .mapToObj(client -> "client " + client)
+                .toList();
+        RunRecord byClient = new RunRecord(imaginaryRun(clients), run.history(), List.of(), null, List.of(), List.of());
         return new Illustration(() -> {
+            Drawing plain = ofRun(byClient, lines, violation).draw();
+            List<Moment> withoutCluster = plain.lines().stream()
+                    .map(line -> new Moment(null, line.time(), line.call()))
+                    .toList();
+            return new Drawing(plain.timeline(), plain.calls(), withoutCluster);
+        });
+    }
+
+    /** Illustrates a run. A line that has the time of a call's request or response speaks of it. */
+    static Illustration ofRun(RunRecord run, List<Phrase> lines, boolean violation) {
+        return new Illustration(() -> {
+            long end = run.activity().end();
             List<RecordedCall> all = RecordedCall.of(run.history());
             List<RecordedCall> spoken = new ArrayList<>();
             List<Moment> moments = new ArrayList<>();
@@ -80,10 +95,10 @@ public final class Illustration {
                 Long time = line.arguments().get(0) instanceof EventTime at ? at.nanos() : null;
                 Optional<RecordedCall> call = time == null ? Optional.empty() : callAt(all, time);
                 call.ifPresent(spoken::add);
-                moments.add(new Moment(Frame.of(run, time == null ? end : time), time, call.isPresent(), null));
+                moments.add(new Moment(Frame.of(run, time == null ? end : time), time, call.isPresent()));
             }
             if (moments.isEmpty()) {
-                moments.add(new Moment(Frame.of(run, end), null, false, null));
+                moments.add(new Moment(Frame.of(run, end), null, false));
             }
             return new Drawing(RunDiagram.of(run, end).json(), encode(spoken, run.info(), violation), moments);
         });
@@ -94,7 +109,7 @@ public final class Illustration {
         return new Illustration(() -> new Drawing(
                 RunDiagram.of(run, end).json(),
                 encode(RecordedCall.of(run.history()), run.info(), violation),
-                List.of(new Moment(null, null, false, null))));
+                List.of(new Moment(null, null, false))));
     }
 
     /** Returns the parameters of a run that never happened, with one client per node. */

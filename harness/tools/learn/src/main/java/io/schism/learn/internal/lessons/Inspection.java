@@ -43,13 +43,13 @@ public final class Inspection {
                 };
         Verdict verdict = run.result().verdict();
         if (verdict == Verdict.UNKNOWN || (verdict == Verdict.VALID && !conclusive)) {
-            return result(Outcome.INCONCLUSIVE, List.of(), run);
+            return result(Outcome.INCONCLUSIVE, List.of(), run, experiment);
         }
         List<Phrase> timeline = events(record, elections);
         if (verdict == Verdict.INVALID) {
             timeline.addAll(Counterexample.of(record));
             timeline.sort(Comparator.comparingLong(Inspection::timeOf));
-            return result(Outcome.INVALID, timeline, run);
+            return result(Outcome.INVALID, timeline, run, experiment);
         }
         if (experiment.requiredEvent() == RequiredEvent.CONFLICT) {
             timeline.add(Phrase.of("saw.refused", conflicts));
@@ -62,16 +62,16 @@ public final class Inspection {
         }
         boolean testsLeadership = experiment.expected() != Outcome.VALID && experiment.expected() != Outcome.INVALID;
         Outcome leadershipOutcome = elections.isEmpty() ? Outcome.SAME_LEADER : Outcome.NEW_LEADER;
-        return result(testsLeadership ? leadershipOutcome : Outcome.VALID, timeline, run);
+        return result(testsLeadership ? leadershipOutcome : Outcome.VALID, timeline, run, experiment);
     }
 
-    private static LessonResult result(Outcome outcome, List<Phrase> timeline, RunOutcome run) {
-        long end = run.record().activity().end();
+    private static LessonResult result(Outcome outcome, List<Phrase> timeline, RunOutcome run, ClusterRun experiment) {
+        boolean violation = outcome == Outcome.INVALID;
         return new LessonResult(
                 outcome,
                 timeline,
                 Optional.of(run.directory().resolve("report.html")),
-                Optional.of(Illustration.ofRun(run.record(), end, timeline, outcome == Outcome.INVALID)));
+                Optional.of(experiment.aboutClients() ? Illustration.ofClients(run.record(), timeline, violation) : Illustration.ofRun(run.record(), timeline, violation)));
     }
 
     private static List<Phrase> events(RunRecord run, List<RoleChange> elections) {

@@ -8,7 +8,7 @@ import java.util.stream.Stream;
  * question is in {@link Phrases}, under the lesson number and scene name. Immutable.
  *
  * @param number the argument of {@code ./schism learn NUMBER}
- * @param seconds the approximate running time on two cores, excluding waits for input; 0 if no servers are started
+ * @param seconds the approximate running time on two cores, excluding waits for input
  */
 public record Lesson(int number, int seconds, List<Scene> scenes) {
     public Lesson {
@@ -55,11 +55,6 @@ public record Lesson(int number, int seconds, List<Scene> scenes) {
                         experiment instanceof Experiment.ClusterRun run ? Stream.of(run.system()) : Stream.empty())
                 .distinct()
                 .toList();
-    }
-
-    /** Returns whether the lesson starts no servers. */
-    public boolean simulated() {
-        return systems().isEmpty();
     }
 
     /** Returns the maximum score: one point per question. */

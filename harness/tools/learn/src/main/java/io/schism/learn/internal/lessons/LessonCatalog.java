@@ -1,12 +1,9 @@
 package io.schism.learn.internal.lessons;
 
 import io.schism.learn.internal.lessons.Experiment.ClusterRun;
-import io.schism.learn.internal.lessons.Experiment.CommitRule;
 import io.schism.learn.internal.lessons.Experiment.HandWritten;
 import io.schism.learn.internal.lessons.Experiment.Outcome;
-import io.schism.learn.internal.lessons.Experiment.Replicated;
 import io.schism.learn.internal.lessons.Experiment.RequiredEvent;
-import io.schism.learn.internal.lessons.Experiment.Simulated;
 import io.schism.learn.internal.lessons.Lesson.Prediction;
 import io.schism.learn.internal.lessons.Lesson.Remedy;
 import java.time.Duration;
@@ -61,19 +58,43 @@ public final class LessonCatalog {
 
     private static final String BANK = SERVERS + "--faults none --time-limit 3s --workload ";
 
-    /** A simulation of five nodes in which n3, n4 and n5 are permanently unreachable. */
-    private static final Simulated THREE_OF_FIVE_LOST = new Simulated(
-            5,
-            true,
-            Duration.ofSeconds(1),
-            List.of(
-                    "1>3", "1>4", "1>5", "2>3", "2>4", "2>5", "3>1", "3>2", "3>4", "3>5", "4>1", "4>2", "4>3", "4>5",
-                    "5>1", "5>2", "5>3", "5>4"),
-            Outcome.UNAVAILABLE);
+    private static final ClusterRun TWO_AND_THREE =
+            scripted(5, "cut 12 345, leads 345, try 12, serve", Outcome.NEW_LEADER);
 
-    /** A script in which the leader crashes before any follower has its entry, and returns after an election. */
-    private static final String CRASH_BEFORE_SENDING =
-            "write 1 A, crash 1, elect 2 3, write 2 B, send 2 3, start 1, send 2 1";
+    private static final ClusterRun THREE_OF_FIVE_LOST = scripted(5, "crash 345, wait, try 12", Outcome.UNAVAILABLE);
+
+    /** The leader crashes when one follower has its entry, and the other follower runs for leader first. */
+    private static final ClusterRun CRASH_AFTER_COMMITTING = scripted(
+            3,
+            "only, block 1 3, write 1 A, stores 2 A, commits 1 A, crash 1, only 3, loses 3, only 2, leads 2,"
+                    + " stores 3 A, find A",
+            Outcome.KEPT);
+
+    /** The leader crashes before any follower has its entry, and returns after an election. */
+    private static final ClusterRun CRASH_BEFORE_SENDING = scripted(
+            3,
+            "only, block 1 23, write 1 A, crash 1, only 2, leads 2, appends 2 B, stores 3 B, start 1, stores 1 B,"
+                    + " find A",
+            Outcome.OVERWRITTEN);
+
+    /** Figure 8 of the Raft paper, up to the point at which n1 is about to return with an entry of an earlier term. */
+    private static final String FIGURE_8 = "only, block 1 345, write 1 A, stores 2 A, crash 1, block 5 1234, only 5,"
+            + " leads 5, appends 5 B, crash 5, only 1, ";
+
+    private static final ClusterRun OLD_ENTRY_ON_MAJORITY = scripted(
+            5,
+            FIGURE_8 + "block 1 245, start 1, leads 1, appends 1 C, stores 3 C, stores 123 A, crash 1, block 5,"
+                    + " only 5, start 5, leads 5, stores 234 B, find A",
+            Outcome.OVERWRITTEN);
+
+    private static final ClusterRun NEW_ENTRY_ON_MAJORITY = scripted(
+            5,
+            FIGURE_8 + "block 1 45, start 1, leads 1, appends 1 C, stores 23 C, commits 1 A, crash 1, block 5,"
+                    + " only 5, start 5, loses 5, only 2, leads 2, stores 45 A, find A",
+            Outcome.KEPT);
+
+    /** Leaves each of five nodes only the links to its two neighbors. */
+    private static final String RING = "cut 1 34, cut 2 45, cut 3 5, wait, serve";
 
     private static final List<Lesson> ALL = List.of(
             new Lesson(
@@ -98,16 +119,16 @@ public final class LessonCatalog {
                                             Outcome.INVALID)))),
             new Lesson(
                     2,
-                    0,
+                    110,
                     List.of(
-                            new Prediction("five", 'b', Simulated.split("12", "345", Outcome.NEW_LEADER)),
-                            new Prediction("four", 'c', Simulated.split("12", "34", Outcome.UNAVAILABLE)),
+                            new Prediction("five", 'b', TWO_AND_THREE),
+                            new Prediction("four", 'c', scripted(4, "cut 12 34, wait, try 1234", Outcome.UNAVAILABLE)),
                             new Remedy(
                                     "more",
                                     'b',
                                     List.of(
-                                            Simulated.split("123", "456", Outcome.UNAVAILABLE),
-                                            Simulated.split("12", "345", Outcome.NEW_LEADER))))),
+                                            scripted(6, "cut 123 456, wait, try 14", Outcome.UNAVAILABLE),
+                                            TWO_AND_THREE)))),
             lesson(
                     3,
                     45,
@@ -120,27 +141,25 @@ public final class LessonCatalog {
                     new ClusterRun(SERVERS + PARTITIONED_LEADER + "logged", RequiredEvent.NEW_LEADER, Outcome.VALID)),
             lesson(
                     4,
-                    0,
+                    90,
                     'c',
-                    oneWayPartition(false, 1, Outcome.MANY_LEADERS),
-                    oneWayPartition(false, 2, Outcome.MANY_LEADERS),
-                    oneWayPartition(true, 1, Outcome.SAME_LEADER)),
-            lesson(
+                    flappingLink("--set pre-vote=off", Outcome.MANY_LEADERS),
+                    flappingLink("--set pre-vote=off --set election-timeout=4s", Outcome.MANY_LEADERS),
+                    flappingLink("--set pre-vote=on", Outcome.SAME_LEADER)),
+            new Lesson(
                     5,
-                    0,
-                    'c',
-                    ring(false, 1, Outcome.MANY_LEADERS),
-                    ring(false, 2, Outcome.MANY_LEADERS),
-                    ring(true, 1, Outcome.SAME_LEADER)),
+                    90,
+                    List.of(
+                            new Prediction("predict", 'a', scripted(5, RING, Outcome.SAME_LEADER)),
+                            new Prediction(
+                                    "crash", 'c', scripted(5, RING + ", crash 1, wait, try 2345", Outcome.UNAVAILABLE)))),
             lesson(
                     6,
                     40,
                     'b',
                     pausedLeader("--set heartbeat=50ms --set election-timeout=500ms", true),
                     pausedLeader("--set heartbeat=20ms --set election-timeout=500ms", true),
-                    pausedLeader("--set heartbeat=1s --set election-timeout=4s", false),
-                    new Simulated(
-                            3, true, Duration.ofMinutes(10), List.of("1>2", "2>1", "1>3", "3>1"), Outcome.UNAVAILABLE)),
+                    pausedLeader("--set heartbeat=1s --set election-timeout=4s", false)),
             lesson(
                     7,
                     55,
@@ -216,56 +235,16 @@ public final class LessonCatalog {
                     new ClusterRun(BACKUP + "restored-backup", RequiredEvent.FAULTS, Outcome.INVALID),
                     new ClusterRun(BACKUP + "restored-young-backup", RequiredEvent.FAULTS, Outcome.INVALID),
                     new ClusterRun(BACKUP + "replaced-node", RequiredEvent.FAULTS, Outcome.VALID)),
-            new Lesson(
-                    16,
-                    0,
-                    List.of(
-                            new Prediction("predict", 'b', THREE_OF_FIVE_LOST),
-                            new Remedy(
-                                    "fix",
-                                    'c',
-                                    List.of(
-                                            THREE_OF_FIVE_LOST,
-                                            THREE_OF_FIVE_LOST,
-                                            new Simulated(
-                                                    3, true, Duration.ofSeconds(1), List.of(), Outcome.SAME_LEADER))))),
+            new Lesson(16, 70, List.of(new Prediction("predict", 'b', THREE_OF_FIVE_LOST),
+                    new Remedy("fix", 'c', List.of(THREE_OF_FIVE_LOST, THREE_OF_FIVE_LOST, scripted(3, "serve", Outcome.SAME_LEADER))))),
             new Lesson(
                     17,
-                    0,
+                    90,
                     List.of(
-                            new Prediction(
-                                    "survive",
-                                    'b',
-                                    replicated(
-                                            3,
-                                            2,
-                                            true,
-                                            "write 1 A, send 1 2, crash 1, elect 3 2, elect 2 3, send 2 3",
-                                            Outcome.VALID)),
-                            new Prediction(
-                                    "predict", 'b', replicated(3, 1, true, CRASH_BEFORE_SENDING, Outcome.INVALID)),
-                            new Remedy(
-                                    "fix",
-                                    'b',
-                                    List.of(
-                                            replicated(3, 1, true, CRASH_BEFORE_SENDING, Outcome.INVALID),
-                                            replicated(3, 2, true, CRASH_BEFORE_SENDING, Outcome.VALID))))),
-            new Lesson(
-                    18,
-                    0,
-                    List.of(
-                            new Prediction(
-                                    "predict",
-                                    'b',
-                                    earlierTerm(3, false, "send 1 23", ", send 5 234", Outcome.INVALID)),
-                            new Remedy(
-                                    "fix",
-                                    'b',
-                                    List.of(
-                                            earlierTerm(4, false, "send 1 234", ", send 5 234", Outcome.INVALID),
-                                            earlierTerm(3, true, "write 1 C, send 1 23", "", Outcome.VALID))),
-                            new Prediction(
-                                    "early", 'a', earlierTerm(3, true, "send 1 23", ", send 5 234", Outcome.VALID)))));
+                            new Prediction("survive", 'b', CRASH_AFTER_COMMITTING),
+                            new Prediction("predict", 'b', CRASH_BEFORE_SENDING),
+                            new Remedy("fix", 'b', List.of(CRASH_BEFORE_SENDING, CRASH_AFTER_COMMITTING)))),
+            lesson(18, 130, 'b', OLD_ENTRY_ON_MAJORITY, OLD_ENTRY_ON_MAJORITY, NEW_ENTRY_ON_MAJORITY));
 
     private LessonCatalog() {}
 
@@ -285,33 +264,21 @@ public final class LessonCatalog {
         return new Prediction(name, correctChoice, new HandWritten(List.of(requests), expected));
     }
 
-    private static Replicated replicated(int nodes, int copies, boolean ownTermOnly, String script, Outcome expected) {
-        return new Replicated(nodes, new CommitRule(copies, ownTermOnly), List.of(script.split(", ")), expected);
+    private static ClusterRun scripted(int nodes, String script, Outcome expected) {
+        return scripted(nodes, "--set pre-vote=on", script, expected);
     }
 
-    /**
-     * Simulates figure 8 of the Raft paper: n1 returns as leader with an entry of an earlier term, and crashes again.
-     * Then n5, which has a conflicting entry, runs for leader.
-     *
-     * @param asLeader what n1 does before its second crash
-     * @param afterElection the steps after that election, each preceded by a comma
-     */
-    private static Replicated earlierTerm(
-            int copies, boolean ownTermOnly, String asLeader, String afterElection, Outcome expected) {
-        String script = "write 1 A, send 1 2, crash 1, elect 5 34, write 5 B, crash 5, start 1, elect 1 234, "
-                + asLeader + ", crash 1, start 5, elect 5 234" + afterElection;
-        return replicated(5, copies, ownTermOnly, script, expected);
+    private static ClusterRun scripted(int nodes, String settings, String script, Outcome expected) {
+        String arguments = "--system ratis --workload register --nodes " + nodes
+                + " --set read=logged --set heartbeat=500ms --set step-down-wait=0s --set election-timeout="
+                + LessonScript.ELECTION_TIMEOUT.toSeconds() + "s " + settings;
+        return new ClusterRun(arguments, RequiredEvent.FAULTS, expected, List.of(script.split(", ")));
     }
 
-    /** Simulates a one-way partition: n3 can send but not receive. */
-    private static Simulated oneWayPartition(boolean preVote, int electionTimeout, Outcome expected) {
-        return new Simulated(3, preVote, Duration.ofSeconds(electionTimeout), List.of("1>3", "2>3"), expected);
-    }
-
-    /** Simulates a ring of five nodes, each of which reaches only its two neighbors. */
-    private static Simulated ring(boolean preVote, int electionTimeout, Outcome expected) {
-        List<String> cut = List.of("1>3", "3>1", "1>4", "4>1", "2>4", "4>2", "2>5", "5>2", "3>5", "5>3");
-        return new Simulated(5, preVote, Duration.ofSeconds(electionTimeout), cut, expected);
+    /** Isolates n3 twice, each time for longer than its election timeout. */
+    private static ClusterRun flappingLink(String settings, Outcome expected) {
+        String flap = "cut 3 12, wait, reconnect, agree";
+        return scripted(3, settings, flap + ", " + flap + ", serve", expected);
     }
 
     private static ClusterRun pausedLeader(String settings, boolean expectsNewLeader) {

@@ -3,8 +3,6 @@ package io.schism.learn.internal.lessons;
 import io.schism.learn.internal.lessons.Experiment.ClusterRun;
 import io.schism.learn.internal.lessons.Experiment.HandWritten;
 import io.schism.learn.internal.lessons.Experiment.Outcome;
-import io.schism.learn.internal.lessons.Experiment.Replicated;
-import io.schism.learn.internal.lessons.Experiment.Simulated;
 import io.schism.learn.internal.lessons.Lesson.Prediction;
 import io.schism.learn.internal.lessons.Lesson.Remedy;
 import io.schism.learn.internal.lessons.Lesson.Scene;
@@ -199,15 +197,6 @@ public final class Playthrough {
     }
 
     private LessonResult attempt(Experiment experiment, int attempt) {
-        if (experiment instanceof Replicated replicated) {
-            return SimulatedReplication.of(replicated);
-        }
-        if (experiment instanceof Simulated simulated) {
-            if (!lesson.simulated()) {
-                print("simulated");
-            }
-            return SimulatedElections.of(simulated);
-        }
         return experiment instanceof HandWritten written
                 ? WrittenHistory.of(written)
                 : runner.attempt((ClusterRun) experiment, attempt);

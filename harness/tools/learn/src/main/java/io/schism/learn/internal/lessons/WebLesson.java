@@ -1,5 +1,6 @@
 package io.schism.learn.internal.lessons;
 
+import java.util.function.Supplier;
 import io.schism.api.environment.EnvironmentException;
 import io.schism.core.internal.run.RunConfiguration;
 import io.schism.core.internal.run.RunOutcome;
@@ -25,6 +26,12 @@ import org.jspecify.annotations.Nullable;
  * thread-safe.
  */
 final class WebLesson implements Playthrough.Learner, Playthrough.ExperimentRunner {
+    /**
+     * The writes per second while the learner operates the cluster. An isolated Ratis 3.3.0 leader steps down only when
+     * it has been idle for an election timeout, so these keep it waiting for the learner's read.
+     */
+    private static final int KEEP_LEADING_RATE = 30;
+
     private final Lesson lesson;
     private final Phrases phrases;
     private final Stage stage;
@@ -48,7 +55,7 @@ final class WebLesson implements Playthrough.Learner, Playthrough.ExperimentRunn
     /**
      * The result of an experiment.
      *
-     * @param source whether it ran on real servers or was simulated
+     * @param source whether it ran on real servers or was written by hand
      * @param look the address of its {@link Illustration}, relative to the page
      * @param report the address of its report, relative to the page
      */
@@ -178,7 +185,7 @@ final class WebLesson implements Playthrough.Learner, Playthrough.ExperimentRunn
                 })
                 .orElse(null);
         String source =
-                experiment instanceof ClusterRun ? "real" : experiment instanceof HandWritten ? "written" : "simulated";
+                experiment instanceof ClusterRun ? "real" : "written";
         add(new Result(
                 texts.format(result.outcome().key()),
                 texts.format("source." + source),
@@ -192,25 +199,32 @@ final class WebLesson implements Playthrough.Learner, Playthrough.ExperimentRunn
     @Override
     public LessonResult attempt(ClusterRun experiment, int attempt) {
         RunConfiguration configuration = configurations.apply(experiment, attempt);
-        TestRun test;
+        Supplier<LessonResult> execute;
         Runnable stop;
-        if (phrases.has(scene + ".yourself") && wantsToDoIt()) {
+        if (experiment.scripted()) {
+            display(phrases.format("running.script", configuration.nodes()));
+            LessonScript script = new LessonScript(experiment, configuration);
+            execute = script::execute;
+            stop = script.run()::stop;
+            stage.showScripted(script.run());
+        } else if (phrases.has(scene + ".yourself") && wantsToDoIt()) {
             add(new Text(phrases.format(scene + ".yourself"), "task"));
-            PlayRun run = new PlayRun(byHand(configuration), line -> {});
-            test = run.test();
+            PlayRun run = new PlayRun(PlayOptions.like(configuration, PlayOptions.allFaults()), line -> {});
+            run.load(KEEP_LEADING_RATE);
+            execute = () -> Inspection.of(experiment, run.test().execute());
             stop = run::stop;
             stage.show(run);
         } else {
             display(phrases.format(
                     "running", configuration.nodes(), ClusterRun.expectedSeconds(configuration.timeLimit())));
-            test = new TestRun(configuration, line -> {});
+            TestRun test = new TestRun(configuration, line -> {});
+            execute = () -> Inspection.of(experiment, test.execute());
             stop = test::stop;
             stage.show(test);
         }
         onLeave(stop);
         try {
-            RunOutcome outcome = test.execute();
-            return Inspection.of(experiment, outcome);
+            return execute.get();
         } finally {
             stage.clear();
             onLeave(() -> {});
@@ -228,18 +242,5 @@ final class WebLesson implements Playthrough.Learner, Playthrough.ExperimentRunn
         add(new Question(
                 phrases.format("how"), List.of(phrases.format("how.watch"), phrases.format("how.yourself")), null));
         return awaitChoice() == 1;
-    }
-
-    private static PlayOptions byHand(RunConfiguration configuration) {
-        return new PlayOptions(
-                configuration.plugins(),
-                List.of(CommandLine.launcher()),
-                configuration.system(),
-                configuration.nodes(),
-                configuration.program(),
-                configuration.settings(),
-                PlayOptions.allFaults(),
-                PlayOptions.DEFAULT_TIME_LIMIT,
-                configuration.runs());
     }
 }

@@ -54,11 +54,9 @@ public final class WebLessons {
         stage.addCommand("leave", request -> leave());
     }
 
-    /** Says whether a lesson is simulated, and how long it takes. */
+    /** Says how long a lesson takes. */
     static String describe(Lesson lesson, Phrases phrases) {
-        return lesson.simulated()
-                ? phrases.format("source.simulated")
-                : phrases.format("source.real") + " · " + phrases.format("list.takes", lesson.seconds());
+        return phrases.format("source.real") + " · " + phrases.format("list.takes", lesson.seconds());
     }
 
     private List<Listed> list() {

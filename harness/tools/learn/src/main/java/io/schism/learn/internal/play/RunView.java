@@ -1,6 +1,6 @@
 package io.schism.learn.internal.play;
 
-import io.schism.results.internal.replay.Replay;
+import io.schism.results.internal.replay.RaftReplay;
 import io.schism.results.internal.replay.ReplayRecorder;
 import io.schism.core.internal.protocol.MessageGate.HeldMessage;
 import io.schism.api.event.RunEvent.FaultChanged;
@@ -72,10 +72,10 @@ final class RunView {
      * @param gap why messages are no longer decoded, or null
      */
     private record Raft(
-            List<Replay.Member> members, List<ReplayRecorder.Recent> recent, List<Held> held, int heldCount, @Nullable String gap) {}
+            List<RaftReplay.Member> members, List<ReplayRecorder.Recent> recent, List<Held> held, int heldCount, @Nullable String gap) {}
 
     /** A held message, with the id by which the page releases or drops it. */
-    private record Held(long id, Replay.Message message) {}
+    private record Held(long id, RaftReplay.Message message) {}
 
     private record Ending(Result result, Frame frame, Diagram.Data timeline) {}
 
@@ -241,8 +241,9 @@ final class RunView {
     }
 
     /** Returns the Raft events that can be stepped through. */
-    Replay replay() {
-        return raft.replay(run.cluster().map(this::logs).map(Logs::faults).orElse(List.of()));
+    RaftReplay replay() {
+        RaftReplay events = raft.replay();
+        return run.cluster().map(this::logs).map(current -> events.with(current.faults(), current.roles())).orElse(events);
     }
 
     private Optional<Raft> raft(LiveCluster cluster) {

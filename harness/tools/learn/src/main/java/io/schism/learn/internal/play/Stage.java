@@ -106,6 +106,11 @@ public final class Stage implements AutoCloseable {
         replace(new Scene(RunView.of(numbers.incrementAndGet(), run.test(), true), run.test(), Optional.of(run)));
     }
 
+    /** Shows a run that a script operates, in place of the previous one. Call this before the run is executed. */
+    public void showScripted(PlayRun run) {
+        replace(new Scene(RunView.of(numbers.incrementAndGet(), run.test(), true), run.test(), Optional.empty()));
+    }
+
     /** Stops showing the current run. */
     public void clear() {
         replace(null);

@@ -38,6 +38,7 @@
     frozen = on && !!violation;
     if (frozen) {
       rewind.open(violation.replay, violation.frame.time, {}, true);
+      violation.lastStep = rewind.frame()?.time;
     }
     draw();
   }
@@ -162,7 +163,11 @@
       timeline: shown.timeline,
       frame: rewound,
       time: rewound.time,
-      caption: looking ? looking.source + ' · ' + when : t(frozen ? 'frozen' : 'rewound', when),
+      caption: looking
+        ? looking.source + ' · ' + when
+        : frozen && rewound.time === violation.lastStep
+          ? shown.caption
+          : t('rewound', when),
       still: true,
     };
   }

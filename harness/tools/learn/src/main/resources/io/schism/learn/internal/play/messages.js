@@ -20,7 +20,8 @@ function messageControls(selected, offer) {
     button(
       [action, ...nodes].join('-'),
       nodes.length === 2 ? t('do.' + action) + ' ' + nodes.join(' → ') : t('do.' + action),
-      event => whileBusy(event.currentTarget, () => send('inject', { action, nodes, type: MESSAGE_KINDS[messageKind] })),
+      event =>
+        whileBusy(event.currentTarget, () => send('inject', { action, nodes, type: MESSAGE_KINDS[messageKind] })),
       { disabled: !!offer.unavailable[action], title: offer.unavailable[action] || t('about.' + action) },
     );
   return h(
@@ -83,13 +84,18 @@ function withRaft(frame, raft) {
     .flatMap(([, queue]) =>
       queue.slice(0, 3).map(({ message }, i) => ({ message, progress: 0.3 - 0.15 * i, fate: 'held' })),
     );
-  const [term, rivals] = d3.greatest(
-    d3.groups(
-      nodes.filter(node => node.role === 'candidate' && !node.down),
-      node => node.term,
-    ),
-    ([, candidates]) => candidates.length,
-  ) ?? [0, []];
-  const note = rivals.length > 1 ? t('rivals', term, rivals.map(node => node.name).join(', ')) : '';
+  // Candidates move on to later terms, but a request that is held still shows whom its sender voted for.
+  const candidacies = [
+    ...nodes.filter(node => node.role === 'candidate' && !node.down).map(({ name, term }) => ({ from: name, term })),
+    ...raft.held.map(({ message }) => message).filter(message => message.type === 'vote'),
+  ];
+  const split = d3
+    .rollups(
+      candidacies,
+      some => [...new Set(some.map(each => each.from))].sort(),
+      each => each.term,
+    )
+    .find(([, rivals]) => rivals.length > 1);
+  const note = split ? t('rivals', split[0], split[1].join(', ')) : '';
   return { ...frame, nodes, packets, note };
 }

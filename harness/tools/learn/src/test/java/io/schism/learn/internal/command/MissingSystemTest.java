@@ -18,13 +18,12 @@ class MissingSystemTest {
     }
 
     @Test
-    void marksOnlyTheLessonsThatStartServers() throws IOException {
+    void marksTheLessonsInTheList() throws IOException {
         Subprocess.Result result = CommandRun.withoutSystems("learn", "--lang", "en");
 
         assertThat(result.exitCode()).isZero();
         assertThat(result.output().lines().filter(line -> line.matches(" +[23] .*")))
-                .satisfiesExactly(
-                        simulated -> assertThat(simulated).doesNotContain("not installed"),
-                        real -> assertThat(real).contains("needs ratis, which is not installed"));
+                .hasSize(2)
+                .allMatch(line -> line.contains("needs ratis, which is not installed"));
     }
 }

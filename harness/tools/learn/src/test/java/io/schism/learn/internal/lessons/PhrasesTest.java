@@ -87,9 +87,7 @@ class PhrasesTest {
         lesson.scenes().stream()
                 .filter(Prediction.class::isInstance)
                 .forEach(scene -> lessonKeys.removeIf(key -> key.matches(Pattern.quote(scene.name()) + "\\.[a-d]")));
-        if (!lesson.simulated()) {
-            lesson.scenes().forEach(scene -> lessonKeys.remove(scene.name() + ".yourself"));
-        }
+        lesson.scenes().forEach(scene -> lessonKeys.remove(scene.name() + ".yourself"));
         assertThat(lessonKeys).isEqualTo(requiredKeys);
     }
 }

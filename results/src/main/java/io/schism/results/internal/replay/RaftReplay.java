@@ -1,5 +1,10 @@
 package io.schism.results.internal.replay;
 
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.Map;
+import io.schism.results.RoleChange;
+import io.schism.results.RoleChange.Role;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import io.schism.checkers.raft.RaftMessage;
 import io.schism.checkers.raft.RaftMessage.MessageType;
@@ -14,7 +19,36 @@ import org.jspecify.annotations.Nullable;
  *
  * @param members the state of each member before the first step
  */
-public record Replay(List<Member> members, List<Step> steps, List<Fault> faults) {
+public record RaftReplay(List<Member> members, List<Step> steps, List<Fault> faults, List<StepDown> stepDowns) {
+    /** Returns a copy with what the run recorded besides Raft events, as far as it concerns the steps. */
+    public RaftReplay with(List<FaultWindow> all, List<RoleChange> roles) {
+        long from = steps.stream().mapToLong(Step::time).min().orElse(0);
+        long to = steps.stream().mapToLong(Step::time).max().orElse(0);
+        return new RaftReplay(
+                members,
+                steps,
+                all.stream()
+                        .filter(fault -> fault.begun() != null && fault.start() <= to && fault.endOr(to) >= from)
+                        .map(Fault::of)
+                        .toList(),
+                stepDowns(roles, members.stream().mapToLong(Member::term).min().orElse(0), to));
+    }
+
+    private static List<StepDown> stepDowns(List<RoleChange> roles, long minTerm, long end) {
+        Map<String, RoleChange> previous = new HashMap<>();
+        List<StepDown> found = new ArrayList<>();
+        for (RoleChange change : roles) {
+            RoleChange before = previous.put(change.node(), change);
+            if (before != null && before.role() == Role.LEADER && before.term() >= minTerm && change.role() != Role.LEADER && change.time() <= end) {
+                found.add(new StepDown(change.time(), change.node(), before.term()));
+            }
+        }
+        return found;
+    }
+
+    /** A leader has logged that it no longer leads a term, which no message shows. */
+    public record StepDown(long time, String member, long term) {}
+
     /**
      * What the events so far show of a member.
      *
