@@ -44,11 +44,7 @@ public final class LessonPages {
             String file = lesson.number() + ".md";
             pages.put(file, page(lesson, phrases, Files.exists(directory.resolve(lesson.number() + ".svg"))));
             list.append("| %d | [%s](%s) | %s |\n"
-                    .formatted(
-                            lesson.number(),
-                            phrases.format("title"),
-                            file,
-                            lesson.seconds() + " s"));
+                    .formatted(lesson.number(), phrases.format("title"), file, lesson.seconds() + " s"));
         }
         pages.put("README.md", list.toString());
         return pages;
@@ -101,6 +97,8 @@ public final class LessonPages {
     }
 
     private static String command(Experiment experiment) {
-        return experiment instanceof ClusterRun run && !run.scripted() ? "\n```\n./schism test " + run.arguments() + "\n```\n" : "";
+        return experiment instanceof ClusterRun run && !run.scripted()
+                ? "\n```\n./schism test " + run.arguments() + "\n```\n"
+                : "";
     }
 }

@@ -67,7 +67,12 @@ public final class Page {
         List<String> scripts = new ArrayList<>(List.of(read(D3), readResource("page.js"), readResource("cluster.js")));
         RAFT_VIEW.forEach(script -> scripts.add(readResource(script)));
         scripts.addAll(ownScripts);
-        return assemble(title, body + dataElement(data), scripts, STYLE + readResource("raft.css") + style, "; connect-src 'self'");
+        return assemble(
+                title,
+                body + dataElement(data),
+                scripts,
+                STYLE + readResource("raft.css") + style,
+                "; connect-src 'self'");
     }
 
     /** Renders a page without scripts. */
@@ -80,7 +85,8 @@ public final class Page {
         return TEMPLATES.compile(readResource(template + ".mustache")).execute(model);
     }
 
-    private static String withData(String title, String template, Object model, Object data, List<String> scriptNames, String style) {
+    private static String withData(
+            String title, String template, Object model, Object data, List<String> scriptNames, String style) {
         List<String> scripts = new ArrayList<>(List.of(read(D3), readResource("page.js")));
         for (String script : scriptNames) {
             scripts.add(readResource(script));

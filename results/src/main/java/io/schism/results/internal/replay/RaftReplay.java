@@ -1,16 +1,16 @@
 package io.schism.results.internal.replay;
 
-import java.util.ArrayList;
-import java.util.HashMap;
-import java.util.Map;
-import io.schism.results.RoleChange;
-import io.schism.results.RoleChange.Role;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import io.schism.checkers.raft.RaftMessage;
 import io.schism.checkers.raft.RaftMessage.MessageType;
 import io.schism.nemesis.control.Link;
 import io.schism.results.FaultWindow;
+import io.schism.results.RoleChange;
+import io.schism.results.RoleChange.Role;
+import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -39,7 +39,11 @@ public record RaftReplay(List<Member> members, List<Step> steps, List<Fault> fau
         List<StepDown> found = new ArrayList<>();
         for (RoleChange change : roles) {
             RoleChange before = previous.put(change.node(), change);
-            if (before != null && before.role() == Role.LEADER && before.term() >= minTerm && change.role() != Role.LEADER && change.time() <= end) {
+            if (before != null
+                    && before.role() == Role.LEADER
+                    && before.term() >= minTerm
+                    && change.role() != Role.LEADER
+                    && change.time() <= end) {
                 found.add(new StepDown(change.time(), change.node(), before.term()));
             }
         }

@@ -1,6 +1,5 @@
 package io.schism.results.internal.report;
 
-import io.schism.results.internal.replay.RaftReplay;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Verdict;
 import io.schism.checkers.internal.Formats;
@@ -16,6 +15,7 @@ import io.schism.results.internal.cluster.RunDiagram;
 import io.schism.results.internal.metrics.NodeRecovery;
 import io.schism.results.internal.metrics.RunMetrics;
 import io.schism.results.internal.page.Page;
+import io.schism.results.internal.replay.RaftReplay;
 import io.schism.results.internal.store.JsonLines;
 import io.schism.results.internal.store.RunDirectory;
 import io.schism.results.internal.timeline.Timeline;
@@ -81,7 +81,12 @@ public final class Report {
     private record Fitted(String html, int sections) {}
 
     /** Renders the page without node logs, and halves the evidence until it fits. Large values can fill a page. */
-    private static Fitted withoutLogs(RunRecord run, String directory, Optional<BugLabel> bug, CrashPointTable points, Optional<RaftReplay> replay) {
+    private static Fitted withoutLogs(
+            RunRecord run,
+            String directory,
+            Optional<BugLabel> bug,
+            CrashPointTable points,
+            Optional<RaftReplay> replay) {
         for (int sections = EvidenceSections.MAX_SECTIONS; ; sections /= 2) {
             String html = html(run, directory, bug, points, replay, MergedLog.EMPTY, sections);
             if (bytes(html) <= MAX_BYTES || sections == 0) {
@@ -205,7 +210,9 @@ public final class Report {
                 leaseIds.all(),
                 info.origin() == null ? null : info.origin().toEpochMilli());
         String title = model.headline().verdict() + ": " + model.heading() + ", seed " + info.seed();
-        return replay.isPresent() ? Page.withReplay(title, "report", model, data) : Page.withCharts(title, "report", model, data);
+        return replay.isPresent()
+                ? Page.withReplay(title, "report", model, data)
+                : Page.withCharts(title, "report", model, data);
     }
 
     /** Returns the violation as a standalone SVG; empty if the run has none. */

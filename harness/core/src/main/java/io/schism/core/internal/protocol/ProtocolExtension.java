@@ -1,7 +1,5 @@
 package io.schism.core.internal.protocol;
 
-import io.schism.checkers.raft.RaftEvent;
-import java.util.function.Consumer;
 import io.schism.api.environment.Environment;
 import io.schism.api.event.EventChecker;
 import io.schism.api.event.RunEvent;
@@ -14,6 +12,7 @@ import io.schism.checkers.internal.raft.ProtocolMode;
 import io.schism.checkers.internal.raft.ProtocolReport;
 import io.schism.checkers.internal.raft.RaftChecker;
 import io.schism.checkers.internal.raft.RaftTraceReader;
+import io.schism.checkers.raft.RaftEvent;
 import io.schism.nemesis.control.Node;
 import io.schism.platform.internal.DaemonThread;
 import java.io.IOException;
@@ -21,6 +20,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 
 /**
  * Adds the result {@code protocol} to a run. Decodes and checks on a thread of its own, because a backlog on the event
@@ -110,8 +110,14 @@ public final class ProtocolExtension implements RunExtension {
                 Math.min(MAX_TRACE_BYTES, diskBudget),
                 run.events()::note);
         long capacity = Math.min(MAX_QUEUE_BYTES, Runtime.getRuntime().maxMemory() / 8);
-        DecodingTap tap =
-                new DecodingTap(protocol, nodes, journal, gate, run.events()::nanos, capacity, trace.andThen(checker).andThen(observer));
+        DecodingTap tap = new DecodingTap(
+                protocol,
+                nodes,
+                journal,
+                gate,
+                run.events()::nanos,
+                capacity,
+                trace.andThen(checker).andThen(observer));
         environment.tap(tap);
         CompletableFuture<Void> done = CompletableFuture.runAsync(
                 () -> {

@@ -1,6 +1,5 @@
 package io.schism.core.internal.run;
 
-import io.schism.checkers.raft.RaftEvent;
 import io.schism.api.environment.Environment;
 import io.schism.api.environment.EnvironmentException;
 import io.schism.api.event.EventStream;
@@ -13,6 +12,7 @@ import io.schism.api.system.Leadership;
 import io.schism.api.system.Lifecycle;
 import io.schism.checkers.Checker;
 import io.schism.checkers.internal.Formats;
+import io.schism.checkers.raft.RaftEvent;
 import io.schism.core.internal.event.EventBus;
 import io.schism.core.internal.protocol.MessageGate;
 import io.schism.core.internal.protocol.ProtocolExtension;

@@ -1,10 +1,10 @@
 package io.schism.core.internal.run;
 
-import io.schism.checkers.raft.RaftEvent;
 import io.schism.api.environment.Environment;
 import io.schism.api.environment.EnvironmentException;
 import io.schism.api.event.EventStream;
 import io.schism.checkers.CheckResult;
+import io.schism.checkers.raft.RaftEvent;
 import io.schism.core.internal.engine.Clock;
 import io.schism.core.internal.engine.Engine;
 import io.schism.core.internal.replica.ReplicaWatch;

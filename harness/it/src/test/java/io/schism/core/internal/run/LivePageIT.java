@@ -1,16 +1,13 @@
 package io.schism.core.internal.run;
 
-import java.util.ArrayList;
-import org.junit.jupiter.api.Tag;
-import picocli.CommandLine;
-import io.schism.cli.Main;
-import io.schism.learn.internal.lessons.Experiment.ClusterRun;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.schism.api.Await;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Verdict;
+import io.schism.cli.Main;
 import io.schism.core.internal.plugin.Plugins;
+import io.schism.learn.internal.lessons.Experiment.ClusterRun;
 import io.schism.learn.internal.lessons.Phrases;
 import io.schism.learn.internal.lessons.Scores;
 import io.schism.learn.internal.lessons.WebLessons;
@@ -24,6 +21,7 @@ import io.schism.results.FaultWindow;
 import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -32,9 +30,11 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import picocli.CommandLine;
 
 /** Uses the live page in a browser, as its user would. */
 @Timeout(600)
@@ -149,7 +149,8 @@ class LivePageIT {
                 browser.open(stage.address());
                 browser.await("document.querySelector('.member .value')?.textContent");
 
-                // No vote request arrives and no leader is heard, so two nodes stand in one term, however slow they are.
+                // No vote request arrives and no leader is heard, so two nodes stand in one term, however slow they
+                // are.
                 browser.clickOn("#hold");
                 browser.await("document.querySelectorAll('.fault-row').length === 1");
                 browser.evaluate("$('kind').value = 'appends'; $('kind').dispatchEvent(new Event('change'))");
@@ -163,7 +164,8 @@ class LivePageIT {
                 browser.evaluate("$('position').value = 0; $('position').dispatchEvent(new Event('input'))");
                 browser.evaluate("$('forward').focus()");
                 List<String> steps = new ArrayList<>();
-                while (steps.stream().noneMatch(step -> step.startsWith("Fault: hold vote")) || !remark().startsWith("Split vote in term")) {
+                while (steps.stream().noneMatch(step -> step.startsWith("Fault: hold vote"))
+                        || !remark().startsWith("Split vote in term")) {
                     assertThat(browser.evaluate("$('position').value < +$('position').max")
                                     .asBoolean())
                             .as("a split vote among %s", steps)
@@ -223,7 +225,8 @@ class LivePageIT {
 
     private RunConfiguration configure(ClusterRun experiment, int attempt) {
         RunOptions options = new RunOptions();
-        Main.withConventions(new CommandLine(options)).parseArgs(experiment.arguments().split(" "));
+        Main.withConventions(new CommandLine(options))
+                .parseArgs(experiment.arguments().split(" "));
         return options.seed(attempt).runs(runs).build();
     }
 

@@ -199,8 +199,7 @@ public final class LearnCommand extends Subcommand {
                     .append(
                             missing.isPresent()
                                     ? phrases.format("list.missing", missing.get())
-                                    : phrases.format(
-                                            "list.takes", lesson.seconds()))
+                                    : phrases.format("list.takes", lesson.seconds()))
                     .append(
                             points.isEmpty()
                                     ? ""

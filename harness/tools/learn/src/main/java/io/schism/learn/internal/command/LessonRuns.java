@@ -1,7 +1,5 @@
 package io.schism.learn.internal.command;
 
-import java.util.function.Supplier;
-import io.schism.learn.internal.lessons.LessonScript;
 import io.schism.api.environment.EnvironmentException;
 import io.schism.cli.Main;
 import io.schism.cli.internal.console.Interrupts;
@@ -14,6 +12,7 @@ import io.schism.core.internal.run.TestRun;
 import io.schism.learn.internal.lessons.Experiment.ClusterRun;
 import io.schism.learn.internal.lessons.Inspection;
 import io.schism.learn.internal.lessons.LessonResult;
+import io.schism.learn.internal.lessons.LessonScript;
 import io.schism.learn.internal.lessons.Phrases;
 import io.schism.learn.internal.lessons.Playthrough;
 import java.io.PrintWriter;
@@ -21,6 +20,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.function.Supplier;
 import picocli.CommandLine;
 
 /** Runs the experiments of a lesson and shows their progress. Ctrl-C stops both the run and the lesson. */

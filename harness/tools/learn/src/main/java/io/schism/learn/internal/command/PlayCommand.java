@@ -67,8 +67,9 @@ public final class PlayCommand extends Subcommand {
     @Option(
             names = "--faults",
             paramLabel = "LIST",
-            description = "Faults to offer (default: partition, packet, message, kill, pause, restart, clock and power). "
-                    + "Without power, nodes use the real disk instead of FUSE.")
+            description =
+                    "Faults to offer (default: partition, packet, message, kill, pause, restart, clock and power). "
+                            + "Without power, nodes use the real disk instead of FUSE.")
     private @Nullable String faults;
 
     @Option(names = "--time-limit", paramLabel = "TIME", description = "Time after which a run ends (default: 2h).")

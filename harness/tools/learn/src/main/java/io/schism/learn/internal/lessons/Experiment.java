@@ -1,7 +1,6 @@
 package io.schism.learn.internal.lessons;
 
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 
@@ -47,7 +46,8 @@ public sealed interface Experiment {
      * @param requiredEvent the event that must occur for a valid run to be conclusive
      * @param script the steps of a {@link LessonScript}, which replace the workload and the faults; usually none
      */
-    record ClusterRun(String arguments, RequiredEvent requiredEvent, Outcome expected, List<String> script) implements Experiment {
+    record ClusterRun(String arguments, RequiredEvent requiredEvent, Outcome expected, List<String> script)
+            implements Experiment {
         /** Approximate time for startup, shutdown and checking on two cores, in seconds. */
         private static final int OVERHEAD_SECONDS = 14;
 

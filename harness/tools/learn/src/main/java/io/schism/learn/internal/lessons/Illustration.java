@@ -1,7 +1,5 @@
 package io.schism.learn.internal.lessons;
 
-import io.schism.results.internal.replay.RaftReplay;
-import java.util.stream.IntStream;
 import io.schism.checkers.history.Operation;
 import io.schism.learn.internal.lessons.Counterexample.EventTime;
 import io.schism.learn.internal.lessons.Phrases.Phrase;
@@ -11,6 +9,7 @@ import io.schism.results.RunInfo;
 import io.schism.results.RunRecord;
 import io.schism.results.internal.cluster.Diagram;
 import io.schism.results.internal.cluster.RunDiagram;
+import io.schism.results.internal.replay.RaftReplay;
 import io.schism.results.internal.timeline.OperationText;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -18,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /** Draws an experiment on the live page. The work is done on demand, because the terminal does not need it. */
@@ -35,7 +35,12 @@ public final class Illustration {
      * @param replay the Raft events, or null if the lesson is not about them
      * @param entryNames the letters by which the lesson calls log entries, by {@code index/term}
      */
-    record Drawing(Diagram.@Nullable Data timeline, List<List<Object>> calls, List<Moment> lines, @Nullable RaftReplay replay, Map<String, String> entryNames) {
+    record Drawing(
+            Diagram.@Nullable Data timeline,
+            List<List<Object>> calls,
+            List<Moment> lines,
+            @Nullable RaftReplay replay,
+            Map<String, String> entryNames) {
         Drawing(Diagram.@Nullable Data timeline, List<List<Object>> calls, List<Moment> lines) {
             this(timeline, calls, lines, null, Map.of());
         }
@@ -48,10 +53,7 @@ public final class Illustration {
      * @param time when it happened, in nanoseconds since the start; null if the line has no time
      * @param call whether the line speaks of one of the calls
      */
-    record Moment(
-            @Nullable Frame frame,
-            @Nullable Long time,
-            boolean call) {}
+    record Moment(@Nullable Frame frame, @Nullable Long time, boolean call) {}
 
     private Illustration(Supplier<Drawing> drawing) {
         this.drawing = drawing;

@@ -71,7 +71,10 @@ public final class Inspection {
                 outcome,
                 timeline,
                 Optional.of(run.directory().resolve("report.html")),
-                Optional.of(experiment.aboutClients() ? Illustration.ofClients(run.record(), timeline, violation) : Illustration.ofRun(run.record(), timeline, violation)));
+                Optional.of(
+                        experiment.aboutClients()
+                                ? Illustration.ofClients(run.record(), timeline, violation)
+                                : Illustration.ofRun(run.record(), timeline, violation)));
     }
 
     private static List<Phrase> events(RunRecord run, List<RoleChange> elections) {

@@ -6,7 +6,6 @@ import io.schism.learn.internal.lessons.Experiment.Outcome;
 import io.schism.learn.internal.lessons.Experiment.RequiredEvent;
 import io.schism.learn.internal.lessons.Lesson.Prediction;
 import io.schism.learn.internal.lessons.Lesson.Remedy;
-import java.time.Duration;
 import java.util.List;
 import java.util.stream.Collectors;
 
@@ -152,7 +151,9 @@ public final class LessonCatalog {
                     List.of(
                             new Prediction("predict", 'a', scripted(5, RING, Outcome.SAME_LEADER)),
                             new Prediction(
-                                    "crash", 'c', scripted(5, RING + ", crash 1, wait, try 2345", Outcome.UNAVAILABLE)))),
+                                    "crash",
+                                    'c',
+                                    scripted(5, RING + ", crash 1, wait, try 2345", Outcome.UNAVAILABLE)))),
             lesson(
                     6,
                     40,
@@ -235,8 +236,18 @@ public final class LessonCatalog {
                     new ClusterRun(BACKUP + "restored-backup", RequiredEvent.FAULTS, Outcome.INVALID),
                     new ClusterRun(BACKUP + "restored-young-backup", RequiredEvent.FAULTS, Outcome.INVALID),
                     new ClusterRun(BACKUP + "replaced-node", RequiredEvent.FAULTS, Outcome.VALID)),
-            new Lesson(16, 70, List.of(new Prediction("predict", 'b', THREE_OF_FIVE_LOST),
-                    new Remedy("fix", 'c', List.of(THREE_OF_FIVE_LOST, THREE_OF_FIVE_LOST, scripted(3, "serve", Outcome.SAME_LEADER))))),
+            new Lesson(
+                    16,
+                    70,
+                    List.of(
+                            new Prediction("predict", 'b', THREE_OF_FIVE_LOST),
+                            new Remedy(
+                                    "fix",
+                                    'c',
+                                    List.of(
+                                            THREE_OF_FIVE_LOST,
+                                            THREE_OF_FIVE_LOST,
+                                            scripted(3, "serve", Outcome.SAME_LEADER))))),
             new Lesson(
                     17,
                     90,

@@ -84,7 +84,8 @@ public final class LessonScript {
         } finally {
             cluster.abandon();
         }
-        RaftReplay replay = script.join().with(finished.record().faults(), finished.record().roles());
+        RaftReplay replay =
+                script.join().with(finished.record().faults(), finished.record().roles());
         if (finished.result().verdict() == Verdict.INVALID) {
             return Inspection.of(experiment, finished);
         }
@@ -94,7 +95,8 @@ public final class LessonScript {
                 outcome,
                 timeline,
                 Optional.of(finished.directory().resolve("report.html")),
-                Optional.of(Illustration.ofRun(finished.record(), timeline, false).with(replay, names)));
+                Optional.of(
+                        Illustration.ofRun(finished.record(), timeline, false).with(replay, names)));
     }
 
     private RaftReplay follow() {
@@ -139,7 +141,8 @@ public final class LessonScript {
                 say("step.stores", String.join(", ", nodes(first)), second);
             }
             case "commits" -> {
-                cluster.await(() -> cluster.member(node(first)).commit() >= entry(second).index());
+                cluster.await(() ->
+                        cluster.member(node(first)).commit() >= entry(second).index());
                 say("step.commits", node(first), second);
             }
             case "agree" -> agree();

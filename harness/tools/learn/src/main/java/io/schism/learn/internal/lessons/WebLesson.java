@@ -1,24 +1,21 @@
 package io.schism.learn.internal.lessons;
 
-import java.util.function.Supplier;
 import io.schism.api.environment.EnvironmentException;
 import io.schism.core.internal.run.RunConfiguration;
-import io.schism.core.internal.run.RunOutcome;
 import io.schism.core.internal.run.TestRun;
 import io.schism.learn.internal.lessons.Experiment.ClusterRun;
-import io.schism.learn.internal.lessons.Experiment.HandWritten;
 import io.schism.learn.internal.lessons.Experiment.Outcome;
 import io.schism.learn.internal.lessons.Lesson.Scene;
 import io.schism.learn.internal.play.PlayOptions;
 import io.schism.learn.internal.play.PlayRun;
 import io.schism.learn.internal.play.Stage;
-import io.schism.results.internal.report.CommandLine;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
 import java.util.UUID;
 import java.util.function.BiFunction;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -184,8 +181,7 @@ final class WebLesson implements Playthrough.Learner, Playthrough.ExperimentRunn
                     return name;
                 })
                 .orElse(null);
-        String source =
-                experiment instanceof ClusterRun ? "real" : "written";
+        String source = experiment instanceof ClusterRun ? "real" : "written";
         add(new Result(
                 texts.format(result.outcome().key()),
                 texts.format("source." + source),

@@ -1,28 +1,28 @@
 package io.schism.learn.internal.play;
 
+import io.schism.api.system.ClientContext;
 import io.schism.checkers.replay.StoreRequest.Get;
 import io.schism.checkers.replay.StoreRequest.Part;
-import io.schism.results.internal.replay.ReplayRecorder;
-import org.jspecify.annotations.Nullable;
-import java.util.Optional;
-import io.schism.workloads.client.KeyValue.Versioned;
-import io.schism.workloads.client.RevisionedStore;
-import io.schism.api.system.ClientContext;
 import io.schism.core.internal.run.LiveCluster;
 import io.schism.nemesis.control.Link;
 import io.schism.nemesis.control.Node;
 import io.schism.platform.Polling;
 import io.schism.platform.internal.DaemonThread;
+import io.schism.results.internal.replay.ReplayRecorder;
+import io.schism.workloads.client.KeyValue.Versioned;
 import io.schism.workloads.client.Replica;
 import io.schism.workloads.client.Replica.NodeStatus;
+import io.schism.workloads.client.RevisionedStore;
 import io.schism.workloads.client.Session;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Polls the status of each node and the traffic on each link several times per second, and remembers the last two

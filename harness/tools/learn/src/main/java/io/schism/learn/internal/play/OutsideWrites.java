@@ -110,9 +110,7 @@ final class OutsideWrites implements IncrementalChecker {
         private String untagged(String value) {
             String plain = value.substring(0, Math.max(0, value.lastIndexOf('#')));
             if (!value.equals(tagged(plain))) {
-                throw new OutsideWriteException("returned \""
-                        + abbreviated(value)
-                        + "\", which Schism did not write");
+                throw new OutsideWriteException("returned \"" + abbreviated(value) + "\", which Schism did not write");
             }
             return plain;
         }

@@ -1,6 +1,5 @@
 package io.schism.learn.internal.play;
 
-import io.schism.nemesis.control.MessageControl.Fate;
 import io.schism.api.system.SystemWorkloads;
 import io.schism.core.internal.run.LiveCluster;
 import io.schism.core.internal.run.RunConfiguration;
@@ -8,6 +7,7 @@ import io.schism.core.internal.run.RunOptions;
 import io.schism.core.internal.run.RunProgress.Phase;
 import io.schism.core.internal.run.TestRun;
 import io.schism.learn.internal.play.UserRequests.Load;
+import io.schism.nemesis.control.MessageControl.Fate;
 import io.schism.nemesis.control.Node;
 import java.net.InetSocketAddress;
 import java.security.SecureRandom;

@@ -1,12 +1,10 @@
 package io.schism.learn.internal.play;
 
-import io.schism.results.internal.replay.RaftReplay;
-import io.schism.results.internal.replay.ReplayRecorder;
-import io.schism.core.internal.protocol.MessageGate.HeldMessage;
 import io.schism.api.event.RunEvent.FaultChanged;
 import io.schism.api.event.RunEvent.OperationRecorded;
 import io.schism.checkers.history.Operation;
 import io.schism.core.internal.engine.OperationCounts;
+import io.schism.core.internal.protocol.MessageGate.HeldMessage;
 import io.schism.core.internal.run.InterimVerdict;
 import io.schism.core.internal.run.LiveCluster;
 import io.schism.core.internal.run.RunConfiguration;
@@ -22,6 +20,8 @@ import io.schism.results.FaultWindow;
 import io.schism.results.RoleChange;
 import io.schism.results.internal.cluster.Diagram;
 import io.schism.results.internal.cluster.RunDiagram;
+import io.schism.results.internal.replay.RaftReplay;
+import io.schism.results.internal.replay.ReplayRecorder;
 import io.schism.results.internal.report.CommandLine;
 import java.time.Duration;
 import java.util.List;
@@ -72,7 +72,11 @@ final class RunView {
      * @param gap why messages are no longer decoded, or null
      */
     private record Raft(
-            List<RaftReplay.Member> members, List<ReplayRecorder.Recent> recent, List<Held> held, int heldCount, @Nullable String gap) {}
+            List<RaftReplay.Member> members,
+            List<ReplayRecorder.Recent> recent,
+            List<Held> held,
+            int heldCount,
+            @Nullable String gap) {}
 
     /** A held message, with the id by which the page releases or drops it. */
     private record Held(long id, RaftReplay.Message message) {}
@@ -104,7 +108,9 @@ final class RunView {
         while (run.cluster().isEmpty() && nodesExist() && Polling.sleep(START_POLL)) {
             // The nodes are starting.
         }
-        run.cluster().ifPresent(cluster -> sampler = ClusterSampler.start(cluster, this::nodesExist, showsRegister ? raft : null));
+        run.cluster()
+                .ifPresent(cluster ->
+                        sampler = ClusterSampler.start(cluster, this::nodesExist, showsRegister ? raft : null));
     }
 
     private boolean nodesExist() {
@@ -243,7 +249,10 @@ final class RunView {
     /** Returns the Raft events that can be stepped through. */
     RaftReplay replay() {
         RaftReplay events = raft.replay();
-        return run.cluster().map(this::logs).map(current -> events.with(current.faults(), current.roles())).orElse(events);
+        return run.cluster()
+                .map(this::logs)
+                .map(current -> events.with(current.faults(), current.roles()))
+                .orElse(events);
     }
 
     private Optional<Raft> raft(LiveCluster cluster) {
