@@ -281,7 +281,7 @@ public final class LessonCatalog {
 
     private static ClusterRun scripted(int nodes, String settings, String script, Outcome expected) {
         String arguments = "--system ratis --workload register --nodes " + nodes
-                + " --set read=logged --set heartbeat=500ms --set step-down-wait=0s --set election-timeout="
+                + " --set read=logged --set heartbeat=500ms --set election-timeout="
                 + LessonScript.ELECTION_TIMEOUT.toSeconds() + "s " + settings;
         return new ClusterRun(arguments, RequiredEvent.FAULTS, expected, List.of(script.split(", ")));
     }
