@@ -239,19 +239,7 @@ final class Counterexample {
                         Objects.requireNonNull(response.get("token"))));
             }
         }
-        if (timeline.size() != 2) {
-            return List.of();
-        }
-        calls.forEach(write -> acquisitionBefore(write)
-                .ifPresent(acquire -> timeline.add(Phrase.of("saw.locked", at(acquire.end()), client(acquire)))));
-        return timeline;
-    }
-
-    private Optional<RecordedCall> acquisitionBefore(RecordedCall write) {
-        return RecordedCall.of(run.history()).stream()
-                .filter(call -> call.invocation().f().equals("acquire") && call.outcome() == Operation.Type.OK)
-                .filter(call -> client(call) == client(write) && call.end() <= write.start())
-                .max(Comparator.comparingLong(RecordedCall::end));
+        return timeline.size() == 2 ? timeline : List.of();
     }
 
     private static int client(RecordedCall call) {

@@ -65,11 +65,6 @@ public sealed interface Experiment {
             return !script.isEmpty();
         }
 
-        /** Returns whether the experiment is about what clients do to each other, rather than about the servers. */
-        boolean aboutClients() {
-            return arguments.contains("--workload lock") || arguments.contains("--workload bank");
-        }
-
         /** Returns the approximate duration of a run whose workload has the given time limit. */
         public static long expectedSeconds(Duration timeLimit) {
             return timeLimit.toSeconds() + OVERHEAD_SECONDS;

@@ -17,7 +17,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
-import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /** Draws an experiment on the live page. The work is done on demand, because the terminal does not need it. */
@@ -68,21 +67,6 @@ public final class Illustration {
         return new Illustration(() -> {
             Drawing plain = draw();
             return new Drawing(plain.timeline(), plain.calls(), plain.lines(), replay, entryNames);
-        });
-    }
-
-    /** Like {@link #ofRun}, but with a row for each client in place of the cluster. */
-    static Illustration ofClients(RunRecord run, List<Phrase> lines, boolean violation) {
-        List<String> clients = IntStream.range(0, run.info().concurrency())
-                .mapToObj(client -> "client " + client)
-                .toList();
-        RunRecord byClient = new RunRecord(imaginaryRun(clients), run.history(), List.of(), null, List.of(), List.of());
-        return new Illustration(() -> {
-            Drawing plain = ofRun(byClient, lines, violation).draw();
-            List<Moment> withoutCluster = plain.lines().stream()
-                    .map(line -> new Moment(null, line.time(), line.call()))
-                    .toList();
-            return new Drawing(plain.timeline(), plain.calls(), withoutCluster);
         });
     }
 

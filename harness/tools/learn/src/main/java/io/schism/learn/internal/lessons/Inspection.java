@@ -43,13 +43,13 @@ public final class Inspection {
                 };
         Verdict verdict = run.result().verdict();
         if (verdict == Verdict.UNKNOWN || (verdict == Verdict.VALID && !conclusive)) {
-            return result(Outcome.INCONCLUSIVE, List.of(), run, experiment);
+            return result(Outcome.INCONCLUSIVE, List.of(), run);
         }
         List<Phrase> timeline = events(record, elections);
         if (verdict == Verdict.INVALID) {
             timeline.addAll(Counterexample.of(record));
             timeline.sort(Comparator.comparingLong(Inspection::timeOf));
-            return result(Outcome.INVALID, timeline, run, experiment);
+            return result(Outcome.INVALID, timeline, run);
         }
         if (experiment.requiredEvent() == RequiredEvent.CONFLICT) {
             timeline.add(Phrase.of("saw.refused", conflicts));
@@ -62,19 +62,15 @@ public final class Inspection {
         }
         boolean testsLeadership = experiment.expected() != Outcome.VALID && experiment.expected() != Outcome.INVALID;
         Outcome leadershipOutcome = elections.isEmpty() ? Outcome.SAME_LEADER : Outcome.NEW_LEADER;
-        return result(testsLeadership ? leadershipOutcome : Outcome.VALID, timeline, run, experiment);
+        return result(testsLeadership ? leadershipOutcome : Outcome.VALID, timeline, run);
     }
 
-    private static LessonResult result(Outcome outcome, List<Phrase> timeline, RunOutcome run, ClusterRun experiment) {
-        boolean violation = outcome == Outcome.INVALID;
+    private static LessonResult result(Outcome outcome, List<Phrase> timeline, RunOutcome run) {
         return new LessonResult(
                 outcome,
                 timeline,
                 Optional.of(run.directory().resolve("report.html")),
-                Optional.of(
-                        experiment.aboutClients()
-                                ? Illustration.ofClients(run.record(), timeline, violation)
-                                : Illustration.ofRun(run.record(), timeline, violation)));
+                Optional.of(Illustration.ofRun(run.record(), timeline, outcome == Outcome.INVALID)));
     }
 
     private static List<Phrase> events(RunRecord run, List<RoleChange> elections) {
