@@ -1,6 +1,8 @@
 package io.schism.nemesis.simulated;
 
+import io.schism.nemesis.control.Link;
 import io.schism.nemesis.control.MessageControl;
+import io.schism.nemesis.control.Node;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -9,6 +11,12 @@ import java.util.concurrent.CopyOnWriteArrayList;
 /** Shows the messages that a test sends to the latest interceptor. */
 public final class SimulatedMessages implements MessageControl {
     private final List<Interceptor> interceptors = new CopyOnWriteArrayList<>();
+    private volatile List<Node> busy = List.of();
+
+    /** Makes each later interceptor see one message of every type on every link between the nodes. */
+    public void simulateTraffic(List<Node> nodes) {
+        busy = List.copyOf(nodes);
+    }
 
     @Override
     public Optional<String> unsupportedReason() {
@@ -18,6 +26,12 @@ public final class SimulatedMessages implements MessageControl {
     @Override
     public Interception intercept(Interceptor interceptor) {
         interceptors.add(interceptor);
+        for (Node from : busy) {
+            busy.stream()
+                    .filter(to -> !to.equals(from))
+                    .flatMap(to -> TYPES.stream().map(type -> new Message(new Link(from, to), type, false, type)))
+                    .forEach(interceptor::decide);
+        }
         return () -> interceptors.remove(interceptor);
     }
 

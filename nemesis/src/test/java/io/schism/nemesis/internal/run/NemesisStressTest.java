@@ -58,6 +58,7 @@ class NemesisStressTest {
     private Nemesis startStressRun(long seed, boolean keepQuorum) {
         FaultCatalog catalog = FaultCatalog.standard();
         Controls controls = cluster.allControls();
+        cluster.messages().simulateTraffic(cluster.nodes());
         ScheduleOptions options = new ScheduleOptions(
                 Duration.ofSeconds(3),
                 Duration.ofMillis(40),

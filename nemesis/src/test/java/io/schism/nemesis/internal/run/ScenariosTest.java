@@ -6,8 +6,6 @@ import io.schism.nemesis.catalog.FaultCatalog;
 import io.schism.nemesis.control.DiskControl.FileOperation;
 import io.schism.nemesis.control.DiskControl.FileOperation.Kind;
 import io.schism.nemesis.control.DiskControl.FileOperation.Phase;
-import io.schism.nemesis.control.Link;
-import io.schism.nemesis.control.MessageControl;
 import io.schism.nemesis.control.Node;
 import io.schism.nemesis.family.Controls;
 import io.schism.nemesis.family.EventSource.Subscription;
@@ -24,7 +22,6 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiConsumer;
@@ -45,7 +42,6 @@ class ScenariosTest {
     private final AtomicInteger subscriptions = new AtomicInteger();
     private final Controls controls = cluster.allControlsBuilder()
             .add(NodeReports.class, new Reports())
-            .add(MessageControl.class, new Messages())
             .add(CompactionEvents.Clients.class, new Reports())
             .build();
     private final List<FaultEvent> log = new CopyOnWriteArrayList<>();
@@ -63,6 +59,7 @@ class ScenariosTest {
     @ParameterizedTest
     @MethodSource("builtIn")
     void injectsAndHealsEveryStep(FaultScenario scenario) throws InterruptedException {
+        cluster.messages().simulateTraffic(cluster.nodes());
         for (Step step : scenario.samples()) {
             NemesisSummary summary = run(step.fault());
 
@@ -134,31 +131,6 @@ class ScenariosTest {
         Map<String, String> conditions = new HashMap<>(trigger.conditions());
         conditions.put(Trigger.WITHIN.name(), "1m");
         return new Trigger(trigger.event(), conditions);
-    }
-
-    /** Sends every type of message over every link as soon as an interceptor is registered. */
-    private final class Messages implements MessageControl {
-        @Override
-        public Optional<String> unsupportedReason() {
-            return Optional.empty();
-        }
-
-        @Override
-        public Interception intercept(Interceptor interceptor) {
-            for (Node from : cluster.nodes()) {
-                cluster.nodes().stream()
-                        .filter(to -> !to.equals(from))
-                        .flatMap(to -> TYPES.stream().map(type -> new Message(new Link(from, to), type, false, type)))
-                        .forEach(interceptor::decide);
-            }
-            subscriptions.incrementAndGet();
-            return subscriptions::decrementAndGet;
-        }
-
-        @Override
-        public Interception interceptFirst(Interceptor interceptor) {
-            return intercept(interceptor);
-        }
     }
 
     /** Reports its events as soon as a trigger subscribes. */

@@ -1,18 +1,17 @@
 package io.schism.core.internal.run;
 
-import java.util.Comparator;
-import java.util.HashMap;
-import java.util.HashSet;
-import java.util.Set;
-import io.schism.api.event.RunEvent.ProcessStarting;
 import io.schism.api.event.EventStream;
 import io.schism.api.event.RunEvent.ProcessExited;
+import io.schism.api.event.RunEvent.ProcessStarting;
 import io.schism.api.event.RunEvent.RoleChanged;
 import io.schism.nemesis.control.Node;
 import io.schism.results.RoleChange.Role;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.ConcurrentHashMap;
+import java.util.Set;
 
 /**
  * The leader according to the run's role changes. Asking the nodes can take longer than a short election timeout, so

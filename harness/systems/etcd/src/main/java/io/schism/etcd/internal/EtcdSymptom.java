@@ -107,7 +107,8 @@ enum EtcdSymptom implements Symptom {
                         .filter(fault -> fault.verified() && fault.start() < violation.time())
                         .filter(fault -> fault.healed() == null
                                 || fault.healed() + TimeUnit.SECONDS.toNanos(10) > violation.time())
-                        .anyMatch(fault -> fault.is(Family.PACKET, Family.MESSAGE, Family.PAUSE, Family.CPU_THROTTLE, Family.DISK)),
+                        .anyMatch(fault -> fault.is(
+                                Family.PACKET, Family.MESSAGE, Family.PAUSE, Family.CPU_THROTTLE, Family.DISK)),
                 "no fault delayed the responses to the old leader");
     }
 
