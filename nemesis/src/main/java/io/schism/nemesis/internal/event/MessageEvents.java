@@ -7,7 +7,6 @@ import io.schism.nemesis.control.MessageControl.Message;
 import io.schism.nemesis.control.Node;
 import io.schism.nemesis.family.Controls;
 import io.schism.nemesis.family.EventSource;
-import io.schism.nemesis.internal.MessageTypes;
 import io.schism.nemesis.schedule.Parameter;
 import io.schism.nemesis.schedule.PlannedFault.Trigger;
 import java.util.List;

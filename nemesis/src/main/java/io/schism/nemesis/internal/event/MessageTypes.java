@@ -1,4 +1,4 @@
-package io.schism.nemesis.internal;
+package io.schism.nemesis.internal.event;
 
 import io.schism.nemesis.control.MessageControl;
 import io.schism.nemesis.schedule.Parameter;
