@@ -103,7 +103,7 @@ final class EtcdCertificates {
     }
 
     /** Creates the file with owner-only permissions before writing, so that it is never readable by others. */
-    private static Path write(Path file, String text) {
+    static Path write(Path file, String text) {
         try {
             Path parent = file.getParent();
             if (parent != null) {

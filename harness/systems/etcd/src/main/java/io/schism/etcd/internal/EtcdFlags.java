@@ -78,7 +78,7 @@ final class EtcdFlags {
                 && version.compareTo(FIRST_WITH_CATCH_UP) >= 0) {
             flags.add(translate(version, "--snapshot-catchup-entries=" + catchUpEntries));
         }
-        if (version.atLeast(3, 6) && clientsUseMembers(settings)) {
+        if (version.atLeast(3, 6) && EtcdSettings.clientsUseMembers(settings)) {
             // The default of ten minutes is longer than most runs.
             flags.add("--watch-progress-notify-interval=250ms");
         }
@@ -101,13 +101,6 @@ final class EtcdFlags {
                     .forEach(flags::add);
         }
         return flags;
-    }
-
-    /** Returns whether Schism's own client connects to the members directly. */
-    private static boolean clientsUseMembers(Settings settings) {
-        return settings.get(EtcdSettings.CLIENT) == EtcdSettings.Client.PINNED
-                && settings.get(EtcdSettings.PROXY) == EtcdSettings.Proxy.NONE
-                && settings.get(EtcdSettings.API_SERVER).isEmpty();
     }
 
     /** Translates a flag from any version's spelling to the spelling of the given version. */

@@ -26,7 +26,7 @@ import java.util.concurrent.locks.ReentrantLock;
  * forgets it. The rejected call is not repeated, but a later one logs in again. Thread-safe.
  */
 final class EtcdLogin implements ClientInterceptor {
-    private static final Metadata.Key<String> TOKEN = Metadata.Key.of("token", Metadata.ASCII_STRING_MARSHALLER);
+    static final Metadata.Key<String> TOKEN = Metadata.Key.of("token", Metadata.ASCII_STRING_MARSHALLER);
 
     /** The minimum time between logins, each of which costs the member a bcrypt hash. */
     private static final long INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(1);

@@ -49,6 +49,8 @@ final class EtcdSettings {
             Tls.NONE,
             "With `mutual`, members and clients authenticate each other with TLS certificates. The certificates are generated"
                     + " in the run's `tls/` directory, readable only by their owner.");
+    static final Parameter<Boolean> AUTH = Parameter.onOff(
+            "auth", false, "Enable authentication with JWTs. Clients act as a user without the root role.");
     static final Parameter<String> UPGRADE_TO = Parameter.text(
             "upgrade-to",
             EtcdUpgrades.NEWEST,
@@ -103,6 +105,7 @@ final class EtcdSettings {
             PRE_VOTE,
             UNSAFE_NO_FSYNC,
             TLS,
+            AUTH,
             UPGRADE_TO,
             CLIENT,
             KNOWN_BUGS,
@@ -127,6 +130,13 @@ final class EtcdSettings {
                         "--set " + name + " has no effect with --compose; configure the servers in the Compose file");
             }
         }
+    }
+
+    /** Returns whether Schism's own client connects to the members directly. */
+    static boolean clientsUseMembers(Settings settings) {
+        return settings.get(CLIENT) == Client.PINNED
+                && settings.get(PROXY) == Proxy.NONE
+                && settings.get(API_SERVER).isEmpty();
     }
 
     enum Read {
@@ -200,6 +210,10 @@ final class EtcdSettings {
                         || !settings.get(API_SERVER).isEmpty())) {
             throw new IllegalArgumentException(
                     "--set proxy=grpc cannot be combined with --set tls, client or api-server; remove those settings");
+        }
+        if (settings.get(AUTH) && !clientsUseMembers(settings)) {
+            throw new IllegalArgumentException(
+                    "--set auth=on cannot be combined with --set client, proxy or api-server; remove those settings");
         }
         var unused = EtcdFeature.parse(settings.get(FEATURE_GATES));
         return settings;

@@ -1,6 +1,7 @@
 package io.schism.etcd.internal;
 
 import io.etcd.jetcd.api.StatusResponse;
+import io.grpc.ClientInterceptor;
 import io.schism.api.environment.Environment;
 import io.schism.api.environment.LaunchSpec;
 import io.schism.api.environment.NodeConfig;
@@ -117,6 +118,7 @@ final class EtcdSystem
             Replica.class);
 
     private static final Duration START_STAGGER = Duration.ofMillis(150);
+    private static final Duration AUTH_TIMEOUT = Duration.ofSeconds(3);
 
     private final EtcdRelease release;
     private final Settings settings;
@@ -124,6 +126,7 @@ final class EtcdSystem
             Pattern.compile("[0-9a-f]+ became (leader|follower|candidate|pre-candidate) at term (\\d+)");
 
     private final Optional<EtcdCertificates> certificates;
+    private final Optional<EtcdAuth> auth;
     private final EtcdRoster roster;
     private final Set<EtcdIssue> checkedIssues;
     /** The newest version that any member may run during this run. */
@@ -159,6 +162,7 @@ final class EtcdSystem
         this.settings = settings;
         this.certificates =
                 settings.get(EtcdSettings.TLS) == Tls.MUTUAL ? Optional.of(new EtcdCertificates()) : Optional.empty();
+        this.auth = settings.get(EtcdSettings.AUTH) ? Optional.of(new EtcdAuth()) : Optional.empty();
         this.jetcd = Optional.of(settings.get(EtcdSettings.CLIENT))
                 .filter(client -> client != Client.PINNED)
                 .map(ReleasedJetcd::new);
@@ -239,6 +243,7 @@ final class EtcdSystem
     public void prepare(Environment environment, Path runDirectory) {
         logs = runDirectory.resolve("nodes");
         certificates.ifPresent(certs -> certs.writeTo(runDirectory.resolve("tls")));
+        auth.ifPresent(users -> users.writeTo(runDirectory.resolve("auth")));
     }
 
     /**
@@ -263,10 +268,11 @@ final class EtcdSystem
             environment.put("ETCD_VERIFY", "all");
         }
         certificates.ifPresent(certs -> command.addAll(certs.flags(site)));
-        return new LaunchSpec(
-                command,
-                environment,
-                certificates.map(certs -> certs.files(site)).orElse(List.of()));
+        auth.ifPresent(users -> command.addAll(users.flags()));
+        List<Path> files = new ArrayList<>();
+        certificates.ifPresent(certs -> files.addAll(certs.files(site)));
+        auth.ifPresent(users -> files.add(users.signingKey()));
+        return new LaunchSpec(command, environment, files);
     }
 
     /**
@@ -544,6 +550,14 @@ final class EtcdSystem
     @Override
     public void warmUp(Environment environment) {
         jetcd.ifPresent(client -> client.warmUp(environment));
+        auth.ifPresent(users -> {
+            try (PinnedChannel channel =
+                    channel(environment.clientAddress(environment.nodes().get(0)), AUTH_TIMEOUT)) {
+                users.enable(channel);
+            }
+            // A linearizable read waits until the member has enabled authentication too.
+            var unused = operator(environment).queryAll(EtcdMembers::revision);
+        });
     }
 
     private OperatorClient<PinnedChannel> operator(Environment environment) {
@@ -557,6 +571,10 @@ final class EtcdSystem
 
     private PinnedChannel channel(InetSocketAddress address, Duration deadline) {
         return PinnedChannel.open(
-                address, deadline, EtcdErrors::kindOf, certificates.map(EtcdCertificates::clientContext));
+                address,
+                deadline,
+                EtcdErrors::kindOf,
+                certificates.map(EtcdCertificates::clientContext),
+                auth.stream().toArray(ClientInterceptor[]::new));
     }
 }
