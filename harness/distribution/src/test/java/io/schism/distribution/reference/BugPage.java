@@ -72,8 +72,8 @@ final class BugPage {
 
                 ## ratis-unsynced-snapshot
 
-                Apache Ratis 3.3.0. A follower does not sync a snapshot that it installs, and cannot start once a power failure has emptied the file. See [the report](../found/ratis-unsynced-snapshot.md).
-                A stuck server counts as this bug only if a power failure took data from its newest snapshot.
+                Apache Ratis 3.3.0. A server cannot start because its snapshot file is empty. See [the report](../found/ratis-unsynced-snapshot.md).
+                A stuck server counts as this bug only if its newest snapshot lost data.
 
                 ## ratis-stuck-after-snapshot
 
