@@ -42,7 +42,7 @@ final class MemberModel {
             role = "pre-candidate";
             endLogAt(message);
         }
-        // The term of a pre-vote or its response may be one that nobody has reached.
+        // The term of a pre-vote or its response may be one that no member has reached.
         if (type == MessageType.PRE_VOTE || type == MessageType.PRE_VOTE_RESPONSE || message.term() < term) {
             return;
         }

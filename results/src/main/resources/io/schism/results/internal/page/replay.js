@@ -71,7 +71,7 @@ function frameAt(replay, steps, flights, position) {
   return { time, nodes, links, faults, packets };
 }
 
-/** Returns the members that have asked for votes in a term that nobody went on to lead, up to a step. */
+/** Returns the members that have asked for votes in a term that had no leader, up to a step. */
 function splitVoters(steps, position, term) {
   const ofTerm = type => step => step.message?.type === type && step.message.term === term;
   return steps.some(step => step.state?.role === 'leader' && step.state.term === term)

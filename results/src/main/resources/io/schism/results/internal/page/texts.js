@@ -40,7 +40,7 @@ const TEXTS = {
     '没有多数派：没有节点能联系到 {1} 个节点中的 {0} 个，因此无法提交。',
   ],
   'split-vote': [
-    'Split vote in term {0}: {1} each voted for itself, and nobody won.',
+    'Split vote in term {0}: {1} each voted for itself, and none won.',
     '任期 {0} 出现分票：{1} 各自投给了自己，无人当选。',
   ],
   'message.pre-vote': ['pre-vote request', '预投票请求'],
