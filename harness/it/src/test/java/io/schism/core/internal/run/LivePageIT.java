@@ -70,17 +70,7 @@ class LivePageIT {
     @Test
     void showsStaleReadOfIsolatedLeaderUnlessReadsAreLinearizable() {
         Requires.etcd();
-        Plugins plugins = Plugins.installed();
-        PlayOptions options = new PlayOptions(
-                plugins,
-                List.of("schism"),
-                plugins.system("etcd"),
-                3,
-                Optional.empty(),
-                Map.of("read", "serializable", "pre-vote", "on"),
-                "partition",
-                Duration.ofMinutes(9),
-                runs);
+        PlayOptions options = etcdOptions(Map.of("read", "serializable", "pre-vote", "on"), "partition");
         List<RunOutcome> outcomes = new CopyOnWriteArrayList<>();
         try (Stage stage = new Stage(Stage.Mode.PLAY, "en", 0)) {
             Playground playground = new Playground(stage, new PlayRun(options, line -> {}), line -> {});
@@ -130,17 +120,7 @@ class LivePageIT {
     @Test
     void causesSplitVoteByClickingAndStepsThroughIt() {
         Requires.etcd();
-        Plugins plugins = Plugins.installed();
-        PlayOptions options = new PlayOptions(
-                plugins,
-                List.of("schism"),
-                plugins.system("etcd"),
-                3,
-                Optional.empty(),
-                Map.of("pre-vote", "off"),
-                "message",
-                Duration.ofMinutes(9),
-                runs);
+        PlayOptions options = etcdOptions(Map.of("pre-vote", "off"), "message");
         try (Stage stage = new Stage(Stage.Mode.PLAY, "en", 0)) {
             Playground playground = new Playground(stage, new PlayRun(options, line -> {}), line -> {});
             CompletableFuture<Void> session = CompletableFuture.runAsync(() -> playground.run(outcome -> {}));
@@ -313,5 +293,19 @@ class LivePageIT {
         assertThat(outcome.record().info().commandLine())
                 .startsWith("schism", "test")
                 .endsWith("--time-limit", String.valueOf(timeLimit), "--plan", file.toString());
+    }
+
+    private PlayOptions etcdOptions(Map<String, String> settings, String faults) {
+        Plugins plugins = Plugins.installed();
+        return new PlayOptions(
+                plugins,
+                List.of("schism"),
+                plugins.system("etcd"),
+                3,
+                Optional.empty(),
+                settings,
+                faults,
+                Duration.ofMinutes(9),
+                runs);
     }
 }
