@@ -1,6 +1,5 @@
 package io.schism.checkers.replay;
 
-import io.schism.checkers.replay.StoreRequest.Column;
 import java.util.List;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;

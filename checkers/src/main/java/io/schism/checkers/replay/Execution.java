@@ -1,10 +1,8 @@
 package io.schism.checkers.replay;
 
 import io.schism.checkers.replay.StoreRequest.Append;
-import io.schism.checkers.replay.StoreRequest.Column;
 import io.schism.checkers.replay.StoreRequest.Delete;
 import io.schism.checkers.replay.StoreRequest.Get;
-import io.schism.checkers.replay.StoreRequest.Order;
 import io.schism.checkers.replay.StoreRequest.Part;
 import io.schism.checkers.replay.StoreRequest.Put;
 import io.schism.checkers.replay.StoreRequest.Txn;

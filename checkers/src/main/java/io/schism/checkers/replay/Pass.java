@@ -17,7 +17,6 @@ import io.schism.checkers.internal.lease.LeaseTiming;
 import io.schism.checkers.replay.PendingViolation.Stage;
 import io.schism.checkers.replay.StoreRequest.Changes;
 import io.schism.checkers.replay.StoreRequest.KeepAlive;
-import io.schism.checkers.replay.StoreRequest.WatchOptions;
 import io.schism.checkers.replay.StoreResponse.WatchResponse;
 import java.util.ArrayList;
 import java.util.Comparator;

@@ -7,7 +7,6 @@ import io.schism.checkers.history.Operation;
 import io.schism.checkers.internal.lease.LeaseTiming;
 import io.schism.checkers.replay.Execution.Mismatch;
 import io.schism.checkers.replay.StoreRequest.Acquire;
-import io.schism.checkers.replay.StoreRequest.Column;
 import io.schism.checkers.replay.StoreRequest.Get;
 import io.schism.checkers.replay.StoreRequest.Leader;
 import io.schism.checkers.replay.StoreRequest.Proclaim;

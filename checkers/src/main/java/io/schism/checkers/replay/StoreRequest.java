@@ -2,9 +2,7 @@ package io.schism.checkers.replay;
 
 import io.schism.checkers.internal.json.Fields;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.stream.Collectors;
@@ -194,51 +192,6 @@ public sealed interface StoreRequest {
         COUNT,
         /** Entries, which the store sends in chunks (etcd's RangeStream). */
         STREAM
-    }
-
-    /** A field of an entry that requests can sort by or compare. */
-    enum Column {
-        KEY,
-        VERSION,
-        CREATED,
-        MODIFIED,
-        VALUE,
-        /** The lease ID. Requests can compare it, but not sort by it. */
-        LEASE;
-
-        /** Returns etcd's name for this field. */
-        String fieldName() {
-            return switch (this) {
-                case CREATED -> "create_revision";
-                case MODIFIED -> "mod_revision";
-                case KEY, VERSION, VALUE, LEASE -> name().toLowerCase(Locale.ROOT);
-            };
-        }
-
-        /** Returns a comparator that sorts entries by this field in ascending order. */
-        public Comparator<Entry> comparator() {
-            return switch (this) {
-                case KEY -> Comparator.comparing(Entry::key);
-                case VERSION -> Comparator.comparingLong(Entry::version);
-                case CREATED -> Comparator.comparingLong(Entry::createRevision);
-                case MODIFIED -> Comparator.comparingLong(Entry::modRevision);
-                case LEASE -> Comparator.comparingLong(Entry::lease);
-                case VALUE -> Comparator.comparing(entry -> Objects.requireNonNullElse(entry.value(), ""));
-            };
-        }
-    }
-
-    /** The sort order of a {@link Get}. In a history it is {@code version}, or {@code -version} for descending. */
-    record Order(Column column, boolean descending) {
-        static Order of(String text) {
-            boolean descending = text.startsWith("-");
-            return new Order(Column.valueOf(text.substring(descending ? 1 : 0).toUpperCase(Locale.ROOT)), descending);
-        }
-
-        @Override
-        public String toString() {
-            return (descending ? "-" : "") + column.name().toLowerCase(Locale.ROOT);
-        }
     }
 
     /** Deletes a key or a range. Deleting a missing key does not create a revision. */
@@ -450,39 +403,6 @@ public sealed interface StoreRequest {
         @Override
         public String toString() {
             return "proclaim " + key + "=" + value + " (create_revision=" + created + ")";
-        }
-    }
-
-    /**
-     * The options of a watch on a key or a range.
-     *
-     * @param previous whether events include prev_kv
-     * @param idleWatches the number of additional watches on the same connection. Their keys are never written, so any
-     *     event that they deliver is a violation.
-     * @param requireLeader whether the node cancels the watch when it has no leader
-     * @param pauseMillis for how long the client does not read the stream, which other watches of the keys fill; or 0
-     */
-    record WatchOptions(
-            KeyRange keys,
-            boolean previous,
-            long idleWatches,
-            EventFilter events,
-            boolean requireLeader,
-            long pauseMillis) {
-        /** Creates the options of a watch whose client keeps up. */
-        public WatchOptions(
-                KeyRange keys, boolean previous, long idleWatches, EventFilter events, boolean requireLeader) {
-            this(keys, previous, idleWatches, events, requireLeader, 0);
-        }
-
-        /** Creates the options of a watch that delivers both puts and deletes. */
-        public WatchOptions(KeyRange keys, boolean previous, long idleWatches) {
-            this(keys, previous, idleWatches, EventFilter.ALL, false);
-        }
-
-        /** Returns whether the watch delivers a change of a key. */
-        public boolean delivers(String key, boolean deletion) {
-            return keys.contains(key) && events.accepts(deletion);
         }
     }
 

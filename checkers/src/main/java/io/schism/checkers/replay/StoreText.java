@@ -78,7 +78,7 @@ public final class StoreText {
             if (get.filter() != null) {
                 options.add(get.filter().toString());
             }
-            StoreRequest.Order order = get.order();
+            Order order = get.order();
             if (order != null) {
                 options.add("sort by " + order.column().fieldName() + (order.descending() ? " descending" : ""));
             }

@@ -4,7 +4,6 @@ import io.schism.checkers.ExemptionRule;
 import io.schism.checkers.GuaranteeTally;
 import io.schism.checkers.history.Operation;
 import io.schism.checkers.replay.PendingViolation.Stage;
-import io.schism.checkers.replay.StoreRequest.WatchOptions;
 import io.schism.checkers.replay.StoreResponse.WatchResponse;
 import java.util.ArrayDeque;
 import java.util.Deque;

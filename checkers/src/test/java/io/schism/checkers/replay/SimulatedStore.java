@@ -2,7 +2,6 @@ package io.schism.checkers.replay;
 
 import io.schism.checkers.replay.StoreRequest.Acquire;
 import io.schism.checkers.replay.StoreRequest.Changes;
-import io.schism.checkers.replay.StoreRequest.Column;
 import io.schism.checkers.replay.StoreRequest.Compact;
 import io.schism.checkers.replay.StoreRequest.Delete;
 import io.schism.checkers.replay.StoreRequest.Get;

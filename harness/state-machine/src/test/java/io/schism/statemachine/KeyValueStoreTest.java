@@ -3,13 +3,13 @@ package io.schism.statemachine;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.schism.checkers.replay.Column;
 import io.schism.checkers.replay.Comparison;
 import io.schism.checkers.replay.Comparison.Operator;
 import io.schism.checkers.replay.Entry;
 import io.schism.checkers.replay.KeyRange;
 import io.schism.checkers.replay.StoreRequest;
 import io.schism.checkers.replay.StoreRequest.Append;
-import io.schism.checkers.replay.StoreRequest.Column;
 import io.schism.checkers.replay.StoreRequest.Delete;
 import io.schism.checkers.replay.StoreRequest.Get;
 import io.schism.checkers.replay.StoreRequest.Put;

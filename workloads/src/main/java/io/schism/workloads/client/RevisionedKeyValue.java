@@ -1,11 +1,11 @@
 package io.schism.workloads.client;
 
+import io.schism.checkers.replay.Column;
 import io.schism.checkers.replay.Comparison;
 import io.schism.checkers.replay.KeyRange;
+import io.schism.checkers.replay.Order;
 import io.schism.checkers.replay.StoreRequest;
-import io.schism.checkers.replay.StoreRequest.Column;
 import io.schism.checkers.replay.StoreRequest.Get;
-import io.schism.checkers.replay.StoreRequest.Order;
 import io.schism.checkers.replay.StoreRequest.Part;
 import io.schism.checkers.replay.StoreRequest.Put;
 import io.schism.checkers.replay.StoreRequest.Txn;

@@ -5,6 +5,7 @@ import io.schism.checkers.replay.StoreRequest;
 import io.schism.checkers.replay.StoreRequest.Get;
 import io.schism.checkers.replay.StoreResponse;
 import io.schism.checkers.replay.StoreResponse.GetResult;
+import io.schism.checkers.replay.WatchOptions;
 
 /**
  * A key-value store that reports a revision, such as a Raft log index, in every response. Revisions start at 1 and
@@ -50,7 +51,7 @@ public interface RevisionedStore {
         COLD_KEYS,
         /** Values of the form {@code NAME*BYTES}, which the adapter expands to that size and contracts again. */
         LARGE_VALUES,
-        /** Watches with a {@linkplain StoreRequest.WatchOptions#pauseMillis pause}. */
+        /** Watches with a {@linkplain WatchOptions#pauseMillis pause}. */
         SLOW_WATCHES,
         /** Watches from revision 0. Their first response has no events, and names the revision that they follow. */
         CURRENT_WATCHES,

@@ -1,22 +1,22 @@
 package io.schism.workloads.internal.store;
 
+import io.schism.checkers.replay.Column;
 import io.schism.checkers.replay.Comparison;
 import io.schism.checkers.replay.Comparison.Operator;
 import io.schism.checkers.replay.Entry;
 import io.schism.checkers.replay.EventFilter;
 import io.schism.checkers.replay.Keep;
 import io.schism.checkers.replay.KeyRange;
+import io.schism.checkers.replay.Order;
 import io.schism.checkers.replay.RevisionFilter;
 import io.schism.checkers.replay.StoreRequest;
-import io.schism.checkers.replay.StoreRequest.Column;
 import io.schism.checkers.replay.StoreRequest.Compact;
 import io.schism.checkers.replay.StoreRequest.Delete;
 import io.schism.checkers.replay.StoreRequest.Get;
-import io.schism.checkers.replay.StoreRequest.Order;
 import io.schism.checkers.replay.StoreRequest.Part;
 import io.schism.checkers.replay.StoreRequest.Put;
 import io.schism.checkers.replay.StoreRequest.Txn;
-import io.schism.checkers.replay.StoreRequest.WatchOptions;
+import io.schism.checkers.replay.WatchOptions;
 import io.schism.workloads.WorkloadOptions;
 import io.schism.workloads.client.RevisionedStore.Feature;
 import io.schism.workloads.internal.store.Swarm.Trait;

@@ -3,7 +3,7 @@ package io.schism.workloads.internal.store;
 import io.schism.checkers.replay.EventFilter;
 import io.schism.checkers.replay.KeyRange;
 import io.schism.checkers.replay.StoreRequest.Changes;
-import io.schism.checkers.replay.StoreRequest.WatchOptions;
+import io.schism.checkers.replay.WatchOptions;
 import io.schism.workloads.WorkloadOptions;
 import io.schism.workloads.client.RevisionedStore.Feature;
 import io.schism.workloads.internal.store.Swarm.Trait;

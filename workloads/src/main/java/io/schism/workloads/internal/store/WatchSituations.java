@@ -8,7 +8,7 @@ import io.schism.checkers.replay.StoreRequest.Changes;
 import io.schism.checkers.replay.StoreRequest.Compact;
 import io.schism.checkers.replay.StoreRequest.Get;
 import io.schism.checkers.replay.StoreRequest.Put;
-import io.schism.checkers.replay.StoreRequest.WatchOptions;
+import io.schism.checkers.replay.WatchOptions;
 import io.schism.workloads.FinalPhase;
 import io.schism.workloads.WorkloadOptions;
 import io.schism.workloads.client.RevisionedStore.Feature;

@@ -2,12 +2,12 @@ package io.schism.etcd.internal;
 
 import io.schism.checkers.history.Operation;
 import io.schism.checkers.internal.json.Fields;
+import io.schism.checkers.replay.Column;
 import io.schism.checkers.replay.Comparison;
 import io.schism.checkers.replay.Comparison.Operator;
 import io.schism.checkers.replay.Entry;
 import io.schism.checkers.replay.KeyRange;
 import io.schism.checkers.replay.StoreRequest;
-import io.schism.checkers.replay.StoreRequest.Column;
 import io.schism.checkers.replay.StoreRequest.Delete;
 import io.schism.checkers.replay.StoreRequest.Get;
 import io.schism.checkers.replay.StoreRequest.Grant;

@@ -5,9 +5,9 @@ import io.schism.checkers.replay.KeyRange;
 import io.schism.checkers.replay.StoreRequest;
 import io.schism.checkers.replay.StoreRequest.Get;
 import io.schism.checkers.replay.StoreRequest.Part;
-import io.schism.checkers.replay.StoreRequest.WatchOptions;
 import io.schism.checkers.replay.StoreResponse;
 import io.schism.checkers.replay.StoreResponse.WatchResponse;
+import io.schism.checkers.replay.WatchOptions;
 import io.schism.workloads.client.FilteredWatchStore;
 import java.util.List;
 
