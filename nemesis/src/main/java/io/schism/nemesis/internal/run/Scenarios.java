@@ -37,6 +37,23 @@ public record Scenarios(List<FaultScenario> all) {
     }
 
     /**
+     * Returns only the scenarios with the given names.
+     *
+     * @throws IllegalArgumentException if a name is unknown
+     */
+    public Scenarios only(List<String> names) {
+        List<String> known = all.stream().map(FaultScenario::name).toList();
+        for (String name : names) {
+            if (!known.contains(name)) {
+                throw new IllegalArgumentException(
+                        "--scenarios names no built-in scenario '" + name + "'; use " + String.join(", ", known));
+            }
+        }
+        return new Scenarios(
+                all.stream().filter(scenario -> names.contains(scenario.name())).toList());
+    }
+
+    /**
      * Reads a user's scenarios.
      *
      * @throws IllegalArgumentException if the file is unreadable or invalid; the message names the line

@@ -1,6 +1,7 @@
 package io.schism.nemesis.internal.run;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.schism.nemesis.catalog.FaultCatalog;
 import io.schism.nemesis.control.DiskControl.FileOperation;
@@ -54,6 +55,18 @@ class ScenariosTest {
                         Scenarios.named("pipeline", CATALOG))
                 .flatMap(scenarios -> scenarios.all().stream())
                 .map(scenario -> Named.of(scenario.name(), scenario));
+    }
+
+    @Test
+    void selectsScenariosByName() {
+        Scenarios all = Scenarios.forCluster(CATALOG);
+
+        assertThat(all.only(List.of("figure-8", "split-vote")).all())
+                .extracting(FaultScenario::name)
+                .containsExactly("split-vote", "figure-8");
+        assertThatThrownBy(() -> all.only(List.of("figure-9")))
+                .isInstanceOf(IllegalArgumentException.class)
+                .hasMessageContainingAll("'figure-9'", "figure-8");
     }
 
     @ParameterizedTest

@@ -13,7 +13,7 @@ import java.util.Optional;
  * plug-in can ship one as {@code META-INF/schism/plans/NAME.jsonl}.
  */
 public final class BugPlans {
-    private static final String PREFIX = "builtin:";
+    static final String PREFIX = "builtin:";
 
     private BugPlans() {}
 

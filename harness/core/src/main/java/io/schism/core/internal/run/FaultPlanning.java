@@ -138,10 +138,15 @@ final class FaultPlanning {
     }
 
     private static Scenarios scenarios(RunConfiguration configuration, FaultCatalog catalog) {
-        if (configuration.scenarios().isPresent()) {
-            return Scenarios.read(configuration.scenarios().get(), catalog);
-        }
-        return Scenarios.named(configuration.selectedWorkload().scenarios(), catalog);
+        Scenarios builtIn = Scenarios.named(configuration.selectedWorkload().scenarios(), catalog);
+        return configuration
+                .scenarios()
+                .map(file -> file.toString().startsWith(BugPlans.PREFIX)
+                        ? builtIn.only(List.of(file.toString()
+                                .substring(BugPlans.PREFIX.length())
+                                .split(",", -1)))
+                        : Scenarios.read(file, catalog))
+                .orElse(builtIn);
     }
 
     /** Returns the controls that the environment and the system offer to faults. */
