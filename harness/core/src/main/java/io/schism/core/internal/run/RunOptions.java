@@ -168,7 +168,10 @@ public final class RunOptions {
     @Option(
             names = "--scenarios",
             paramLabel = "FILE",
-            description = {"Run your own scenarios as targeted faults.", "See docs/how-to/write-a-scenario.md."})
+            description = {
+                "Run your own scenarios as targeted faults, or only some built-in ones: builtin:NAME,NAME.",
+                "See docs/how-to/write-a-scenario.md."
+            })
     private @Nullable Path scenarios;
 
     @Option(
@@ -318,8 +321,7 @@ public final class RunOptions {
                 ? selectedWorkload.defaultProcessesPerNode()
                 : defaults.defaultProcessesPerNode(selectedWorkload);
         // The timers of a client library do not shrink with those of the servers, and other machines are not measured.
-        boolean shortensTimeouts = !keepTimeouts
-                && !selectedWorkload.testsClients()
+        boolean localServers = !selectedWorkload.testsClients()
                 && selectedEnvironment(registry).placement() == Placement.PROCESSES;
         return new RunConfiguration(
                 registry,
@@ -343,7 +345,7 @@ public final class RunOptions {
                 concurrency == null ? processesPerNode * count : processes(concurrency, count),
                 operationsPerKey(),
                 seed == null ? 0 : seed,
-                allSettings(impliedSettings(type, targeted, shortensTimeouts, count)),
+                allSettings(impliedSettings(type, targeted, localServers, count)),
                 Optional.ofNullable(program),
                 new Containers(Optional.ofNullable(image), Optional.ofNullable(helperImage), compose),
                 callTimeout == null ? defaults.defaultCallTimeout(selectedWorkload, settings) : callTimeout,
@@ -380,7 +382,7 @@ public final class RunOptions {
 
     /** Returns the settings that the faults call for. A cluster that Schism does not start has none. */
     private Map<String, String> impliedSettings(
-            DatabaseProvider type, boolean targeted, boolean shortensTimeouts, int count) {
+            DatabaseProvider type, boolean targeted, boolean localServers, int count) {
         if (composeFile != null || !endpoints.isEmpty()) {
             return Map.of();
         }
@@ -393,7 +395,10 @@ public final class RunOptions {
         }
         Map<String, String> implied =
                 new TreeMap<>(targeted ? defaults.frequentSnapshotSettings() : defaults.crashPointSettings());
-        if (shortensTimeouts) {
+        if (localServers) {
+            implied.putAll(TargetedSettings.varied(defaults, seed == null ? 0 : seed, settings));
+        }
+        if (localServers && !keepTimeouts) {
             implied.putAll(TargetedSettings.shortTimeouts(defaults, count, settings));
         }
         return implied;

@@ -11,6 +11,8 @@ import java.time.Duration;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.SplittableRandom;
+import java.util.TreeMap;
 
 /** Chooses the settings that a targeted run, and its replay, add to those of the user. */
 public final class TargetedSettings {
@@ -40,6 +42,15 @@ public final class TargetedSettings {
         return Duration.ofMillis(10 * Math.round(Math.min(millis, (double) LONGEST.toMillis()) / 10));
     }
 
+    /** Returns the seed's choice among the {@link TestDefaults#variedSettings}. */
+    static Map<String, String> varied(TestDefaults defaults, long seed, Map<String, String> explicit) {
+        SplittableRandom random = new SplittableRandom(seed);
+        Map<String, String> chosen = new HashMap<>();
+        new TreeMap<>(defaults.variedSettings(explicit))
+                .forEach((name, values) -> chosen.put(name, values.get(random.nextInt(values.size()))));
+        return chosen;
+    }
+
     /** Returns the settings that the faults of a stored run were timed for, or none if the plan is not of such a run. */
     static Map<String, String> ofReplay(DatabaseProvider system, Path plan, Map<String, String> explicit) {
         if (!plan.endsWith("faults.jsonl") || !Files.isRegularFile(plan.resolveSibling("run.json"))) {
@@ -51,10 +62,14 @@ public final class TargetedSettings {
                 .filter(info -> system.name().equals(info.configuration().get("system")))
                 .map(RunInfo::settings)
                 .orElse(Map.of()));
-        var timeouts = TestDefaults.of(system).shortTimeoutSettings(LONGEST).keySet();
+        TestDefaults defaults = TestDefaults.of(system);
+        var timeouts = defaults.shortTimeoutSettings(LONGEST).keySet();
         if (!Collections.disjoint(timeouts, explicit.keySet())) {
             recorded.keySet().removeAll(timeouts);
         }
+        recorded.keySet()
+                .removeIf(name -> defaults.variedSettings(Map.of()).containsKey(name)
+                        && !defaults.variedSettings(explicit).containsKey(name));
         return among(system, recorded);
     }
 
@@ -65,6 +80,7 @@ public final class TargetedSettings {
         chosen.keySet()
                 .removeIf(name -> !defaults.frequentSnapshotSettings().containsKey(name)
                         && !defaults.crashPointSettings().containsKey(name)
+                        && !defaults.variedSettings(Map.of()).containsKey(name)
                         && !defaults.shortTimeoutSettings(LONGEST).containsKey(name));
         return chosen;
     }

@@ -19,6 +19,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -124,7 +126,7 @@ class StoreRunIT {
                         .settings(Map.of("snapshot-threshold", "7"))
                         .build()
                         .settings())
-                .containsOnlyKeys("snapshot-threshold", "catch-up-entries", "heartbeat", "election-timeout")
+                .containsOnlyKeys("snapshot-threshold", "catch-up-entries", "heartbeat", "election-timeout", "auth")
                 .containsEntry("snapshot-threshold", "7");
         assertThat(store("etcd").settings(Map.of("heartbeat", "50ms")).build().settings())
                 .doesNotContainKey("election-timeout");
@@ -132,20 +134,37 @@ class StoreRunIT {
     }
 
     @Test
+    void variesAuthenticationBySeedUnlessTheUserDecides() {
+        assertThat(authentication(Map.of())).containsOnly("on", "off");
+        assertThat(authentication(Map.of("auth", "off"))).containsOnly("off");
+        assertThat(authentication(Map.of("proxy", "grpc"))).containsOnly("unset");
+    }
+
+    private Stream<String> authentication(Map<String, String> settings) {
+        return IntStream.range(0, 20)
+                .mapToObj(seed -> store("etcd")
+                        .settings(settings)
+                        .seed(seed)
+                        .build()
+                        .settings()
+                        .getOrDefault("auth", "unset"));
+    }
+
+    @Test
     void replaysWithTheTimeoutsOfTheRecordedRun() throws IOException {
         Path plan = Files.writeString(runs.resolve("faults.jsonl"), "");
         Files.writeString(runs.resolve("run.json"), """
-                {"configuration": {"system": "etcd", "set": {"heartbeat": "15ms", "election-timeout": "150ms", "read": "serializable"}}}
+                {"configuration": {"system": "etcd", "set": {"heartbeat": "15ms", "election-timeout": "150ms", "auth": "on", "read": "serializable"}}}
                 """);
 
         assertThat(store("etcd").plan(plan).build().settings())
-                .isEqualTo(Map.of("heartbeat", "15ms", "election-timeout", "150ms"));
+                .isEqualTo(Map.of("heartbeat", "15ms", "election-timeout", "150ms", "auth", "on"));
         assertThat(store("etcd")
                         .plan(plan)
-                        .settings(Map.of("heartbeat", "50ms"))
+                        .settings(Map.of("heartbeat", "50ms", "proxy", "grpc"))
                         .build()
                         .settings())
-                .containsOnlyKeys("heartbeat");
+                .containsOnlyKeys("heartbeat", "proxy");
     }
 
     @Test

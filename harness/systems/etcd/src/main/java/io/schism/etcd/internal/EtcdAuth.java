@@ -19,10 +19,13 @@ import io.grpc.ClientInterceptor;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.stub.MetadataUtils;
+import io.schism.api.environment.Environment;
 import io.schism.api.environment.EnvironmentException;
+import io.schism.api.internal.admin.OperatorClient;
 import io.schism.grpc.internal.PinnedChannel;
 import io.schism.platform.Polling;
 import io.schism.workloads.client.StoreException;
+import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -30,6 +33,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -41,6 +45,7 @@ import org.jspecify.annotations.Nullable;
 final class EtcdAuth implements ClientInterceptor {
     private static final String ROOT = "root";
     private static final String CLIENT = "client";
+    private static final Duration CALL_TIMEOUT = Duration.ofSeconds(3);
     private static final Duration SETUP_TIMEOUT = Duration.ofSeconds(30);
     private static final Duration RETRY_INTERVAL = Duration.ofMillis(100);
 
@@ -69,7 +74,18 @@ final class EtcdAuth implements ClientInterceptor {
      *
      * @throws EnvironmentException if a step keeps failing
      */
-    void enable(PinnedChannel channel) {
+    void enable(
+            OperatorClient<PinnedChannel> operator, BiFunction<InetSocketAddress, Duration, PinnedChannel> channels) {
+        Environment cluster = operator.environment();
+        try (PinnedChannel channel =
+                channels.apply(cluster.clientAddress(cluster.nodes().get(0)), CALL_TIMEOUT)) {
+            enable(channel);
+        }
+        // A linearizable read waits until the member has enabled authentication too.
+        var unused = operator.queryAll(EtcdMembers::revision);
+    }
+
+    private void enable(PinnedChannel channel) {
         for (String name : List.of(ROOT, CLIENT)) {
             call(
                     channel,

@@ -120,6 +120,14 @@ public final class EtcdProvider
                 EtcdSettings.ELECTION_TIMEOUT.name(), electionTimeout.toMillis() + "ms");
     }
 
+    /** Enables authentication in three runs of four, because it adds to the code that a request passes. */
+    @Override
+    public Map<String, List<String>> variedSettings(Map<String, String> explicit) {
+        return EtcdSettings.allowsAuth(explicit)
+                ? Map.of(EtcdSettings.AUTH.name(), List.of("on", "on", "on", "off"))
+                : Map.of();
+    }
+
     /**
      * Enables etcd's assertions and retains enough log entries that no member needs a snapshot, because one assertion
      * can fail spuriously when a snapshot arrives (etcd #20426).

@@ -7,6 +7,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /** The {@code --set} settings of etcd. Heartbeat, election timeout and snapshot threshold use etcd's defaults. */
 final class EtcdSettings {
@@ -50,7 +51,9 @@ final class EtcdSettings {
             "With `mutual`, members and clients authenticate each other with TLS certificates. The certificates are generated"
                     + " in the run's `tls/` directory, readable only by their owner.");
     static final Parameter<Boolean> AUTH = Parameter.onOff(
-            "auth", false, "Enable authentication with JWTs. Clients act as a user without the root role.");
+            "auth",
+            false,
+            "Enable authentication with JWTs. Clients act as a user without the root role. Three in four local targeted runs and sweeps turn it on, by their seed.");
     static final Parameter<String> UPGRADE_TO = Parameter.text(
             "upgrade-to",
             EtcdUpgrades.NEWEST,
@@ -137,6 +140,13 @@ final class EtcdSettings {
         return settings.get(CLIENT) == Client.PINNED
                 && settings.get(PROXY) == Proxy.NONE
                 && settings.get(API_SERVER).isEmpty();
+    }
+
+    /** Returns whether the user's settings leave it to Schism how clients reach the members and authenticate. */
+    static boolean allowsAuth(Map<String, String> explicit) {
+        return Stream.of(CLIENT, PROXY, API_SERVER, TLS, FLAG)
+                .map(Parameter::name)
+                .noneMatch(explicit::containsKey);
     }
 
     enum Read {

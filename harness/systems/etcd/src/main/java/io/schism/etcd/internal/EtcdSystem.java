@@ -118,7 +118,6 @@ final class EtcdSystem
             Replica.class);
 
     private static final Duration START_STAGGER = Duration.ofMillis(150);
-    private static final Duration AUTH_TIMEOUT = Duration.ofSeconds(3);
 
     private final EtcdRelease release;
     private final Settings settings;
@@ -550,14 +549,7 @@ final class EtcdSystem
     @Override
     public void warmUp(Environment environment) {
         jetcd.ifPresent(client -> client.warmUp(environment));
-        auth.ifPresent(users -> {
-            try (PinnedChannel channel =
-                    channel(environment.clientAddress(environment.nodes().get(0)), AUTH_TIMEOUT)) {
-                users.enable(channel);
-            }
-            // A linearizable read waits until the member has enabled authentication too.
-            var unused = operator(environment).queryAll(EtcdMembers::revision);
-        });
+        auth.ifPresent(users -> users.enable(operator(environment), this::channel));
     }
 
     private OperatorClient<PinnedChannel> operator(Environment environment) {
