@@ -136,7 +136,7 @@ final class LibraryTransport implements PipelinedTransport {
                 try {
                     discarded.close();
                 } catch (IOException e) {
-                    // Its requests are already recorded as indeterminate.
+                    // The discarded client's requests are already recorded as indeterminate.
                 }
             });
         }
