@@ -20,7 +20,18 @@ public enum OperationKind {
     BOOKKEEPING;
 
     private static final Set<String> READS = Set.of(
-            "read", "r", "get", "get-leader", "list", "poll", "discover", "observe", "inspect", "check", "contains");
+            "read",
+            "r",
+            "get",
+            "get-leader",
+            "list",
+            "list-leases",
+            "poll",
+            "discover",
+            "observe",
+            "inspect",
+            "check",
+            "contains");
 
     /** The writes that exist to return data. */
     private static final Set<String> REMOVALS = Set.of("dequeue", "drain");

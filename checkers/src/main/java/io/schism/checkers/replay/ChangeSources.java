@@ -100,7 +100,10 @@ final class ChangeSources {
     private void explain(Revision revision) {
         List<Entry> changes = revision.changes();
         long delivered = revision.delivery().completion().index();
-        StoreCall deleter = changes.size() == 1 ? writes.lockRequestThatDeleted(changes.get(0), delivered) : null;
+        StoreCall deleter = changes.size() == 1
+                ? writes.lockRequestThatDeleted(
+                        changes.get(0), log.get(changes.get(0).key(), revision.number() - 1), delivered)
+                : null;
         if (deleter != null && (deleter.failed() || deleter.indeterminate())) {
             attribution.excuse(LOCK_REQUEST.between(
                     deleter.invocation().time(),

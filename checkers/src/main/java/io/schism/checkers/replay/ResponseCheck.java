@@ -9,12 +9,14 @@ import io.schism.checkers.replay.Execution.Mismatch;
 import io.schism.checkers.replay.StoreRequest.Acquire;
 import io.schism.checkers.replay.StoreRequest.Get;
 import io.schism.checkers.replay.StoreRequest.Leader;
+import io.schism.checkers.replay.StoreRequest.ListLeases;
 import io.schism.checkers.replay.StoreRequest.Proclaim;
 import io.schism.checkers.replay.StoreRequest.Release;
 import io.schism.checkers.replay.StoreRequest.Revoke;
 import io.schism.checkers.replay.StoreRequest.Txn;
 import io.schism.checkers.replay.StoreResponse.AcquireResponse;
 import io.schism.checkers.replay.StoreResponse.GetResult;
+import io.schism.checkers.replay.StoreResponse.LeaseList;
 import io.schism.checkers.replay.StoreResponse.LeaseResponse;
 import io.schism.checkers.replay.StoreResponse.TxnResult;
 import java.util.ArrayList;
@@ -158,7 +160,8 @@ final class ResponseCheck {
         long before = call.known();
         boolean linearizable =
                 switch (request.type()) {
-                    case PUT, APPEND, DELETE, TXN, GRANT, COMPACT, LEADER, PROCLAIM -> true;
+                    case PUT, APPEND, DELETE, GRANT, LIST_LEASES, COMPACT, LEADER, PROCLAIM -> true;
+                    case TXN -> !((Txn) request).serializable();
                     case GET -> !((Get) request).serializable();
                     case KEEP_ALIVE, REVOKE, LOCK, CAMPAIGN, UNLOCK, RESIGN, CHANGES -> false;
                 };
@@ -191,6 +194,7 @@ final class ResponseCheck {
                     case PUT, APPEND, GET, DELETE, TXN -> () -> executed(call, response);
                     case GRANT -> () -> overdue.check(call, (LeaseResponse) response);
                     case REVOKE -> () -> revoked(call, (Revoke) request);
+                    case LIST_LEASES -> () -> checkLeases(call, (ListLeases) request, (LeaseList) response);
                     case LOCK, CAMPAIGN -> () -> acquired(call, (Acquire) request, (AcquireResponse) response);
                     case UNLOCK, RESIGN -> () -> released(call, (Release) request);
                     case LEADER -> () -> checkLeader(call, (Leader) request, (GetResult) response);
@@ -213,9 +217,48 @@ final class ResponseCheck {
                         deletedBy(call))));
     }
 
+    /** Checks a list against the keys that did not change while the node read it. */
+    private void checkLeases(StoreCall call, ListLeases request, LeaseList list) {
+        List<String> keys = list.keys();
+        for (Entry entry : log.leased(list.since())) {
+            if (changedDuring(list, entry.key())) {
+                continue;
+            }
+            if (!list.leases().contains(entry.lease())) {
+                wrongLeases(call, "no lease " + entry.lease(), entry.key() + " was attached to it", entry.key());
+            } else if (keys != null && entry.lease() == request.lease() && !keys.contains(entry.key())) {
+                wrongLeases(call, "no key " + entry.key(), "it was attached to that lease", entry.key());
+            }
+        }
+        for (String key : keys == null ? List.<String>of() : keys) {
+            Entry entry = log.get(key, list.since());
+            if (!changedDuring(list, key) && (entry == null || entry.lease() != request.lease())) {
+                wrongLeases(call, "the key " + key, "it was not attached to that lease", key);
+            }
+        }
+        for (long lease : list.leases()) {
+            if (leases.revokedBefore(lease, call)) {
+                String message =
+                        wrongResponse(call, "lease " + lease, "it had been revoked before the request was sent");
+                violations.add(PendingViolation.of("wrong-response", call, message, null, call.revision())
+                        .withLease(lease, leases.witnesses(lease, call)));
+            }
+        }
+    }
+
+    private boolean changedDuring(LeaseList list, String key) {
+        Revision next = log.nextChange(key, list.since());
+        return next != null && next.number() <= list.revision();
+    }
+
+    private void wrongLeases(StoreCall call, String observed, String expected, String key) {
+        String message = wrongResponse(call, observed, expected);
+        violations.add(PendingViolation.of("wrong-response", call, message, key, call.revision()));
+    }
+
     private void released(StoreCall call, Release release) {
         Entry remaining = log.get(release.key(), deletedBy(call));
-        if (remaining != null && remaining.lease() == release.lease()) {
+        if (remaining != null && remaining.lease() == release.lease() && Writes.mayRelease(release, remaining)) {
             violations.add(PendingViolation.of(
                     "lock-not-released",
                     call,

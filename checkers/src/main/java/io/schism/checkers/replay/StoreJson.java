@@ -11,6 +11,7 @@ import io.schism.checkers.replay.StoreRequest.Get;
 import io.schism.checkers.replay.StoreRequest.Grant;
 import io.schism.checkers.replay.StoreRequest.KeepAlive;
 import io.schism.checkers.replay.StoreRequest.Leader;
+import io.schism.checkers.replay.StoreRequest.ListLeases;
 import io.schism.checkers.replay.StoreRequest.Part;
 import io.schism.checkers.replay.StoreRequest.Proclaim;
 import io.schism.checkers.replay.StoreRequest.Put;
@@ -21,6 +22,7 @@ import io.schism.checkers.replay.StoreResponse.AcquireResponse;
 import io.schism.checkers.replay.StoreResponse.DeleteResult;
 import io.schism.checkers.replay.StoreResponse.EmptyResponse;
 import io.schism.checkers.replay.StoreResponse.GetResult;
+import io.schism.checkers.replay.StoreResponse.LeaseList;
 import io.schism.checkers.replay.StoreResponse.LeaseResponse;
 import io.schism.checkers.replay.StoreResponse.PutResult;
 import io.schism.checkers.replay.StoreResponse.TxnResult;
@@ -68,16 +70,18 @@ final class StoreJson {
                         fields.get("order") == null ? null : Order.of(fields.text("order")),
                         fields.choice("only", Part.ENTRIES),
                         fields.flag("serializable"),
-                        fields.get("filter") == null ? null : RevisionFilter.of(fields.get("filter")));
+                        fields.get("filter") == null ? null : RevisionFilter.of(fields.get("filter")),
+                        fields.flag("streamed"));
             case DELETE -> new Delete(keys(fields), fields.flag("previous"));
             case TXN ->
                 new Txn(
                         map(fields.list("if"), Comparison::of),
                         map(fields.list("then"), StoreJson::step),
                         map(fields.list("else"), StoreJson::step));
-            case GRANT -> new Grant(fields.number("seconds"));
+            case GRANT -> new Grant(fields.number("seconds"), fields.number("lease", 0));
             case KEEP_ALIVE -> new KeepAlive(fields.number("lease"));
             case REVOKE -> new Revoke(fields.number("lease"));
+            case LIST_LEASES -> new ListLeases(fields.number("lease"));
             case COMPACT -> new Compact(fields.number("at"), fields.flag("physical"));
             case LOCK, CAMPAIGN ->
                 new Acquire(
@@ -92,7 +96,7 @@ final class StoreJson {
                         fields.text("key"),
                         fields.number("created", 0),
                         fields.number("lease"));
-            case LEADER -> new Leader(fields.text("name"));
+            case LEADER -> new Leader(fields.text("name"), fields.flag("observed"));
             case PROCLAIM ->
                 new Proclaim(
                         fields.text("name"),
@@ -154,6 +158,7 @@ final class StoreJson {
                         .putUnlessDefault("", "order", Objects.toString(get.order(), ""))
                         .putUnlessDefault("entries", "only", get.part().name().toLowerCase(Locale.ROOT))
                         .putUnlessDefault(false, "serializable", get.serializable())
+                        .putUnlessDefault(false, "streamed", get.streamed())
                         .putUnlessDefault(
                                 "",
                                 "filter",
@@ -170,7 +175,11 @@ final class StoreJson {
                         .putUnlessDefault(
                                 List.of(), "else", map(txn.otherwise(), step -> List.of(step.f(), step.json())));
             }
-            case GRANT -> json.put("seconds", ((Grant) request).seconds());
+            case GRANT -> {
+                Grant grant = (Grant) request;
+                yield json.put("seconds", grant.seconds()).putUnlessDefault(0L, "lease", grant.lease());
+            }
+            case LIST_LEASES -> json.put("lease", ((ListLeases) request).lease());
             case KEEP_ALIVE -> json.put("lease", ((KeepAlive) request).lease());
             case REVOKE -> json.put("lease", ((Revoke) request).lease());
             case COMPACT -> {
@@ -190,7 +199,10 @@ final class StoreJson {
                         .putUnlessDefault(0L, "created", release.created())
                         .put("lease", release.lease());
             }
-            case LEADER -> json.put("name", ((Leader) request).name());
+            case LEADER -> {
+                Leader leader = (Leader) request;
+                yield json.put("name", leader.name()).putUnlessDefault(false, "observed", leader.observed());
+            }
             case PROCLAIM -> {
                 Proclaim proclaim = (Proclaim) request;
                 yield json.put("name", proclaim.name())
@@ -242,6 +254,12 @@ final class StoreJson {
                         fields.number("seconds"),
                         fields.number("term", 0),
                         fields.number("leader", 0));
+            case LIST_LEASES ->
+                new LeaseList(
+                        revision,
+                        fields.number("since"),
+                        map(fields.list("leases"), StoreJson::leaseId),
+                        fields.get("keys") == null ? null : map(fields.list("keys"), String::valueOf));
             case LOCK, CAMPAIGN ->
                 new AcquireResponse(revision, fields.text("key"), fields.number("created", 0), fields.flag("exists"));
             case CHANGES ->
@@ -249,6 +267,13 @@ final class StoreJson {
                         revision, Entry.listOf(fields.list("changes")), Entry.listOf(fields.list("previous")));
             case REVOKE, COMPACT, UNLOCK, RESIGN, PROCLAIM -> new EmptyResponse(revision);
         };
+    }
+
+    private static Long leaseId(Object json) {
+        if (json instanceof Long id) {
+            return id;
+        }
+        throw new IllegalArgumentException(json + " is not a lease ID; expected an integer");
     }
 
     private static TxnResult txnResult(Txn txn, long revision, Fields fields) {
@@ -295,6 +320,11 @@ final class StoreJson {
                         .put("seconds", leased.seconds())
                         .putUnlessDefault(0L, "term", leased.term())
                         .putUnlessDefault(0L, "leader", leased.leader());
+            }
+            case LEASE_LIST -> {
+                LeaseList list = (LeaseList) response;
+                json.put("since", list.since()).put("leases", list.leases());
+                yield list.keys() == null ? json : json.put("keys", list.keys());
             }
             case ACQUIRE -> {
                 AcquireResponse acquired = (AcquireResponse) response;

@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -23,6 +24,7 @@ public sealed interface StoreRequest {
         GRANT("grant", Effect.OTHER),
         KEEP_ALIVE("renew", Effect.OTHER),
         REVOKE("revoke", Effect.OTHER),
+        LIST_LEASES("list-leases", Effect.NONE),
         COMPACT("compact", Effect.OTHER),
         LOCK("lock", Effect.OTHER),
         CAMPAIGN("campaign", Effect.OTHER),
@@ -142,6 +144,7 @@ public sealed interface StoreRequest {
      * @param part what to return for each key
      * @param serializable whether the node may serve the read from its local, possibly stale, state
      * @param filter the bounds on the revisions of the returned entries, or null for none
+     * @param streamed whether the store sends the response in chunks (etcd's RangeStream)
      */
     record Get(
             KeyRange keys,
@@ -150,11 +153,24 @@ public sealed interface StoreRequest {
             @Nullable Order order,
             Part part,
             boolean serializable,
-            @Nullable RevisionFilter filter)
+            @Nullable RevisionFilter filter,
+            boolean streamed)
             implements StoreRequest {
         public Get {
             Objects.requireNonNull(keys, "keys");
             Objects.requireNonNull(part, "part");
+        }
+
+        /** Creates a read that is not streamed. */
+        public Get(
+                KeyRange keys,
+                long at,
+                long limit,
+                @Nullable Order order,
+                Part part,
+                boolean serializable,
+                @Nullable RevisionFilter filter) {
+            this(keys, at, limit, order, part, serializable, filter, false);
         }
 
         /** Creates a read without a revision filter. */
@@ -189,9 +205,7 @@ public sealed interface StoreRequest {
         /** Entries without their values (etcd's keys_only). */
         KEYS,
         /** Returns only the number of keys (etcd's count_only). */
-        COUNT,
-        /** Entries, which the store sends in chunks (etcd's RangeStream). */
-        STREAM
+        COUNT
     }
 
     /** Deletes a key or a range. Deleting a missing key does not create a revision. */
@@ -257,6 +271,13 @@ public sealed interface StoreRequest {
                     && otherwise.stream().allMatch(StoreRequest::readOnly);
         }
 
+        /** Returns whether the node may serve this transaction from its local state: all its steps are serializable. */
+        public boolean serializable() {
+            return !then.isEmpty()
+                    && Stream.concat(then.stream(), otherwise.stream())
+                            .allMatch(step -> step instanceof Get get && get.serializable());
+        }
+
         @Override
         public String toString() {
             return "txn" + (comparisons.isEmpty() ? "" : " if " + join(comparisons, " && ") + " then") + " "
@@ -272,8 +293,17 @@ public sealed interface StoreRequest {
         }
     }
 
-    /** Grants a lease with a TTL in seconds. */
-    record Grant(long seconds) implements StoreRequest {
+    /**
+     * Grants a lease with a TTL in seconds.
+     *
+     * @param lease the ID of the new lease, or 0 to let the store choose one. An ID that is in use must be rejected.
+     */
+    record Grant(long seconds, long lease) implements StoreRequest {
+        /** Creates a grant whose ID the store chooses. */
+        public Grant(long seconds) {
+            this(seconds, 0);
+        }
+
         @Override
         public Type type() {
             return Type.GRANT;
@@ -281,7 +311,7 @@ public sealed interface StoreRequest {
 
         @Override
         public String toString() {
-            return "grant (TTL=" + seconds + " s)";
+            return "grant (" + (lease == 0 ? "" : "ID=" + lease + ", ") + "TTL=" + seconds + " s)";
         }
     }
 
@@ -308,6 +338,19 @@ public sealed interface StoreRequest {
         @Override
         public String toString() {
             return "revoke of lease " + lease;
+        }
+    }
+
+    /** Lists the leases that the node knows, and the keys of one of them. See {@link StoreResponse.LeaseList}. */
+    record ListLeases(long lease) implements StoreRequest {
+        @Override
+        public Type type() {
+            return Type.LIST_LEASES;
+        }
+
+        @Override
+        public String toString() {
+            return "list of leases, with the keys of lease " + lease;
         }
     }
 
@@ -361,7 +404,8 @@ public sealed interface StoreRequest {
      * Releases a lock ({@code unlock}) or leadership ({@code resign}).
      *
      * @param key the key that {@link Acquire} returned
-     * @param created the create_revision of that key; only elections need it
+     * @param created the create_revision of that key. Only elections need it, and a resign with another one has no
+     *     effect.
      */
     record Release(boolean election, String name, String key, long created, long lease) implements StoreRequest {
         @Override
@@ -375,8 +419,12 @@ public sealed interface StoreRequest {
         }
     }
 
-    /** Reads the key of the current leader. The response is a {@link StoreResponse.GetResult} with one entry. */
-    record Leader(String name) implements StoreRequest {
+    /**
+     * Reads the key of the current leader. The response is a {@link StoreResponse.GetResult} with one entry.
+     *
+     * @param observed whether to take the first response of a stream of leaders (etcd's Observe), which waits for one
+     */
+    record Leader(String name, boolean observed) implements StoreRequest {
         @Override
         public Type type() {
             return Type.LEADER;
@@ -384,7 +432,7 @@ public sealed interface StoreRequest {
 
         @Override
         public String toString() {
-            return "leader of " + name;
+            return (observed ? "observe " : "leader of ") + name;
         }
     }
 

@@ -17,6 +17,7 @@ public sealed interface StoreResponse {
         DELETE,
         TXN,
         LEASE,
+        LEASE_LIST,
         ACQUIRE,
         WATCH,
         EMPTY
@@ -137,6 +138,26 @@ public sealed interface StoreResponse {
         @Override
         public Type type() {
             return Type.LEASE;
+        }
+    }
+
+    /**
+     * The leases in a node's memory, which belong to no single revision. The node read them between two linearizable
+     * reads, so only keys that did not change in between can be checked.
+     *
+     * @param revision the revision of the second read
+     * @param since the revision of the first read
+     * @param leases the IDs of all leases
+     * @param keys the keys of the requested lease, or null if the node cannot report them
+     */
+    record LeaseList(
+            long revision,
+            long since,
+            List<Long> leases,
+            @Nullable List<String> keys) implements StoreResponse {
+        @Override
+        public Type type() {
+            return Type.LEASE_LIST;
         }
     }
 

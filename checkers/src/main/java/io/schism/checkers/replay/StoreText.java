@@ -83,10 +83,10 @@ public final class StoreText {
                 options.add("sort by " + order.column().fieldName() + (order.descending() ? " descending" : ""));
             }
             if (get.part() != StoreRequest.Part.ENTRIES) {
-                options.add(
-                        get.part() == StoreRequest.Part.STREAM
-                                ? "streamed"
-                                : get.part() == StoreRequest.Part.KEYS ? "keys_only" : "count_only");
+                options.add(get.part() == StoreRequest.Part.KEYS ? "keys_only" : "count_only");
+            }
+            if (get.streamed()) {
+                options.add("streamed");
             }
         }
         return request + (options.isEmpty() ? "" : " (" + String.join(", ", options) + ")");
@@ -122,6 +122,11 @@ public final class StoreText {
                 StoreResponse.LeaseResponse leased = (StoreResponse.LeaseResponse) result;
                 yield "lease " + leased.lease() + " (TTL=" + leased.seconds() + " s)";
             }
+            case LEASE_LIST -> {
+                StoreResponse.LeaseList listed = (StoreResponse.LeaseList) result;
+                yield Formats.count(listed.leases().size(), "lease")
+                        + (listed.keys() == null ? "" : ", keys {" + list(listed.keys(), String::valueOf) + "}");
+            }
             case ACQUIRE -> {
                 StoreResponse.AcquireResponse acquired = (StoreResponse.AcquireResponse) result;
                 yield acquired.key() + (acquired.created() == 0 ? "" : " (create_revision=" + acquired.created() + ")");
@@ -141,7 +146,7 @@ public final class StoreText {
         return entries.isEmpty() ? "" : ", prev_kv " + list(entries, Entry::toString);
     }
 
-    private static String list(List<Entry> entries, Function<Entry, String> format) {
+    private static <T> String list(List<T> entries, Function<T, String> format) {
         return entries.stream().limit(MAX_ENTRIES).map(format).collect(Collectors.joining(", "))
                 + (entries.size() > MAX_ENTRIES ? " and " + (entries.size() - MAX_ENTRIES) + " more" : "");
     }

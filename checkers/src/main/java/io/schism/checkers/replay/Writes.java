@@ -185,9 +185,16 @@ final class Writes {
                 .distinct();
     }
 
-    /** Returns whether a request is a put that has no value of its own, so that no value identifies its change. */
+    /** Returns whether a request has a put without a value of its own, so that no value identifies that change. */
     static boolean keepsValue(StoreRequest request) {
-        return request instanceof Put put && put.keep() == Keep.VALUE;
+        return steps(request).anyMatch(step -> step instanceof Put put && put.keep() == Keep.VALUE);
+    }
+
+    /** Returns whether a request other than a resign with another create_revision may delete a lock's key. */
+    static boolean mayRelease(StoreRequest request, @Nullable Entry key) {
+        return !(request instanceof Release release && release.election() && release.created() != 0)
+                || key == null
+                || key.createRevision() == release.created();
     }
 
     private static Stream<StoreRequest> steps(StoreRequest request) {
@@ -205,6 +212,12 @@ final class Writes {
 
     @Nullable StoreCall acknowledgedAt(long revision) {
         return acknowledged.get(revision);
+    }
+
+    /** Returns a time before which a revision did not exist: when its write, or an earlier one, was sent. */
+    long notCreatedBefore(long revision) {
+        Map.Entry<Long, StoreCall> write = acknowledged.floorEntry(revision);
+        return write == null ? 0 : write.getValue().invocation().time();
     }
 
     /** Returns the request that certainly made a revision, because it was acknowledged at it or wrote its value. */
@@ -250,8 +263,10 @@ final class Writes {
      * Returns the lock or election request, sent before a history index, that accounts for a deletion, or null. The
      * store deletes a client's key when the client releases the lock or gives up. An acknowledged release accounts for
      * no revision after its own, and each request for only one. Call in the order of revisions.
+     *
+     * @param deleted the key as it was before the change
      */
-    @Nullable StoreCall lockRequestThatDeleted(Entry change, long index) {
+    @Nullable StoreCall lockRequestThatDeleted(Entry change, @Nullable Entry deleted, long index) {
         LockKey key = lockKeys.get(change.key());
         if (key == null || !change.deleted()) {
             return null;
@@ -259,6 +274,7 @@ final class Writes {
         key.deleters.removeIf(call -> call.revision() > 0 && call.revision() < change.modRevision());
         Optional<StoreCall> deleter = key.deleters.stream()
                 .filter(call -> call.invocation().index() < index && call.known() < change.modRevision())
+                .filter(call -> mayRelease(call.request(), deleted))
                 .min(Comparator.comparingLong(call -> call.revision() > 0 ? call.revision() : Long.MAX_VALUE));
         deleter.ifPresent(key.deleters::remove);
         return deleter.orElse(null);

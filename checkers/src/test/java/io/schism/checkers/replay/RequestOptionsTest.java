@@ -100,9 +100,50 @@ class RequestOptionsTest {
                 1 ok get {"at":3,"count":%s}
                 """, "2", "1", "expected count=2"),
         STREAMED_RANGE(WRITES + """
-                1 invoke get {"key":"a","to":"c","limit":1,"only":"stream"}
+                1 invoke get {"key":"a","to":"c","limit":1,"streamed":true}
                 1 ok get {"at":3,"count":2,"more":%s,"entries":[["a",2,"x",1,2,7]]}
                 """, "true", "false", "expected more=true"),
+        SERIALIZABLE_TRANSACTION(WRITES + """
+                1 invoke txn {"then":[["get",{"key":"b","serializable":true}],["get",{"key":"c","serializable":%s}]]}
+                1 ok txn {"at":2,"succeeded":true,"responses":[{"count":0},{"count":0}]}
+                """, "true", "false", "Stale read"),
+        INDETERMINATE_IGNORE_VALUE_IN_A_TRANSACTION(
+                WRITES + """
+                1 invoke txn {"then":[["put",{"key":"a","value":"","keep":"value"}]]}
+                1 info txn null
+                9 invoke changes {"from":4}
+                9 ok changes {"at":5,"changes":[["a",4,"x",2,2]%s]}
+                """, "", ",[\"a\",5,\"x\",3,2]", "needed to explain another change"),
+        LOST_LEASE(WRITES + """
+                1 invoke list-leases {"lease":7}
+                1 ok list-leases {"at":3,"since":3,"leases":[%s]}
+                """, "7", "8", "returned no lease 7"),
+        DETACHED_KEY(WRITES + """
+                1 invoke list-leases {"lease":7}
+                1 ok list-leases {"at":3,"since":%s,"leases":[7],"keys":[]}
+                """, "1", "2", "returned no key a"),
+        FOREIGN_KEY(WRITES + """
+                1 invoke list-leases {"lease":7}
+                1 ok list-leases {"at":3,"since":%s,"leases":[7],"keys":["a","b"]}
+                """, "2", "3", "it was not attached to that lease"),
+        REVOKED_LEASE_LISTED(WRITES + """
+                1 invoke revoke {"lease":8}
+                1 ok revoke {"at":3}
+                1 invoke list-leases {"lease":7}
+                1 ok list-leases {"at":3,"since":3,"leases":[7,%s]}
+                """, "9", "8", "it had been revoked"),
+        OUTDATED_RESIGN_IGNORED(ELECTION + """
+                0 invoke resign {"name":"e","key":"e/1","created":%s,"lease":1}
+                0 ok resign {"at":3}
+                """, "1", "2", "Lock not released"),
+        OUTDATED_RESIGN_APPLIED(ELECTION + """
+                0 invoke put {"key":"k","value":"x","lease":1}
+                0 ok put {"at":4}
+                0 invoke resign {"name":"e","key":"e/1","created":%s,"lease":1}
+                0 ok resign {"at":5}
+                9 invoke changes {"from":4}
+                9 ok changes {"at":5,"changes":[["k",4,"x",1,4,1],["e/1",5]]}
+                """, "2", "1", "Unexpected change"),
         LEADER(ELECTION + """
                 2 invoke get-leader {"name":"e"}
                 2 ok get-leader {"at":3,"count":1,"entries":[%s]}

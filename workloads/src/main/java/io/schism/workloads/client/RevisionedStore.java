@@ -59,9 +59,20 @@ public interface RevisionedStore {
         OPEN_RANGES,
         /**
          * Range reads with any combination of options, and transactions with range deletes, serializable reads and puts
-         * that keep a lease.
+         * that keep a lease or a value.
          */
-        COMBINED_OPTIONS
+        COMBINED_OPTIONS,
+        /** Keys that end in escaped bytes, such as {@code \xff\x00}, which the adapter converts. */
+        BINARY_KEYS,
+        /** {@link StoreRequest.ListLeases}. */
+        LEASE_LISTS,
+        /** {@link StoreRequest.Leader} requests that are observed. */
+        OBSERVED_LEADERS,
+        /**
+         * Requests that must have no effect: a transaction that puts one key twice, a grant of an ID that is in use,
+         * and a resign with an outdated key.
+         */
+        INVALID_REQUESTS
     }
 
     /** Executes any supported request except {@link StoreRequest.Changes}, without retries. */
@@ -107,7 +118,7 @@ public interface RevisionedStore {
 
     /**
      * A store that can stream a range in chunks, all at one revision, while other clients write. With {@link
-     * Feature#COMBINED_OPTIONS}, {@link #execute} also accepts {@link StoreRequest.Part#STREAM}.
+     * Feature#COMBINED_OPTIONS}, {@link #execute} also accepts a {@linkplain Get#streamed streamed} read.
      */
     interface StreamingStore extends RangeStore {
         /** Returns all entries of the range in key order, assembled from all chunks. */

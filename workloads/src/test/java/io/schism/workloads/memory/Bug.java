@@ -60,6 +60,10 @@ public enum Bug {
     COLD_KEYS_HIDDEN,
     /** After a compaction at the latest revision, the store reports the revision before it. */
     REVISION_LOST_IN_COMPACTION,
+    /** A grant succeeds although its ID is in use. */
+    LEASE_ID_REUSED,
+    /** A transaction may put one key twice. */
+    DUPLICATE_KEYS_ACCEPTED,
     /** The last hundred writes are lost after the main phase, as in a power loss without fsync. */
     POWER_LOST,
     /** Keys that the last twenty writes did not touch are lost after the main phase. */

@@ -7,6 +7,7 @@ import io.schism.checkers.replay.StoreRequest.Compact;
 import io.schism.checkers.replay.StoreRequest.Get;
 import io.schism.checkers.replay.StoreRequest.Grant;
 import io.schism.checkers.replay.StoreRequest.KeepAlive;
+import io.schism.checkers.replay.StoreRequest.ListLeases;
 import io.schism.checkers.replay.StoreRequest.Part;
 import io.schism.checkers.replay.StoreRequest.Put;
 import io.schism.checkers.replay.StoreRequest.Revoke;
@@ -14,6 +15,7 @@ import io.schism.checkers.replay.StoreRequest.Txn;
 import io.schism.checkers.replay.StoreResponse;
 import io.schism.checkers.replay.StoreResponse.EmptyResponse;
 import io.schism.checkers.replay.StoreResponse.GetResult;
+import io.schism.checkers.replay.StoreResponse.LeaseList;
 import io.schism.checkers.replay.StoreResponse.LeaseResponse;
 import io.schism.checkers.replay.StoreResponse.WatchResponse;
 import io.schism.checkers.replay.WatchOptions;
@@ -49,7 +51,8 @@ final class MemoryRevisionedStore implements Keyspace {
     /** The expiry time of each lease, in nanoseconds. */
     private final Map<Long, Long> leases = new TreeMap<>();
 
-    private long lastLeaseId;
+    private long lastLeaseId = 100;
+    private boolean fixedLeaseGranted;
     private long compacted;
     private int writes;
 
@@ -104,9 +107,32 @@ final class MemoryRevisionedStore implements Keyspace {
         }
     }
 
+    /** The only transactions that put a cold key put it twice. */
+    private static boolean putsColdKey(Txn txn) {
+        return txn.then().stream()
+                .anyMatch(step -> step instanceof Put put && put.key().startsWith("cold"));
+    }
+
     private StoreResponse handleOnNode(StoreRequest request, int node, long now) {
         expire(now);
         requireLeases(request);
+        if (request instanceof Grant grant && grant.lease() != 0) {
+            if (fixedLeaseGranted && bug != Bug.LEASE_ID_REUSED) {
+                throw new StoreException(StoreException.Kind.CONFLICT, "lease already exists", null);
+            }
+            fixedLeaseGranted = true;
+            return new LeaseResponse(revision(), grant.lease(), grant.seconds(), 0, 1);
+        }
+        if (request instanceof ListLeases list) {
+            List<String> keys = states.get((int) revision()).values().stream()
+                    .filter(entry -> entry.lease() == list.lease())
+                    .map(Entry::key)
+                    .toList();
+            return new LeaseList(revision(), revision(), List.copyOf(leases.keySet()), keys);
+        }
+        if (request instanceof Txn txn && bug != Bug.DUPLICATE_KEYS_ACCEPTED && putsColdKey(txn)) {
+            throw new StoreException(StoreException.Kind.INVALID_REQUEST, "duplicate key", null);
+        }
         if (request instanceof Grant) {
             return extend(++lastLeaseId, now);
         }

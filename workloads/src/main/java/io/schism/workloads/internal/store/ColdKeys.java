@@ -6,13 +6,16 @@ import io.schism.checkers.replay.StoreRequest;
 import io.schism.checkers.replay.StoreRequest.Delete;
 import io.schism.checkers.replay.StoreRequest.Get;
 import io.schism.checkers.replay.StoreRequest.Grant;
+import io.schism.checkers.replay.StoreRequest.ListLeases;
 import io.schism.checkers.replay.StoreRequest.Part;
 import io.schism.checkers.replay.StoreRequest.Put;
 import io.schism.checkers.replay.StoreRequest.Revoke;
+import io.schism.checkers.replay.StoreRequest.Txn;
 import io.schism.workloads.WorkloadOptions;
 import io.schism.workloads.client.RevisionedStore.Feature;
 import io.schism.workloads.client.RevisionedStore.StreamingStore;
 import io.schism.workloads.internal.store.KnownState.LeasePool;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.random.RandomGenerator;
 
@@ -34,6 +37,11 @@ record ColdKeys(KnownState known, int client, RandomGenerator random, WorkloadOp
     private static final long GRANT_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(5);
     private static final Grant GRANT = new Grant(3_600);
 
+    /** Only the first of these grants may succeed. A node that has lost the lease would grant it again. */
+    private static final Grant FIXED_GRANT = new Grant(TimeUnit.DAYS.toSeconds(365), 7);
+
+    private static final List<String> BINARY_SUFFIXES = List.of("\\xff", "\\xff\\x00", "\\xff\\x80", "\\xff\\xff");
+
     /** Returns the client's next request. */
     StoreRequest next(long time) {
         long[] leases = known.leasePools[client].leases();
@@ -43,34 +51,52 @@ record ColdKeys(KnownState known, int client, RandomGenerator random, WorkloadOp
         if (leases.length == 0 || time - known.clients[client].granted() > GRANT_INTERVAL_NANOS) {
             return GRANT;
         }
-        String key = PREFIX + ScaleParameters.logUniform(KEYS, random);
+        String key = has(Feature.BINARY_KEYS) && random.nextInt(20) == 0
+                ? PREFIX + BINARY_SUFFIXES.get(random.nextInt(BINARY_SUFFIXES.size()))
+                : PREFIX + ScaleParameters.logUniform(KEYS, random);
         return switch (random.nextInt(12)) {
             case 0, 1, 2 -> new Put(key, known.value(), 0, random.nextBoolean());
             case 3, 4 -> new Put(key, known.value(), leases[random.nextInt(leases.length)], false);
             case 5 -> new Delete(KeyRange.one(key), random.nextBoolean());
             // A node on which a revoked lease has come back applies this put, and the others reject it.
             case 6 -> random.nextBoolean() ? new Put(key, known.value(), known.revokedLease, false) : read();
+            case 7 -> has(Feature.LEASE_LISTS) ? new ListLeases(leases[random.nextInt(leases.length)]) : read();
+            case 8 -> has(Feature.INVALID_REQUESTS) && random.nextBoolean() ? invalid(key) : read();
             default -> read();
         };
+    }
+
+    private StoreRequest invalid(String key) {
+        StoreRequest again = new Put(key, known.value());
+        return random.nextBoolean()
+                ? FIXED_GRANT
+                : Txn.of(new Put(key, known.value()), random.nextBoolean() ? again : Txn.of(again));
+    }
+
+    private boolean has(Feature feature) {
+        return options.extras().contains(feature);
     }
 
     /** Returns a read of all cold keys: at the latest revision, at the compaction revision, or just below that. */
     Get read() {
         boolean compacted = known.compacted > known.oldestWatchable() && random.nextBoolean();
-        boolean streams = options.extras().contains(Feature.COMBINED_OPTIONS) && options.supports(StreamingStore.class);
+        boolean streamed =
+                has(Feature.COMBINED_OPTIONS) && options.supports(StreamingStore.class) && random.nextInt(3) == 0;
         return new Get(
                 KeyRange.prefix(PREFIX),
                 compacted ? known.compacted - random.nextInt(2) : 0,
                 random.nextInt(4) == 0 ? ScaleParameters.logUniform(KEYS, random) : 0,
                 null,
-                streams && random.nextInt(3) == 0 ? Part.STREAM : Part.ENTRIES,
-                random.nextInt(4) == 0);
+                streamed ? Part.values()[random.nextInt(Part.values().length)] : Part.ENTRIES,
+                random.nextInt(4) == 0,
+                null,
+                streamed);
     }
 
     /** Updates the client's leases after one of its requests has completed. */
     static void completed(KnownState after, int client, StoreRequest request, Operation.Type outcome) {
         LeasePool pool = after.leasePools[client];
-        if (request instanceof Grant && outcome == Operation.Type.OK) {
+        if (request.equals(GRANT) && outcome == Operation.Type.OK) {
             after.leasePools[client] =
                     pool.granted(after.clients[client].lease()).joined();
         } else if (request instanceof Revoke revoke) {

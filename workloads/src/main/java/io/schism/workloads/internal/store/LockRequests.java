@@ -31,6 +31,11 @@ final class LockRequests {
         return state.held() != null || (state.lease() != 0 && state.granted() == TO_REVOKE);
     }
 
+    /** Returns whether a request names an earlier key than the one that the client holds, and so releases nothing. */
+    static boolean outdated(Release release, ClientState state) {
+        return state.held() != null && release.created() != state.held().created();
+    }
+
     /** Returns a client's next request. */
     static StoreRequest next(KnownState after, int client, long time, RandomGenerator random, WorkloadOptions options) {
         ClientState state = after.clients[client];
@@ -59,7 +64,10 @@ final class LockRequests {
             KnownState after, AcquireResponse held, long lease, RandomGenerator random, WorkloadOptions options) {
         boolean election = held.key().startsWith(ELECTION);
         if (random.nextBoolean()) {
-            return new Release(election, election ? ELECTION : LOCK, held.key(), held.created(), lease);
+            boolean outdated =
+                    election && options.extras().contains(Feature.INVALID_REQUESTS) && random.nextInt(8) == 0;
+            return new Release(
+                    election, election ? ELECTION : LOCK, held.key(), held.created() - (outdated ? 1 : 0), lease);
         }
         List<Long> waiting = waiting(after, election);
         if (waiting.size() > 1 && random.nextInt(3) == 0) {
@@ -72,7 +80,8 @@ final class LockRequests {
         return switch (random.nextInt(election ? 6 : 2)) {
             case 0 -> acquire(after, election, lease);
             case 1 -> new Get(held.key());
-            case 2, 3 -> new Leader(ELECTION);
+            case 2, 3 ->
+                new Leader(ELECTION, options.extras().contains(Feature.OBSERVED_LEADERS) && random.nextBoolean());
             default -> {
                 // With an earlier create_revision, the request is that of a former leader, and must fail.
                 long created = held.created() - (random.nextInt(4) == 0 ? 1 : 0);

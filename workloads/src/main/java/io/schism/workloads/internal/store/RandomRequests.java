@@ -164,18 +164,26 @@ final class RandomRequests {
         if (!known.store.transactions() || random.nextInt(4) > 0) {
             return get(key);
         }
+        if (has(Feature.COMBINED_OPTIONS) && random.nextInt(10) == 0) {
+            List<StoreRequest> local = List.of(serializableGet(smallRange(key)), serializableGet(ALL));
+            return new Txn(List.of(comparison(key)), local, local);
+        }
         List<StoreRequest> reads = new ArrayList<>(List.of(new Get(KnownState.key(key))));
         for (int i = random.nextInt(random.nextInt(20) == 0 ? sizes.steps() : 4); i > 0; i--) {
             reads.add(plainGet(key()));
         }
         if (has(Feature.COMBINED_OPTIONS) && random.nextInt(3) == 0) {
             // One linearizable read makes the whole transaction linearizable.
-            reads.add(random.nextInt(reads.size() + 1), new Get(smallRange(key), 0, 0, null, Part.ENTRIES, true));
+            reads.add(random.nextInt(reads.size() + 1), serializableGet(smallRange(key)));
         }
         return new Txn(
                 random.nextInt(3) == 0 ? List.of(comparison(key)) : List.of(),
                 reads,
                 List.of(new Get(KnownState.key(key))));
+    }
+
+    private static Get serializableGet(KeyRange keys) {
+        return new Get(keys, 0, 0, null, Part.ENTRIES, true);
     }
 
     /** Returns the options for a watch on some of the keys. */
@@ -264,7 +272,7 @@ final class RandomRequests {
             return new Get(one, pastRevision(), 0, null, Part.ENTRIES, false);
         }
         if (draw == 12) {
-            return new Get(one, 0, 0, null, Part.ENTRIES, true);
+            return serializableGet(one);
         }
         if (draw == 13) {
             return new Get(
@@ -373,6 +381,9 @@ final class RandomRequests {
     private StoreRequest step(int key, int depth, List<Integer> unwrittenKeys) {
         int draw = random.nextInt(10);
         if (draw < 6 && unwrittenKeys.remove((Integer) key)) {
+            if (key == KnownState.KEYS - 1 && has(Feature.COMBINED_OPTIONS) && random.nextInt(3) == 0) {
+                return new Put(KnownState.key(key), "", lease(), random.nextBoolean(), Keep.VALUE);
+            }
             if (has(Feature.COMBINED_OPTIONS) && random.nextInt(draw < 5 ? 25 : 3) == 0) {
                 return draw < 5
                         ? new Put(KnownState.key(key), value(), 0, random.nextBoolean(), Keep.LEASE)

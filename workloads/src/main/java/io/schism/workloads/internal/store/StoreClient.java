@@ -7,6 +7,7 @@ import io.schism.checkers.replay.Entry;
 import io.schism.checkers.replay.Replay;
 import io.schism.checkers.replay.StoreRequest;
 import io.schism.checkers.replay.StoreRequest.Changes;
+import io.schism.checkers.replay.StoreRequest.Put;
 import io.schism.checkers.replay.StoreRequest.Txn;
 import io.schism.checkers.replay.StoreResponse;
 import io.schism.checkers.replay.StoreResponse.TxnResult;
@@ -20,12 +21,16 @@ import io.schism.workloads.client.Session;
 import io.schism.workloads.client.StoreException;
 import io.schism.workloads.client.WatchableStore;
 import io.schism.workloads.client.WatchableStore.WatchStream;
+import io.schism.workloads.client.WrongResponseException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Sends each request unchanged, and keeps a watch stream open between operations. */
@@ -95,6 +100,12 @@ final class StoreClient implements Client {
     }
 
     private Outcome execute(StoreRequest request) {
+        Set<String> keys = new HashSet<>();
+        Optional<String> duplicate =
+                unconditionalPuts(request).filter(key -> !keys.add(key)).findFirst();
+        if (duplicate.isPresent()) {
+            return expectRejection(request, duplicate.get());
+        }
         StoreResponse response = store.execute(request);
         if (request instanceof Txn txn && response instanceof TxnResult result) {
             int steps = (result.succeeded() ? txn.then() : txn.otherwise()).size();
@@ -105,6 +116,26 @@ final class StoreClient implements Client {
             }
         }
         return Outcome.ok(response.json());
+    }
+
+    private Outcome expectRejection(StoreRequest request, String duplicate) {
+        try {
+            var unused = store.execute(request);
+            return wrongResponse("succeeded, although it puts " + duplicate + " twice");
+        } catch (StoreException e) {
+            if (e.kind() != StoreException.Kind.INVALID_REQUEST) {
+                throw e;
+            }
+            return Outcome.fail("duplicate key " + duplicate);
+        }
+    }
+
+    /** Returns the keys that a request puts whatever the state of the store. */
+    private static Stream<String> unconditionalPuts(StoreRequest request) {
+        if (request instanceof Txn txn && txn.comparisons().isEmpty()) {
+            return txn.then().stream().flatMap(StoreClient::unconditionalPuts);
+        }
+        return request instanceof Put put ? Stream.of(put.key()) : Stream.empty();
     }
 
     private Outcome follow(Changes request) {
@@ -139,6 +170,9 @@ final class StoreClient implements Client {
                 buffered--;
                 response = open.next(remaining);
             }
+        } catch (WrongResponseException e) {
+            closeStream();
+            return wrongResponse(String.valueOf(e.getMessage()));
         } catch (StoreException e) {
             closeStream();
             if (changes.isEmpty() && e.compactRevision() > 0) {

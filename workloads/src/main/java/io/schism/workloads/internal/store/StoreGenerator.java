@@ -417,11 +417,11 @@ final class StoreGenerator implements Generator {
         } else if (request instanceof Changes changes && changes.watched() != null) {
             after.clients[client] =
                     state.watching(StoreClient.continuation(changes.watched(), (WatchResponse) response, completion));
-        } else if (response instanceof LeaseResponse leased && request instanceof Grant) {
+        } else if (response instanceof LeaseResponse leased && request instanceof Grant grant && grant.lease() == 0) {
             after.clients[client] = state.withLease(leased.lease(), time);
         } else if (response instanceof AcquireResponse acquired) {
             after.clients[client] = state.holding(acquired);
-        } else if (request instanceof Release) {
+        } else if (request instanceof Release release && !LockRequests.outdated(release, state)) {
             after.clients[client] = state.holding(null);
         } else if (request instanceof Revoke revoke && revoke.lease() == state.lease()) {
             after.clients[client] = state.withLease(0, time);

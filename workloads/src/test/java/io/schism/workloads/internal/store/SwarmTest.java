@@ -33,10 +33,12 @@ import java.util.Arrays;
 import java.util.EnumSet;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -46,7 +48,12 @@ class SwarmTest {
     private static final Set<Feature> ALL = EnumSet.allOf(Feature.class);
 
     private static WorkloadOptions options(Set<Feature> features) {
+        return options(features, 0);
+    }
+
+    private static WorkloadOptions options(Set<Feature> features, long seed) {
         return WorkloadOptions.builder()
+                .seed(seed)
                 .nodes(3)
                 .concurrency(3 * 4 * 20)
                 .rate(600)
@@ -82,7 +89,8 @@ class SwarmTest {
                 .toList();
 
         assertThat(result.verdict()).as(result.reason()).isEqualTo(Verdict.VALID);
-        for (String part : List.of("cold", "big", "pad", "pause=", "from=0", "physical", "stream", "∞", "=3600")) {
+        for (String part :
+                List.of("cold", "big", "pad", "pause=", "from=0", "physical", "stream", "∞", "=3600", "\\xff")) {
             assertThat(sent.stream().anyMatch(request -> request.contains(part)))
                     .as(part)
                     .isTrue();
@@ -98,12 +106,27 @@ class SwarmTest {
         assertThat(result.reason()).contains("cold");
     }
 
-    @Test
-    void detectsARevisionThatIsLostInACompactionAtADelete() {
-        CheckResult result = SimulatedRun.check(new StoreWorkload(), run(ALL, Bug.REVISION_LOST_IN_COMPACTION));
+    @ParameterizedTest
+    @CsvSource({"LEASE_ID_REUSED, Lease granted twice", "DUPLICATE_KEYS_ACCEPTED, although it puts cold"})
+    void detectsAnInvalidRequestThatSucceeds(Bug bug, String message) {
+        CheckResult result =
+                SimulatedRun.check(new StoreWorkload(), run(Set.of(Feature.COLD_KEYS, Feature.INVALID_REQUESTS), bug));
 
         assertThat(result.verdict()).isEqualTo(Verdict.INVALID);
-        assertThat(result.reason()).contains("Stale read: compact");
+        assertThat(result.reason()).contains(message);
+    }
+
+    @Test
+    void detectsARevisionThatIsLostInACompactionAtADelete() {
+        // A run has one quiet phase, which a simulated timeout may abort.
+        Optional<CheckResult> invalid = LongStream.range(0, 4)
+                .mapToObj(seed -> SimulatedRun.run(
+                        new StoreWorkload(), options(ALL, seed), MemoryCluster.with(Bug.REVISION_LOST_IN_COMPACTION)))
+                .map(history -> SimulatedRun.check(new StoreWorkload(), history))
+                .filter(result -> result.verdict() == Verdict.INVALID)
+                .findFirst();
+
+        assertThat(invalid.orElseThrow().reason()).contains("Stale read: compact");
     }
 
     @Test

@@ -26,6 +26,7 @@ import io.schism.workloads.client.StoreException.Kind;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -265,18 +266,32 @@ public final class PinnedChannel implements OperatorClient.Connection {
 
     /** Makes a server-streaming call, without retries, and returns all its messages. */
     public <Q, A> List<A> collect(MethodDescriptor<Q, A> method, Q request) {
+        return collect(method, request, Integer.MAX_VALUE);
+    }
+
+    /** Makes a server-streaming call, without retries, and cancels it after its first message. */
+    public <Q, A> A first(MethodDescriptor<Q, A> method, Q request) {
+        return collect(method, request, 1).stream()
+                .findFirst()
+                .orElseThrow(() -> new StoreException(Kind.UNAVAILABLE, "the server closed the stream", null));
+    }
+
+    private <Q, A> List<A> collect(MethodDescriptor<Q, A> method, Q request, int limit) {
         resetBackoff();
         SendTracker tracker = new SendTracker();
-        Context previousContext = calls.attach();
+        Context.CancellableContext call = calls.withCancellation();
+        Context previousContext = call.attach();
         try {
             List<A> responses = new ArrayList<>();
-            ClientCalls.blockingServerStreamingCall(channel, method, options(tracker), request)
-                    .forEachRemaining(responses::add);
+            Iterator<A> messages = ClientCalls.blockingServerStreamingCall(channel, method, options(tracker), request);
+            while (responses.size() < limit && messages.hasNext()) {
+                responses.add(messages.next());
+            }
             return responses;
         } catch (StatusRuntimeException e) {
             throw toStoreException(e.getStatus(), tracker, e);
         } finally {
-            calls.detach(previousContext);
+            call.detachAndCancel(previousContext, null);
         }
     }
 

@@ -15,11 +15,11 @@ import java.util.Set;
  */
 final class EtcdErrors {
     /**
-     * The errors of a put with ignore_value or ignore_lease, a lock and a proclaim whose key does not exist. None has
+     * The errors of a put with ignore_value or ignore_lease, a lock, a proclaim and a leader request whose key does not exist. None has
      * the code {@code NOT_FOUND}.
      */
-    private static final Set<String> MISSING_KEY =
-            Set.of("etcdserver: key not found", "mutex: session is expired", "election: not leader");
+    private static final Set<String> MISSING_KEY = Set.of(
+            "etcdserver: key not found", "mutex: session is expired", "election: not leader", "election: no leader");
 
     private EtcdErrors() {}
 
@@ -30,6 +30,9 @@ final class EtcdErrors {
         }
         if (MISSING_KEY.contains(text)) {
             return Kind.NOT_FOUND;
+        }
+        if (text.equals("etcdserver: lease already exists")) {
+            return Kind.CONFLICT;
         }
         if (status.getCode() == Status.Code.UNKNOWN && text.equals("channel closed")) {
             return Kind.UNAVAILABLE; // grpc-java's Netty transport reports a lost connection this way

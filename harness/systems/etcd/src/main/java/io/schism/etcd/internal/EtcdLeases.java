@@ -1,5 +1,6 @@
 package io.schism.etcd.internal;
 
+import io.etcd.jetcd.api.ClusterGrpc;
 import io.etcd.jetcd.api.KVGrpc;
 import io.etcd.jetcd.api.LeaseGrantRequest;
 import io.etcd.jetcd.api.LeaseGrantResponse;
@@ -8,9 +9,16 @@ import io.etcd.jetcd.api.LeaseKeepAliveRequest;
 import io.etcd.jetcd.api.LeaseKeepAliveResponse;
 import io.etcd.jetcd.api.LeaseRevokeRequest;
 import io.etcd.jetcd.api.LeaseRevokeResponse;
+import io.etcd.jetcd.api.LeaseTimeToLiveRequest;
+import io.etcd.jetcd.api.Member;
+import io.etcd.jetcd.api.MemberListRequest;
+import io.etcd.jetcd.api.MemberListResponse;
 import io.etcd.jetcd.api.ResponseHeader;
+import io.etcd.jetcd.api.StatusResponse;
+import io.grpc.MethodDescriptor;
 import io.grpc.stub.ClientCallStreamObserver;
 import io.schism.checkers.replay.StoreRequest.Put;
+import io.schism.checkers.replay.StoreResponse.LeaseList;
 import io.schism.grpc.internal.PinnedChannel;
 import io.schism.workloads.client.Leases;
 import io.schism.workloads.client.StoreException;
@@ -29,6 +37,12 @@ import java.util.stream.Collectors;
 /** Client for etcd's Lease API. Leases are never kept alive automatically. */
 final class EtcdLeases implements Leases {
     private static final int STREAMS = 8;
+
+    /** jetcd has no stub for LeaseLeases, whose messages are wire-compatible with those of MemberList. */
+    private static final MethodDescriptor<MemberListRequest, MemberListResponse> LEASES =
+            ClusterGrpc.getMemberListMethod().toBuilder()
+                    .setFullMethodName(MethodDescriptor.generateFullMethodName(LeaseGrpc.SERVICE_NAME, "LeaseLeases"))
+                    .build();
 
     private final PinnedChannel channel;
 
@@ -69,6 +83,33 @@ final class EtcdLeases implements Leases {
         } finally {
             stream.cancel("keep-alive finished", null);
         }
+    }
+
+    /**
+     * Lists the member's leases between two linearizable reads. Only a member that leads throughout reports the keys of
+     * the given lease: any other forwards LeaseTimeToLive to a leader, which may have applied fewer entries.
+     */
+    LeaseList list(long lease) {
+        ResponseHeader before = EtcdMembers.readHeader(channel);
+        List<Long> leases = channel.call(LEASES, MemberListRequest.getDefaultInstance()).getMembersList().stream()
+                .map(Member::getID)
+                .toList();
+        StatusResponse status = EtcdMembers.status(channel);
+        List<String> keys = status.getLeader() == status.getHeader().getMemberId() ? keys(lease) : null;
+        ResponseHeader after = EtcdMembers.readHeader(channel);
+        return new LeaseList(
+                after.getRevision(),
+                before.getRevision(),
+                leases,
+                before.getRaftTerm() == after.getRaftTerm() ? keys : null);
+    }
+
+    private List<String> keys(long lease) {
+        var request =
+                LeaseTimeToLiveRequest.newBuilder().setID(lease).setKeys(true).build();
+        return channel.call(LeaseGrpc.getLeaseTimeToLiveMethod(), request).getKeysList().stream()
+                .map(Bytes::toKey)
+                .toList();
     }
 
     private static <T> T awaitResponse(CompletableFuture<T> future, long nanos) {

@@ -95,9 +95,11 @@ final class EtcdLocks {
     }
 
     StoreResponse leader(Leader leader) {
-        LeaderResponse response = channel.call(
-                ElectionGrpc.getLeaderMethod(),
-                LeaderRequest.newBuilder().setName(Bytes.of(leader.name())).build());
+        LeaderRequest request =
+                LeaderRequest.newBuilder().setName(Bytes.of(leader.name())).build();
+        LeaderResponse response = leader.observed()
+                ? channel.first(ElectionGrpc.getObserveMethod(), request)
+                : channel.call(ElectionGrpc.getLeaderMethod(), request);
         return new GetResult(response.getHeader().getRevision(), 1, false, List.of(EtcdStore.entry(response.getKv())));
     }
 

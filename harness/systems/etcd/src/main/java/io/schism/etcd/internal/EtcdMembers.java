@@ -7,6 +7,7 @@ import io.etcd.jetcd.api.MaintenanceGrpc;
 import io.etcd.jetcd.api.Member;
 import io.etcd.jetcd.api.MemberListRequest;
 import io.etcd.jetcd.api.RangeRequest;
+import io.etcd.jetcd.api.ResponseHeader;
 import io.etcd.jetcd.api.StatusRequest;
 import io.etcd.jetcd.api.StatusResponse;
 import io.schism.api.environment.NodeConfig;
@@ -27,7 +28,12 @@ final class EtcdMembers {
 
     /** Returns the current revision from a linearizable read, which succeeds only if the member can reach a quorum. */
     static long revision(PinnedChannel channel) {
-        return channel.call(KVGrpc.getRangeMethod(), PROBE).getHeader().getRevision();
+        return readHeader(channel).getRevision();
+    }
+
+    /** Returns the header of a linearizable read. */
+    static ResponseHeader readHeader(PinnedChannel channel) {
+        return channel.call(KVGrpc.getRangeMethod(), PROBE).getHeader();
     }
 
     /** Returns whether the member serves a linearizable read. */

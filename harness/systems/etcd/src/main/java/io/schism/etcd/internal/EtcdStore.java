@@ -37,6 +37,7 @@ import io.schism.checkers.replay.StoreRequest.Get;
 import io.schism.checkers.replay.StoreRequest.Grant;
 import io.schism.checkers.replay.StoreRequest.KeepAlive;
 import io.schism.checkers.replay.StoreRequest.Leader;
+import io.schism.checkers.replay.StoreRequest.ListLeases;
 import io.schism.checkers.replay.StoreRequest.Part;
 import io.schism.checkers.replay.StoreRequest.Proclaim;
 import io.schism.checkers.replay.StoreRequest.Put;
@@ -77,7 +78,11 @@ final class EtcdStore implements MultiVersionStore, FilteredWatchStore, LockStor
             Feature.SLOW_WATCHES,
             Feature.CURRENT_WATCHES,
             Feature.OPEN_RANGES,
-            Feature.COMBINED_OPTIONS);
+            Feature.COMBINED_OPTIONS,
+            Feature.BINARY_KEYS,
+            Feature.LEASE_LISTS,
+            Feature.OBSERVED_LEADERS,
+            Feature.INVALID_REQUESTS);
 
     private static final ByteString FIRST_KEY = ByteString.copyFrom(new byte[] {0});
     private static final ByteString KEYSPACE_END = FIRST_KEY;
@@ -118,6 +123,7 @@ final class EtcdStore implements MultiVersionStore, FilteredWatchStore, LockStor
             case GRANT -> grant((Grant) request);
             case KEEP_ALIVE -> keepAlive((KeepAlive) request);
             case REVOKE -> revoke((Revoke) request);
+            case LIST_LEASES -> leases.list(((ListLeases) request).lease());
             case COMPACT -> compact((Compact) request);
             case LOCK -> locks.lock((Acquire) request);
             case CAMPAIGN -> locks.campaign((Acquire) request);
@@ -132,7 +138,7 @@ final class EtcdStore implements MultiVersionStore, FilteredWatchStore, LockStor
     private GetResult get(Get get) {
         return toGetResponse(
                 get,
-                get.part() == Part.STREAM
+                get.streamed()
                         ? RangeStream.read(channel, range(get))
                         : channel.call(KVGrpc.getRangeMethod(), range(get)));
     }
@@ -140,7 +146,10 @@ final class EtcdStore implements MultiVersionStore, FilteredWatchStore, LockStor
     private StoreResponse grant(Grant grant) {
         LeaseGrantResponse response = channel.call(
                 LeaseGrpc.getLeaseGrantMethod(),
-                LeaseGrantRequest.newBuilder().setTTL(grant.seconds()).build());
+                LeaseGrantRequest.newBuilder()
+                        .setID(grant.lease())
+                        .setTTL(grant.seconds())
+                        .build());
         return toLeaseResponse(response.getHeader(), response.getID(), response.getTTL());
     }
 
@@ -271,7 +280,7 @@ final class EtcdStore implements MultiVersionStore, FilteredWatchStore, LockStor
 
     private RangeRequest range(Get get) {
         RangeRequest.Builder range = RangeRequest.newBuilder()
-                .setKey(Bytes.of(get.keys().first()))
+                .setKey(Bytes.ofKey(get.keys().first()))
                 .setRangeEnd(end(get.keys()))
                 .setRevision(get.at())
                 .setLimit(get.limit())
@@ -309,7 +318,7 @@ final class EtcdStore implements MultiVersionStore, FilteredWatchStore, LockStor
 
     static PutRequest put(Put put) {
         return PutRequest.newBuilder()
-                .setKey(Bytes.of(put.key()))
+                .setKey(Bytes.ofKey(put.key()))
                 .setValue(Values.encode(put.value()))
                 .setLease(put.lease())
                 .setPrevKv(put.previous())
@@ -320,7 +329,7 @@ final class EtcdStore implements MultiVersionStore, FilteredWatchStore, LockStor
 
     private static DeleteRangeRequest delete(Delete delete) {
         return DeleteRangeRequest.newBuilder()
-                .setKey(Bytes.of(delete.keys().first()))
+                .setKey(Bytes.ofKey(delete.keys().first()))
                 .setRangeEnd(end(delete.keys()))
                 .setPrevKv(delete.previous())
                 .build();
@@ -444,7 +453,7 @@ final class EtcdStore implements MultiVersionStore, FilteredWatchStore, LockStor
 
     static Entry entry(KeyValue pair) {
         return new Entry(
-                pair.getKey().toStringUtf8(),
+                Bytes.toKey(pair.getKey()),
                 pair.getModRevision(),
                 Values.decode(pair.getValue()),
                 pair.getVersion(),
@@ -455,7 +464,7 @@ final class EtcdStore implements MultiVersionStore, FilteredWatchStore, LockStor
     static Entry change(Event event) {
         KeyValue pair = event.getKv();
         return event.getType() == Event.EventType.DELETE
-                ? Entry.deletion(pair.getKey().toStringUtf8(), pair.getModRevision())
+                ? Entry.deletion(Bytes.toKey(pair.getKey()), pair.getModRevision())
                 : entry(pair);
     }
 }

@@ -12,17 +12,19 @@ import io.grpc.stub.ClientCallStreamObserver;
 import io.schism.grpc.internal.PinnedChannel;
 import io.schism.workloads.client.StoreException;
 import io.schism.workloads.client.StoreException.Kind;
+import io.schism.workloads.client.WrongResponseException;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Queue;
+import java.util.Set;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** A gRPC watch stream to one member that returns etcd's raw responses. Not thread-safe, except for {@link #close}. */
@@ -41,7 +43,7 @@ final class GrpcWatchStream implements WatchSource {
     /** Responses that arrived while other watches on this stream were still being created. */
     private final Queue<WatchResponse> buffered = new ArrayDeque<>();
 
-    private @Nullable StoreException failure;
+    private @Nullable RuntimeException failure;
 
     /** The events of the fragments that have arrived so far. Used only by the I/O thread. */
     private final List<Event> fragments = new ArrayList<>();
@@ -51,33 +53,49 @@ final class GrpcWatchStream implements WatchSource {
 
     private volatile boolean confirmed;
 
+    /** The watch_id of each watch whose cancellation the member has confirmed. Used only by the I/O thread. */
+    private final Set<Long> cancelled = new HashSet<>();
+
     /** A watch response, or the error that ended the stream. */
     private record Signal(
-            @Nullable WatchResponse message, @Nullable StoreException end) {}
+            @Nullable WatchResponse message, @Nullable RuntimeException end) {}
 
     private GrpcWatchStream(PinnedChannel channel, Map<String, String> headers) {
         requests = channel.stream(
                 WatchGrpc.getWatchMethod(), headers, this::arrived, end -> signals.add(new Signal(null, end)));
     }
 
-    private GrpcWatchStream(PinnedChannel channel, long id) {
-        Consumer<WatchResponse> onMessage = message -> {
-            if (message.getWatchId() != id && message.getWatchId() != ALL_WATCHES) {
-                return;
-            }
-            if (message.getCreated() && !message.getCanceled()) {
-                confirmed = true;
-            } else {
-                arrived(message);
-            }
-        };
-        requests =
-                channel.pausedStream(WatchGrpc.getWatchMethod(), onMessage, end -> signals.add(new Signal(null, end)));
+    private GrpcWatchStream(PinnedChannel channel, long id, boolean reused) {
+        requests = channel.pausedStream(
+                WatchGrpc.getWatchMethod(),
+                message -> select(message, id, reused),
+                end -> signals.add(new Signal(null, end)));
     }
 
-    /** Opens a stream without watches that is not read until {@link #resume}, and then reports only one watch. */
-    static GrpcWatchStream openPaused(PinnedChannel channel, long id) {
-        return new GrpcWatchStream(channel, id);
+    /**
+     * Opens a stream without watches that is not read until {@link #resume}, and then reports only one watch. It fails
+     * with a {@link WrongResponseException} if any other watch delivers events after its cancellation.
+     *
+     * @param reused whether that watch gets the watch_id of an earlier one, which has no events and is cancelled first
+     */
+    static GrpcWatchStream openPaused(PinnedChannel channel, long id, boolean reused) {
+        return new GrpcWatchStream(channel, id, reused);
+    }
+
+    private void select(WatchResponse message, long selected, boolean reused) {
+        long id = message.getWatchId();
+        boolean firstCancellation =
+                message.getCanceled() && message.getCompactRevision() == 0 && id != ALL_WATCHES && cancelled.add(id);
+        if (id != selected && id != ALL_WATCHES) {
+            if (cancelled.contains(id) && message.getEventsCount() > 0) {
+                String problem = "delivered events of watch_id " + id + " after it had confirmed their cancellation";
+                signals.add(new Signal(null, new WrongResponseException(problem)));
+            }
+        } else if (message.getCreated() && !message.getCanceled()) {
+            confirmed = !reused || cancelled.contains(id);
+        } else if (!(reused && firstCancellation)) {
+            arrived(message);
+        }
     }
 
     void resume() {

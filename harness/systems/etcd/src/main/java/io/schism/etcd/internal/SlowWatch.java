@@ -12,7 +12,7 @@ import java.util.concurrent.TimeUnit;
  * so that the member must hold events back, and deliver them later without a gap. The rivals' events are discarded.
  *
  * <p>Late in the pause, half of the rivals are cancelled, and every second watch is only then created, on a stream that
- * is already full. The other rivals are cancelled soon after the pause. Not thread-safe, except for {@link #close}.
+ * is already full and with the watch_id of a cancelled watch. The other rivals are cancelled soon after the pause. Not thread-safe, except for {@link #close}.
  */
 final class SlowWatch implements WatchSource {
     private static final int WATCHES = 16;
@@ -42,12 +42,18 @@ final class SlowWatch implements WatchSource {
         this.id = 1 + pause.toMillis() / 2 % WATCHES;
         this.late = pause.toMillis() % 2 == 0;
         this.pauseNanos = pause.toNanos();
-        this.stream = GrpcWatchStream.openPaused(channel, id);
+        this.stream = GrpcWatchStream.openPaused(channel, id, late);
         for (long each = 1; each <= WATCHES; each++) {
-            if (each != id || !late) {
-                stream.create(watch, each);
-            }
+            stream.create(each == id && late ? predecessor(watch) : watch, each);
         }
+    }
+
+    /** Returns a watch of a key that is never written. Its options differ, and must not outlive it. */
+    private static WatchCreateRequest predecessor(WatchCreateRequest watch) {
+        return WatchCreateRequest.newBuilder()
+                .setKey(Bytes.of("idle"))
+                .setPrevKv(!watch.getPrevKv())
+                .build();
     }
 
     @Override
@@ -57,6 +63,7 @@ final class SlowWatch implements WatchSource {
             stage = Stage.FULL;
             cancelRivals(0);
             if (late) {
+                stream.cancel(id);
                 stream.create(watch, id);
             }
         } else if (stage == Stage.FULL && elapsed >= pauseNanos) {
