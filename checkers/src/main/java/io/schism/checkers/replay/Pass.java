@@ -123,7 +123,7 @@ final class Pass {
         this.responses = new ResponseCheck(log, writes, leases, overdueLeases, violations);
         this.sources = new ChangeSources(log, writes, leases, violations, meter);
         this.compactions = new CompactionCheck(violations);
-        this.watches = new WatchCheck(log, violations);
+        this.watches = new WatchCheck(log, writes, faults, violations);
         this.stuckWatches = new StuckWatches(faults, violations);
     }
 
@@ -133,7 +133,7 @@ final class Pass {
         now = Math.max(now, operation.time());
         // These need no budget, so that exhausting it loses nothing that has been found.
         faults.accept(operation);
-        decideLeasesUntil(now - LeaseTiming.RECORDING_DELAY.toNanos());
+        decideUntil(now - LeaseTiming.RECORDING_DELAY.toNanos());
         if (budgetError != null) {
             return;
         }
@@ -158,9 +158,10 @@ final class Pass {
         }
     }
 
-    private void decideLeasesUntil(long time) {
+    private void decideUntil(long time) {
         sources.decideExpiriesUntil(time);
         overdueLeases.decideUntil(time);
+        watches.decideUntil(time);
     }
 
     boolean violated() {
@@ -418,7 +419,7 @@ final class Pass {
         } catch (BudgetExceededException e) {
             budgetError = e.getMessage();
         }
-        decideLeasesUntil(Long.MAX_VALUE);
+        decideUntil(Long.MAX_VALUE);
         log.reportDisputes();
         sources.reportOrphans(archive, endIndex(), operations);
         leases.reportRepeatedGrants(archive, endIndex());

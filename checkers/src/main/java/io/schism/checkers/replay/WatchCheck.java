@@ -2,6 +2,8 @@ package io.schism.checkers.replay;
 
 import io.schism.checkers.ExemptionRule;
 import io.schism.checkers.GuaranteeTally;
+import io.schism.checkers.history.FaultPeriod.Family;
+import io.schism.checkers.history.FaultTimeline;
 import io.schism.checkers.history.Operation;
 import io.schism.checkers.replay.PendingViolation.Stage;
 import io.schism.checkers.replay.StoreResponse.WatchResponse;
@@ -9,6 +11,7 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
 import java.util.Map;
+import java.util.Queue;
 import java.util.stream.Collectors;
 
 /** Checks the order of watch events, and compares watches of some keys with the change log. Not thread-safe. */
@@ -24,9 +27,22 @@ final class WatchCheck {
     private final Violations violations;
     private final GuaranteeTally events;
     private final GuaranteeTally previous;
+    private final Writes writes;
+    private final FaultTimeline faults;
+    private final Queue<Suspect> suspects = new ArrayDeque<>();
 
-    WatchCheck(ChangeLog log, Violations violations) {
+    /**
+     * A response that lacks prev_kv, which a compaction by the nemesis may have removed.
+     *
+     * @param since a time before which the last event that lacks it had not happened
+     * @param until when the response arrived
+     */
+    private record Suspect(PendingViolation violation, long since, long until) {}
+
+    WatchCheck(ChangeLog log, Writes writes, FaultTimeline faults, Violations violations) {
         this.log = log;
+        this.writes = writes;
+        this.faults = faults;
         this.violations = violations;
         this.events = violations.guarantee("watch-events");
         this.previous = violations.guarantee("watch-prev-kv");
@@ -109,6 +125,7 @@ final class WatchCheck {
         Deque<Entry> delivered = new ArrayDeque<>(response.previous());
         Entry event = null;
         Entry expected = null;
+        long lastLacking = 0;
         boolean onlyLeading = opening;
         for (Entry change : response.changes()) {
             if (change.modRevision() > log.end()) {
@@ -126,7 +143,7 @@ final class WatchCheck {
             } else if (change.modRevision() <= compacted) {
                 previous.excuse(COMPACTED.since(poll.invocation().time(), poll.completion()));
             } else {
-                previous.checked();
+                lastLacking = change.modRevision();
                 onlyLeading &= delivered.size() == response.previous().size();
                 if (event == null) {
                     event = change;
@@ -136,25 +153,44 @@ final class WatchCheck {
         }
         Operation completion = poll.completion();
         String watch = "a watch of " + watched + " " + completion.origin() + " delivered ";
-        PendingViolation violation;
         if (event != null && expected != null) {
             String message = "Missing prev_kv at revision " + event.modRevision() + ": " + watch + event.event()
                     + " without prev_kv" + Witnesses.time(completion) + "; expected " + expected;
-            violation = wrongEvent(poll, message, event.modRevision())
+            PendingViolation violation = wrongEvent(poll, message, event.modRevision())
                     .withDetail(Replay.LEADING_EVENTS_LACK_PREVIOUS, onlyLeading && delivered.isEmpty())
                     .withResponse(poll, event.modRevision());
             Revision replaced = log.lastChange(expected.key(), expected.modRevision());
             if (replaced != null) {
                 violation.withResponse(replaced.delivery(), replaced.number());
             }
+            suspects.add(new Suspect(
+                    violation.withDetail("failing", completion.index()),
+                    writes.notCreatedBefore(lastLacking),
+                    completion.time()));
         } else if (!delivered.isEmpty()) {
             String message = "Unexpected prev_kv: " + watch + "prev_kv " + delivered.element()
                     + Witnesses.time(completion) + ", but none of its events replaced that value";
-            violation = wrongEvent(poll, message, lastRevision(response)).withWholeResponse(poll);
-        } else {
-            return;
+            violations.add(wrongEvent(poll, message, lastRevision(response))
+                    .withWholeResponse(poll)
+                    .withDetail("failing", completion.index()));
         }
-        violations.add(violation.withDetail("failing", completion.index()));
+    }
+
+    /**
+     * Decides the responses that lack prev_kv up to a time, by which all faults that had begun must have been recorded.
+     * The nemesis compacts at the current revision, so only a compaction between an event and its delivery excuses one.
+     */
+    void decideUntil(long time) {
+        while (!suspects.isEmpty() && suspects.element().until <= time) {
+            Suspect suspect = suspects.remove();
+            if (previous.checkUnless(faults.exemption(
+                    COMPACTED,
+                    fault -> fault.is(Family.MAINTENANCE) && fault.variant().equals("compact"),
+                    suspect.since,
+                    suspect.until))) {
+                violations.add(suspect.violation);
+            }
+        }
     }
 
     private static PendingViolation wrongEvent(StoreCall poll, String message, long revision) {

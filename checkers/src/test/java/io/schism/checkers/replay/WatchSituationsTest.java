@@ -101,6 +101,29 @@ class WatchSituationsTest {
         assertThat(new Replay().check(history, Budget.ofDefaults()).verdict()).isEqualTo(expected);
     }
 
+    /** The second put is sent at 2 s, and a watch delivers it without prev_kv at 9 s. */
+    @ParameterizedTest
+    @CsvSource({
+        "compact, 3000, 3100, VALID",
+        "compact, 8900, 12000, VALID",
+        "compact, 1000, 1900, INVALID",
+        "compact, 9100, 9200, INVALID",
+        "defragment, 3000, 3100, INVALID"
+    })
+    void excusesAMissingPrevKvOnlyIfTheNemesisCompactedBetweenTheWriteAndItsEvent(
+            String variant, long from, long to, Verdict expected) {
+        String events = "[['k',2,'a',1,2],['k',3,'b',2,2]]";
+        CheckResult result = check(Lines.byTime(Lines.call(100, "put", "{'key':'k','value':'a'}", "{'at':2}")
+                + Lines.call(2_000, "put", "{'key':'k','value':'b'}", "{'at':3}")
+                + Lines.call(2_100, "changes", "{'from':1}", "{'at':3,'changes':" + events + "}")
+                + Lines.call(
+                        9_000, "changes", "{'key':'k','from':1,'previous':true}", "{'at':3,'changes':" + events + "}")
+                + Lines.fault("maintenance", from, to)
+                        .replace("\"since\"", "\"variant\":\"" + variant + "\",\"since\"")));
+
+        assertThat(result.verdict()).as(result.reason()).isEqualTo(expected);
+    }
+
     @ParameterizedTest
     @CsvSource({"0, 1", "1, 0"})
     void blamesThePutThatWasNeverWrittenWhicheverReturnsFirst(int first, int second) {
