@@ -2,7 +2,7 @@ package io.schism.checkers.replay;
 
 import java.util.Locale;
 
-/** The sort order of a {@link StoreRequest.Get}. In a history it is {@code version}, or {@code -version} for descending. */
+/** The sort order of a range read. In a history it is {@code version}, or {@code -version} for descending. */
 public record Order(Column column, boolean descending) {
     static Order of(String text) {
         boolean descending = text.startsWith("-");

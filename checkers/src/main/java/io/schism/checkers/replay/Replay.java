@@ -42,9 +42,9 @@ import java.time.Duration;
  * with the requests of that period, and 8 bytes for each older lease, lock key and indeterminate put. If a response
  * needs anything older, the history is checked again from the archive with a larger window, and the verdict is unknown
  * if the budget does not allow that. A violation is certain about 2 s after watches have delivered its revision, or
- * when the writes in flight at that time have completed. An early or late expiration or a missing prev_kv is reported after
- * 35 s, when any fault that excuses it has been recorded.
- * The responses after a gap are checked only at the end. Immutable.
+ * when the writes in flight at that time have completed. An early or late expiration or a missing prev_kv is reported
+ * after 35 s, when any fault that excuses it has been recorded. The responses after a gap are checked only at the end.
+ * Immutable.
  */
 public final class Replay implements IncrementalChecker {
     /** The grace period: a lease is overdue only after twice its TTL plus this duration. */

@@ -15,8 +15,8 @@ import java.util.Set;
  */
 final class EtcdErrors {
     /**
-     * The errors of a put with ignore_value or ignore_lease, a lock, a proclaim and a leader request whose key does not exist. None has
-     * the code {@code NOT_FOUND}.
+     * The errors of a put with ignore_value or ignore_lease, a lock, a proclaim and a leader request whose key does not
+     * exist. None has the code {@code NOT_FOUND}.
      */
     private static final Set<String> MISSING_KEY = Set.of(
             "etcdserver: key not found", "mutex: session is expired", "election: not leader", "election: no leader");

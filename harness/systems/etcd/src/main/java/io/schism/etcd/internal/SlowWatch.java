@@ -12,7 +12,8 @@ import java.util.concurrent.TimeUnit;
  * so that the member must hold events back, and deliver them later without a gap. The rivals' events are discarded.
  *
  * <p>Late in the pause, half of the rivals are cancelled, and every second watch is only then created, on a stream that
- * is already full and with the watch_id of a cancelled watch. The other rivals are cancelled soon after the pause. Not thread-safe, except for {@link #close}.
+ * is already full and with the watch_id of a cancelled watch. The other rivals are cancelled soon after the pause. Not
+ * thread-safe, except for {@link #close}.
  */
 final class SlowWatch implements WatchSource {
     private static final int WATCHES = 16;
