@@ -22,7 +22,7 @@ final class BugPage {
 
                 *Reproduced in* is the result of the last measurement, on two busy cores.
                 `./schism bugs NAME --repeat 10` repeats the measurement on your machine.
-                [Some known etcd bugs](../measurements/bug-detection.md#etcd-bugs-that-no-run-reproduces) are not listed, because no run reproduces them.
+                [Some known etcd bugs](../measurements/bug-detection.md#etcd-bugs-without-an-entry) are not listed, because they need rare conditions.
                 A plug-in can describe further bugs, as the examples for [SOFAJRaft](../../examples/sofajraft/README.md) and [jgroups-raft](../../examples/jgroups-raft/README.md) do. `./schism --plugin PATH bugs --list NAME` shows them.
 
                 | bug | software | reproduced in |
