@@ -138,14 +138,13 @@ final class FaultPlanning {
     }
 
     private static Scenarios scenarios(RunConfiguration configuration, FaultCatalog catalog) {
+        Optional<Path> file = configuration.scenarios();
+        if (file.isPresent() && !file.get().toString().startsWith(BugPlans.PREFIX)) {
+            return Scenarios.read(file.get(), catalog);
+        }
         Scenarios builtIn = Scenarios.named(configuration.selectedWorkload().scenarios(), catalog);
-        return configuration
-                .scenarios()
-                .map(file -> file.toString().startsWith(BugPlans.PREFIX)
-                        ? builtIn.only(List.of(file.toString()
-                                .substring(BugPlans.PREFIX.length())
-                                .split(",", -1)))
-                        : Scenarios.read(file, catalog))
+        return file.map(names -> names.toString().substring(BugPlans.PREFIX.length()))
+                .map(names -> builtIn.only(List.of(names.split(",", -1))))
                 .orElse(builtIn);
     }
 
