@@ -25,7 +25,8 @@ import java.time.Duration;
  *       to exactly one request ({@code revision-used-twice}, {@code unexpected-write}, {@code write-applied-twice},
  *       {@code failed-write-applied}, {@code torn-write}).
  *   <li>Real-time order: no response has a lower revision than any client had observed when the request was sent
- *       ({@code stale-read}, {@code write-out-of-order}). Serializable reads and transactions are exempt.
+ *       ({@code stale-read}, {@code write-out-of-order}). Serializable reads are exempt, and so are transactions
+ *       that consist of them.
  *   <li>Compactions: exactly the revisions before the compaction revision are rejected ({@code wrong-response},
  *       {@code watch-cancelled-wrongly}).
  *   <li>Leases: keys live exactly as long as their lease ({@code lease-expired-early}, {@code lease-never-expired},

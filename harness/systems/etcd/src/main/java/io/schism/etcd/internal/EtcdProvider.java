@@ -120,7 +120,7 @@ public final class EtcdProvider
                 EtcdSettings.ELECTION_TIMEOUT.name(), electionTimeout.toMillis() + "ms");
     }
 
-    /** Enables authentication in three runs of four, because it adds to the code that a request passes. */
+    /** Enables authentication in three runs of four, so that most runs also test the permission checks. */
     @Override
     public Map<String, List<String>> variedSettings(Map<String, String> explicit) {
         return EtcdSettings.allowsAuth(explicit)

@@ -49,7 +49,7 @@ final class SlowWatch implements WatchSource {
         }
     }
 
-    /** Returns a watch of a key that is never written. Its options differ, and must not outlive it. */
+    /** Returns the idle watch whose watch_id is reused. Its prev_kv differs, and must not carry over. */
     private static WatchCreateRequest predecessor(WatchCreateRequest watch) {
         return WatchCreateRequest.newBuilder()
                 .setKey(Bytes.of("idle"))
