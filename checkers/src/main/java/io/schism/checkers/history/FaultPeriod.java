@@ -113,6 +113,11 @@ public record FaultPeriod(
         return is(Family.MEMBERSHIP) || is(Family.WIPE);
     }
 
+    /** Returns whether the nemesis compacts the history of revisions. */
+    public boolean compacts() {
+        return is(Family.MAINTENANCE) && variant.equals("compact");
+    }
+
     /** Returns whether the whole cluster goes back to a snapshot, which resets terms and revisions. */
     public boolean restoresSnapshot() {
         return is(Family.RESTORE);

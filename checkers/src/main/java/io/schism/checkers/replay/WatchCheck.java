@@ -2,7 +2,7 @@ package io.schism.checkers.replay;
 
 import io.schism.checkers.ExemptionRule;
 import io.schism.checkers.GuaranteeTally;
-import io.schism.checkers.history.FaultPeriod.Family;
+import io.schism.checkers.history.FaultPeriod;
 import io.schism.checkers.history.FaultTimeline;
 import io.schism.checkers.history.Operation;
 import io.schism.checkers.replay.PendingViolation.Stage;
@@ -183,11 +183,8 @@ final class WatchCheck {
     void decideUntil(long time) {
         while (!suspects.isEmpty() && suspects.element().until <= time) {
             Suspect suspect = suspects.remove();
-            if (previous.checkUnless(faults.exemption(
-                    COMPACTED,
-                    fault -> fault.is(Family.MAINTENANCE) && fault.variant().equals("compact"),
-                    suspect.since,
-                    suspect.until))) {
+            if (previous.checkUnless(
+                    faults.exemption(COMPACTED, FaultPeriod::compacts, suspect.since, suspect.until))) {
                 violations.add(suspect.violation);
             }
         }

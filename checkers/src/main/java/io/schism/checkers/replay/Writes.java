@@ -190,11 +190,12 @@ final class Writes {
         return steps(request).anyMatch(step -> step instanceof Put put && put.keep() == Keep.VALUE);
     }
 
-    /** Returns whether a request other than a resign with another create_revision may delete a lock's key. */
+    /** Returns whether a request may delete a lock's key. A resign does so only if the key has its create_revision. */
     static boolean mayRelease(StoreRequest request, @Nullable Entry key) {
-        return !(request instanceof Release release && release.election() && release.created() != 0)
-                || key == null
-                || key.createRevision() == release.created();
+        if (key != null && request instanceof Release resign && resign.election() && resign.created() != 0) {
+            return key.createRevision() == resign.created();
+        }
+        return true;
     }
 
     private static Stream<StoreRequest> steps(StoreRequest request) {
