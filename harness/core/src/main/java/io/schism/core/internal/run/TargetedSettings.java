@@ -27,7 +27,7 @@ public final class TargetedSettings {
     /** Returns the shortest timeouts that this machine sustains now, or none if the user has set one of them. */
     static Map<String, String> shortTimeouts(TestDefaults defaults, int nodes, Map<String, String> explicit) {
         Map<String, String> timeouts = defaults.shortTimeoutSettings(
-                electionTimeout(nodes, Runtime.getRuntime().availableProcessors(), MachineLoad.pressure()));
+                electionTimeout(nodes, Runtime.getRuntime().availableProcessors(), MachineLoad.pressureOfOthers()));
         return Collections.disjoint(timeouts.keySet(), explicit.keySet()) ? timeouts : Map.of();
     }
 

@@ -1,6 +1,8 @@
 package io.schism.core.internal.supervisor;
 
+import com.sun.management.OperatingSystemMXBean;
 import io.schism.checkers.internal.Formats;
+import io.schism.platform.Polling;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Files;
@@ -27,6 +29,8 @@ public final class MachineLoad {
     /** The gap between samples that shows that the harness, and so its proxy, was not running. */
     private static final Duration MAX_GAP = Duration.ofSeconds(5);
 
+    private static final double NEGLIGIBLE = 0.05;
+    private static final Duration SAMPLE_TIME = Duration.ofMillis(200);
     private static final int MAX_SAMPLES = 3_600;
     private static final Pattern SOME = Pattern.compile("some avg10=([\\d.]+)");
 
@@ -45,6 +49,35 @@ public final class MachineLoad {
             double load = ManagementFactory.getOperatingSystemMXBean().getSystemLoadAverage();
             return load < 0 ? 1.0 : Math.min(1, load / Runtime.getRuntime().availableProcessors());
         });
+    }
+
+    /**
+     * Returns the pressure that a run which starts now will meet. {@link #pressure} still reflects a build or a run that
+     * has just ended, so this is at most the share of the processors that other processes use now. Blocks for 200 ms
+     * unless the pressure is negligible.
+     */
+    public static double pressureOfOthers() {
+        double recent = pressure();
+        if (recent < NEGLIGIBLE
+                || !(ManagementFactory.getOperatingSystemMXBean() instanceof OperatingSystemMXBean system)) {
+            return recent;
+        }
+        // Each of these calls measures the time since the previous one.
+        system.getCpuLoad();
+        system.getProcessCpuLoad();
+        Polling.sleep(SAMPLE_TIME);
+        return pressureOfOthers(recent, system.getCpuLoad(), system.getProcessCpuLoad());
+    }
+
+    /**
+     * Caps the recent pressure by the current load of other processes.
+     *
+     * @param total the share of the processors in use, or a negative number if that is unknown
+     * @param own the share that this process uses, or a negative number if that is unknown
+     */
+    static double pressureOfOthers(double recent, double total, double own) {
+        // This process competes with the others, so they would also use their share of what it takes.
+        return total < 0 || own < 0 || own >= 1 ? recent : Math.min(recent, Math.max(0, total - own) / (1 - own));
     }
 
     private static Stream<Double> read(String file) {
