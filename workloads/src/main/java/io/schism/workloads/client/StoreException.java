@@ -96,7 +96,7 @@ public final class StoreException extends RuntimeException {
         INVALID_REQUEST(ErrorKind.INVALID_REQUEST, true),
         /** The server does not implement this kind of request. The verdict lists it as not tested. */
         UNSUPPORTED(ErrorKind.UNSUPPORTED, true),
-        /** The requested lease or member does not exist. */
+        /** The requested lease, member or revision does not exist. */
         NOT_FOUND(ErrorKind.NOT_FOUND, true),
         /** A guarded write was rejected, by a server that reports this as an error without a revision. */
         CONFLICT(ErrorKind.CONFLICT, true),

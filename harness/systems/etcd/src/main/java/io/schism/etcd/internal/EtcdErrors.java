@@ -1,6 +1,7 @@
 package io.schism.etcd.internal;
 
 import io.grpc.Status;
+import io.schism.workloads.client.StoreException;
 import io.schism.workloads.client.StoreException.Kind;
 import java.util.Objects;
 import java.util.Set;
@@ -14,6 +15,8 @@ import java.util.Set;
  * applied. Unexpected codes map to {@link Kind#OTHER}, which is indeterminate.
  */
 final class EtcdErrors {
+    private static final String FUTURE_REVISION = "etcdserver: mvcc: required revision is a future revision";
+
     /**
      * The errors of a put with ignore_value or ignore_lease, a lock, a proclaim and a leader request whose key does not
      * exist. None has the code {@code NOT_FOUND}.
@@ -53,6 +56,13 @@ final class EtcdErrors {
         };
     }
 
+    /** Reclassifies the error of a serializable read, which a lagging member may ask for a revision that it lacks. */
+    static StoreException ofSerializableRead(StoreException error) {
+        return String.valueOf(error.getMessage()).endsWith(FUTURE_REVISION)
+                ? new StoreException(Kind.NOT_FOUND, FUTURE_REVISION, error)
+                : error;
+    }
+
     /**
      * Restores the status code of an error that arrived as {@code UNKNOWN}. The gRPC proxy drops the code of every
      * error (etcd #13409), and kine has none for the calls that it lacks.
@@ -69,8 +79,7 @@ final class EtcdErrors {
                     "not a primary lessor" -> Status.Code.UNAVAILABLE;
             case "etcdserver: not leader" -> Status.Code.FAILED_PRECONDITION;
             case "etcdserver: requested lease not found" -> Status.Code.NOT_FOUND;
-            case "etcdserver: mvcc: required revision has been compacted",
-                    "etcdserver: mvcc: required revision is a future revision" -> Status.Code.OUT_OF_RANGE;
+            case "etcdserver: mvcc: required revision has been compacted", FUTURE_REVISION -> Status.Code.OUT_OF_RANGE;
             case "etcdserver: duplicate key given in txn request",
                     "etcdserver: too many operations in txn request",
                     "etcdserver: request is too large",

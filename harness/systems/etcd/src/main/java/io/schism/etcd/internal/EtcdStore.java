@@ -57,6 +57,7 @@ import io.schism.grpc.internal.PinnedChannel;
 import io.schism.workloads.client.FilteredWatchStore;
 import io.schism.workloads.client.RevisionedStore.LockStore;
 import io.schism.workloads.client.RevisionedStore.MultiVersionStore;
+import io.schism.workloads.client.StoreException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -136,11 +137,14 @@ final class EtcdStore implements MultiVersionStore, FilteredWatchStore, LockStor
     }
 
     private GetResult get(Get get) {
-        return toGetResponse(
-                get,
-                get.streamed()
-                        ? RangeStream.read(channel, range(get))
-                        : channel.call(KVGrpc.getRangeMethod(), range(get)));
+        RangeRequest range = range(get);
+        try {
+            return toGetResponse(
+                    get,
+                    get.streamed() ? RangeStream.read(channel, range) : channel.call(KVGrpc.getRangeMethod(), range));
+        } catch (StoreException e) {
+            throw range.getSerializable() ? EtcdErrors.ofSerializableRead(e) : e;
+        }
     }
 
     private StoreResponse grant(Grant grant) {

@@ -3,6 +3,7 @@ package io.schism.etcd.internal;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grpc.Status;
+import io.schism.workloads.client.StoreException;
 import io.schism.workloads.client.StoreException.Kind;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -36,6 +37,17 @@ class EtcdErrorsTest {
 
         assertThat(actual).isEqualTo(kind);
         assertThat(actual.definite()).isEqualTo(definite);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "OUT_OF_RANGE: etcdserver: mvcc: required revision is a future revision, NOT_FOUND",
+        "INVALID_ARGUMENT: etcdserver: key is not provided, INVALID_REQUEST"
+    })
+    void expectsASerializableReadToBeAheadOfALaggingMember(String message, Kind expected) {
+        StoreException error = new StoreException(Kind.INVALID_REQUEST, message, null);
+
+        assertThat(EtcdErrors.ofSerializableRead(error).kind()).isEqualTo(expected);
     }
 
     @Test
