@@ -52,6 +52,10 @@ final class BugPage {
                 etcd 3.5 to 3.7. The first events of a new watch can lack their `prev_kv`. The race is too rare for `./schism bugs`,
                 but it occurs in long runs of `store`. [The report](../found/etcd-first-event-lacks-previous-value.md) has a script that reproduces it.
 
+                ## etcd-panic
+
+                etcd 3.7.5. A member exits with a nil pointer dereference. [The report](../found/etcd-panic.md) withholds the trigger.
+
                 ## ratis-unwritten-acks
 
                 Apache Ratis 3.3.0. After a truncation, a follower acknowledges entries that it has not written. [The report](../found/ratis-unwritten-acks.md) has a reproduction.

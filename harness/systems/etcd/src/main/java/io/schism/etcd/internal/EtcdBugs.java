@@ -253,6 +253,10 @@ final class EtcdBugs {
             Signature.of(LeaseSymptom.RENEWED_WHILE_EXPIRING, Map.of()).seenIn("3.5", "3.6", "3.7"),
             "give leases a TTL that outlasts a stall of the disk, and renew them early");
 
+    /** A crash, whose trigger is withheld. */
+    static final Recognizable PANIC = new Recognizable(
+            "etcd-panic", Signature.of(CrashSymptom.ETCD_NIL_POINTER, Map.of()).seenIn("3.7"), "restart the member");
+
     private EtcdBugs() {}
 
     private static Requirement onPath(String... versions) {

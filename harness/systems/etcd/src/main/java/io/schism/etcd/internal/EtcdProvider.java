@@ -417,7 +417,7 @@ public final class EtcdProvider
     public List<Recognizable> recognizableBugs() {
         return Stream.concat(
                         KnownBugs.super.recognizableBugs().stream(),
-                        Stream.of(EtcdBugs.MISSING_PREV_KV, EtcdBugs.RENEWED_WHILE_EXPIRING))
+                        Stream.of(EtcdBugs.MISSING_PREV_KV, EtcdBugs.RENEWED_WHILE_EXPIRING, EtcdBugs.PANIC))
                 .map(JetcdBugs::withWorkaround)
                 .toList();
     }

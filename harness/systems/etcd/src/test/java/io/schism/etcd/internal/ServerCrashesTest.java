@@ -18,7 +18,7 @@ import io.schism.results.internal.cluster.Cause;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
+import java.util.OptionalInt;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -28,9 +28,25 @@ class ServerCrashesTest {
     @ParameterizedTest
     @CsvSource({"nil map in toy.Read, true", "nil map in toy.Write, false", "bad index in toy.Read, false"})
     void recognizesACrashByItsErrorAndItsFunction(String signature, boolean expected) {
-        Symptom symptom = new CrashSymptom(Set.of("nil map in toy.Read".hashCode()));
+        Symptom symptom = new CrashSymptom("nil map in toy.Read".hashCode(), OptionalInt.empty());
 
         assertThat(symptom.resembles(afterPowerFailure(crash(signature, "n1", 11))))
+                .isEqualTo(expected);
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {
+                "toy.(*Cache).Fill(0x1f, {0x2a, 0x6}) | true",
+                "toy.(*Cache).Fill(...) | true",
+                "toy.(*Cache).Drop(0x1f) | false"
+            })
+    void tellsTheCallersOfAFunctionApart(String frame, boolean expected) {
+        Symptom symptom =
+                new CrashSymptom("nil map in toy.Read".hashCode(), OptionalInt.of("toy.(*Cache).Fill".hashCode()));
+
+        assertThat(symptom.resembles(afterPowerFailure(crash("nil map in toy.Read", "n1", 11, "toy.Read(...)", frame))))
                 .isEqualTo(expected);
     }
 
@@ -50,9 +66,9 @@ class ServerCrashesTest {
                 .isEqualTo(expected);
     }
 
-    private static Evidence crash(String signature, String node, long time) {
+    private static Evidence crash(String signature, String node, long time, String... log) {
         return new Incident.Failed(
-                        time, SystemFailure.CRASH, signature, List.of(node), "", Incident.NodeFacts.NONE, List.of())
+                        time, SystemFailure.CRASH, signature, List.of(node), "", Incident.NodeFacts.NONE, List.of(log))
                 .evidence();
     }
 
