@@ -22,6 +22,15 @@ public interface DiskControl {
     Optional<String> lossUnsupportedReason();
 
     /**
+     * Returns whether a file belongs to the write-ahead log. None does if the system does not declare its log files.
+     *
+     * @param path the path, relative to a node's data directory
+     */
+    default boolean isLog(String path) {
+        return false;
+    }
+
+    /**
      * Impairs the node's disk until the returned handle is closed. Does not restart a node that crashes as a result.
      *
      * @throws io.schism.nemesis.FaultException on failure, after rolling back any partial effect

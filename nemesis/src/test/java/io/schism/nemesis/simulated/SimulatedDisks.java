@@ -46,6 +46,11 @@ public final class SimulatedDisks implements DiskControl {
     }
 
     @Override
+    public boolean isLog(String path) {
+        return path.startsWith("log");
+    }
+
+    @Override
     public ActiveDiskImpairment impair(Node node, DiskImpairment impairment) {
         if (impairment instanceof DiskImpairment.Full) {
             processes.kill(node);

@@ -32,6 +32,18 @@ public final class FileEvents implements EventSource {
             Parameter.choice("phase", Phase.BEFORE, "whether the operation has taken effect");
     private static final Parameter<String> PATH = Parameter.text(
             "path", "*", "the path in the data directory, before any rename; `*` matches any text, and `#` a number");
+    private static final Parameter<Files> FILES = Parameter.choice(
+            "files", Files.ANY, "the write-ahead log, or the state: all other files, such as a database or a snapshot");
+
+    private enum Files {
+        ANY,
+        LOG,
+        STATE;
+
+        boolean include(String path, DiskControl disks) {
+            return this == ANY || disks.isLog(path) == (this == LOG);
+        }
+    }
 
     @Override
     public String name() {
@@ -45,7 +57,7 @@ public final class FileEvents implements EventSource {
 
     @Override
     public List<Parameter<?>> conditions() {
-        return List.of(OPERATION, PHASE, PATH);
+        return List.of(OPERATION, PHASE, PATH, FILES);
     }
 
     @Override
@@ -64,7 +76,9 @@ public final class FileEvents implements EventSource {
     @Override
     public Subscription subscribe(Trigger trigger, Controls controls, Listener listener) {
         Interest interest = new Interest(trigger.get(OPERATION), Set.of(trigger.get(PHASE)));
-        Predicate<String> path = PathPattern.matcher(trigger.get(PATH));
+        DiskControl disks = controls.get(Control.DISKS);
+        Files files = trigger.get(FILES);
+        Predicate<String> path = PathPattern.matcher(trigger.get(PATH)).and(name -> files.include(name, disks));
         FileListener holder = operation -> {
             if (path.test(operation.path())) {
                 listener.occurred(new Occurrence(operation.node(), describe(operation)))
@@ -75,8 +89,7 @@ public final class FileEvents implements EventSource {
         List<DiskControl.Subscription> open = new ArrayList<>();
         Subscription all = () -> open.forEach(DiskControl.Subscription::close);
         try {
-            controls.nodes()
-                    .forEach(node -> open.add(controls.get(Control.DISKS).listen(node, interest, holder)));
+            controls.nodes().forEach(node -> open.add(disks.listen(node, interest, holder)));
         } catch (RuntimeException e) {
             all.close();
             throw e;

@@ -135,7 +135,10 @@ class ScenariosTest {
     private void changeFiles(Node node) throws InterruptedException {
         for (Kind kind : List.of(Kind.CREATE, Kind.SYNC, Kind.RENAME)) {
             for (Phase phase : Phase.values()) {
-                cluster.disks().report(new FileOperation(node, kind, phase, "log", "", 1, 0, ByteBuffer.allocate(0)));
+                for (String path : List.of("log", "db")) {
+                    cluster.disks()
+                            .report(new FileOperation(node, kind, phase, path, "", 1, 0, ByteBuffer.allocate(0)));
+                }
             }
         }
     }

@@ -69,6 +69,17 @@ class TriggerTest {
         assertThat(triggers()).containsExactly("starts because n3 was just before the sync of log/b.wal");
     }
 
+    @ParameterizedTest
+    @CsvSource({"log, db, log/1", "state, log/1, db"})
+    void tellsTheLogFromTheOtherFiles(String files, String ignored, String matching) throws InterruptedException {
+        start(KILL.startingOn(file(Map.of("files", files))));
+
+        report(1, Kind.SYNC, ignored);
+        report(1, Kind.SYNC, matching);
+
+        assertThat(triggers()).containsExactly("starts because n1 was just before the sync of " + matching);
+    }
+
     @Test
     void healsOnAnEventOfAnotherNode() throws InterruptedException {
         start(KILL.endingOn(file(Map.of("node", "other"))));

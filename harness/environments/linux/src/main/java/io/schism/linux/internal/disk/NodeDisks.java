@@ -12,8 +12,10 @@ import io.schism.platform.internal.DirectoryTree;
 import java.io.IOException;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.FileSystems;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.PathMatcher;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -42,6 +44,7 @@ public final class NodeDisks implements DiskControl, AutoCloseable {
     private final Optional<String> mountUnsupportedReason;
     private final Optional<String> refusal;
     private volatile DataFiles files = DataFiles.UNKNOWN;
+    private volatile List<PathMatcher> logFiles = List.of();
     private volatile long lastResponse = System.nanoTime();
 
     private NodeDisks(
@@ -128,6 +131,9 @@ public final class NodeDisks implements DiskControl, AutoCloseable {
     /** Sets the patterns of the log and snapshot files, once the system under test is known. */
     public void files(DataFiles dataFiles) {
         files = dataFiles;
+        logFiles = dataFiles.log().stream()
+                .map(FileSystems.getDefault()::getPathMatcher)
+                .toList();
         String patterns = dataFiles.log().stream()
                 .map(pattern -> URLEncoder.encode(pattern, StandardCharsets.UTF_8))
                 .collect(Collectors.joining(" "));
@@ -151,6 +157,11 @@ public final class NodeDisks implements DiskControl, AutoCloseable {
     @Override
     public Optional<String> lossUnsupportedReason() {
         return mountUnsupportedReason;
+    }
+
+    @Override
+    public boolean isLog(String path) {
+        return logFiles.stream().anyMatch(pattern -> pattern.matches(Path.of(path)));
     }
 
     @Override
