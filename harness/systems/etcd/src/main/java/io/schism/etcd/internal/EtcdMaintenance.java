@@ -20,6 +20,7 @@ import io.schism.nemesis.control.Node;
 import io.schism.workloads.client.StoreException;
 import io.schism.workloads.client.StoreException.Kind;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
@@ -34,12 +35,17 @@ final class EtcdMaintenance implements AdminControl {
     private static final int SEGMENT_BYTES = 64_000_000;
 
     private static final int FILLER_BYTES = 1_000_000;
+    private static final int FILLERS_IN_FLIGHT = 8;
     private static final Duration FILL_TIMEOUT = Duration.ofSeconds(20);
 
     private final OperatorClient<PinnedChannel> operator;
 
-    EtcdMaintenance(OperatorClient<PinnedChannel> operator) {
+    /** etcd abandons a transfer after one election timeout, but its call then waits until the deadline. */
+    private final Duration transferTimeout;
+
+    EtcdMaintenance(OperatorClient<PinnedChannel> operator, Duration electionTimeout) {
         this.operator = operator;
+        this.transferTimeout = electionTimeout.multipliedBy(3).plusSeconds(1);
     }
 
     @Override
@@ -115,12 +121,15 @@ final class EtcdMaintenance implements AdminControl {
                 .addFailure(RequestOp.newBuilder().setRequestPut(put))
                 .build();
         long deadline = System.nanoTime() + FILL_TIMEOUT.toNanos();
-        for (int bytes = 0; bytes < SEGMENT_BYTES; bytes += FILLER_BYTES) {
+        for (int bytes = 0; bytes < SEGMENT_BYTES; bytes += FILLER_BYTES * FILLERS_IN_FLIGHT) {
             if (System.nanoTime() > deadline) {
                 throw new FaultException(
                         "the WAL segment was not full after " + FILL_TIMEOUT.toSeconds() + " s; lower --rate");
             }
-            var unused = channel.call(KVGrpc.getTxnMethod(), filler);
+            var unused =
+                    channel.callAll(KVGrpc.getTxnMethod(), Collections.nCopies(FILLERS_IN_FLIGHT, filler), error -> {
+                        throw error;
+                    });
         }
         return String.format(Locale.ROOT, "committed %,d bytes", SEGMENT_BYTES);
     }
@@ -156,6 +165,7 @@ final class EtcdMaintenance implements AdminControl {
         var unused = operator.call(
                 leader,
                 "transfer leadership to " + to,
+                transferTimeout,
                 channel -> channel.call(
                         MaintenanceGrpc.getMoveLeaderMethod(),
                         MoveLeaderRequest.newBuilder()

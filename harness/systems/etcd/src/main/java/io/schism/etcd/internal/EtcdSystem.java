@@ -407,7 +407,7 @@ final class EtcdSystem
 
     @Override
     public AdminControl admin(Environment environment) {
-        return new EtcdMaintenance(operator(environment));
+        return new EtcdMaintenance(operator(environment), electionTimeout());
     }
 
     @Override
