@@ -45,4 +45,12 @@ public interface Fault {
      * @throws FaultException if the injection failed; any partial effect has been rolled back
      */
     ActiveFault inject();
+
+    /**
+     * Returns whether the fault's effect can show some time after its injection, so that the nemesis keeps measuring
+     * one that has shown none. True by default.
+     */
+    default boolean takesEffectLate() {
+        return true;
+    }
 }

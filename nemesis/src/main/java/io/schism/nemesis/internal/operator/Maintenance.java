@@ -86,6 +86,11 @@ record Maintenance(Action action, List<Node> nodes, AdminControl admin, SharedPr
     }
 
     @Override
+    public boolean takesEffectLate() {
+        return false;
+    }
+
+    @Override
     public ActiveFault inject() {
         Map<String, String> results = new LinkedHashMap<>();
         boolean confirmed = false;

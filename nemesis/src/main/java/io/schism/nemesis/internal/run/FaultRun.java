@@ -251,7 +251,7 @@ final class FaultRun implements Runnable {
             begun(fault, startNanos, before);
             settled.countDown();
             releaseStartingEvent();
-            verifyAndHold(activeFault);
+            verifyAndHold(activeFault, fault.takesEffectLate() ? options.verifyGracePeriod() : Duration.ZERO);
             planned.until().ifPresent(this::reportEnd);
         } finally {
             held = Duration.ofNanos(events.now() - activeSince);
@@ -316,9 +316,9 @@ final class FaultRun implements Runnable {
         return states;
     }
 
-    private void verifyAndHold(ActiveFault activeFault) {
+    private void verifyAndHold(ActiveFault activeFault, Duration gracePeriod) {
         long end = System.nanoTime() + planned.hold().toNanos();
-        long verifyDeadline = end + options.verifyGracePeriod().toNanos();
+        long verifyDeadline = end + gracePeriod.toNanos();
         long lastCheck = System.nanoTime();
         boolean maskedBefore = activeFaults.isMasked(planned.id());
         Verification verification = verify(activeFault);

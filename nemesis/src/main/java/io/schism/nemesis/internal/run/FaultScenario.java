@@ -13,6 +13,7 @@ import java.util.function.IntUnaryOperator;
  *
  * @param coverage the condition that the scenario is meant to provoke
  * @param fromRound the first round that includes the scenario, starting at 1
+ * @param dueAt the time since the start of the run from which the scenario goes first in its round, until it has run once
  * @param repeatFor for how long the scenario is started again in each round, so that a quick system meets it more often
  * @param fallbackFor a scenario that replaces this one wherever it is supported
  */
@@ -21,6 +22,7 @@ public record FaultScenario(
         Optional<Coverage> coverage,
         int fromRound,
         Position position,
+        Optional<Duration> dueAt,
         Duration repeatFor,
         Optional<String> fallbackFor,
         List<Template> templates) {
@@ -67,7 +69,7 @@ public record FaultScenario(
     }
 
     FaultScenario with(List<Template> others) {
-        return new FaultScenario(name, coverage, fromRound, position, repeatFor, fallbackFor, others);
+        return new FaultScenario(name, coverage, fromRound, position, dueAt, repeatFor, fallbackFor, others);
     }
 
     List<Step> samples() {

@@ -233,9 +233,14 @@ public final class Nemesis implements AutoCloseable {
             }
         }
         Duration caughtUp = scheduler.recoveryDeadline(now(), false);
+        // Under load a probe takes as long as a quick scenario, so probe all nodes at once.
+        int firstProbe = threads.size();
         for (Node node : controls.nodes()) {
-            awaitUnlessStopped(() -> now().compareTo(caughtUp) > 0 || recovered(node));
+            launch(
+                    "nemesis probe " + node,
+                    () -> awaitUnlessStopped(() -> now().compareTo(caughtUp) > 0 || recovered(node)));
         }
+        awaitUnlessStopped(() -> now().compareTo(caughtUp) > 0 || endedFrom(firstProbe));
         Duration latest = Collections.min(List.of(now().plus(SCENARIO_GAP), scheduler.recoveryDeadline(healed, true)));
         awaitUnlessStopped(() -> now().compareTo(latest) > 0 || feedback.successes() >= enough);
     }

@@ -33,7 +33,7 @@ final class ScenarioParser {
             JsonMapper.builder().enable(JsonReadFeature.ALLOW_YAML_COMMENTS).build();
 
     private static final List<String> SCENARIO_KEYS =
-            List.of("scenario", "coverage", "fromRound", "position", "repeatFor", "fallbackFor");
+            List.of("scenario", "coverage", "fromRound", "position", "dueAt", "repeatFor", "fallbackFor");
     private static final List<String> STEP_KEYS = List.of(
             "at", "on", "hold", "until", "fault", "variant", "parameters", "optional", "background", "ifMissing");
 
@@ -86,6 +86,7 @@ final class ScenarioParser {
                 coverage(object, "coverage"),
                 get(object, Parameter.count("fromRound", "1", "")),
                 get(object, Parameter.choice("position", Position.ANY, "")),
+                object.has("dueAt") ? Optional.of(get(object, duration("dueAt"))) : Optional.empty(),
                 get(object, duration("repeatFor")),
                 Optional.ofNullable(object.path("fallbackFor").textValue()),
                 List.of());

@@ -32,8 +32,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * Schedules targeted faults during a run. Each round runs every {@link FaultScenario} in a seeded random order. From
  * the second round on, scenarios that have not run yet come first, and then those whose coverage condition has not
- * occurred, with longer faults. After a near miss (a node responded while its data could have been stale), the scenario
- * is repeated immediately with longer faults, at most once per round. Not thread-safe.
+ * occurred, with longer faults. A scenario that is {@linkplain FaultScenario#dueAt due} precedes all of these. After a
+ * near miss (a node responded while its data could have been stale), a short scenario is repeated immediately with
+ * longer faults, at most once per round. Not thread-safe.
  */
 public final class ScenarioScheduler {
     /** The value of {@code --faults} that selects targeted faults. */
@@ -49,6 +50,9 @@ public final class ScenarioScheduler {
 
     /** The length of the first round, with an election timeout of up to 1 s. */
     private static final Duration ROUND = Duration.ofSeconds(28);
+
+    /** The longest that a scenario may have taken, with its recovery, to be repeated after a near miss. */
+    private static final Duration LONGEST_REPEATED = Duration.ofSeconds(5);
 
     /** Time reserved at the end of the run for the {@link Position#LAST} scenario, whose damage the final reads show. */
     private static final Duration FINAL_SCENARIO_RESERVE = Duration.ofSeconds(2);
@@ -226,10 +230,14 @@ public final class ScenarioScheduler {
     }
 
     private boolean shouldRepeat(FaultScenario scenario, Duration now, Feedback feedback) {
-        if (now.minus(lastStart).compareTo(scenario.repeatFor()) < 0) {
+        Duration spent = now.minus(lastStart);
+        if (spent.compareTo(scenario.repeatFor()) < 0) {
             return true;
         }
-        if (repeated || rounds > COUNTED_ROUNDS || !feedback.nearMissSince(lastStart)) {
+        if (repeated
+                || spent.compareTo(timing.stretched(LONGEST_REPEATED)) > 0
+                || rounds > COUNTED_ROUNDS
+                || !feedback.nearMissSince(lastStart)) {
             return false;
         }
         repeated = true;
@@ -241,7 +249,7 @@ public final class ScenarioScheduler {
         Duration healed = clock.get();
         Duration start = round.isEmpty() ? healed : quietPeriods.nextStart(healed, healed, timing.timeLimit());
         while (!round.isEmpty()) {
-            FaultScenario scenario = round.remove();
+            FaultScenario scenario = takeNext(start);
             if (scenario.position() == Position.LAST && scenario.equals(last) && supported.size() > 1) {
                 continue;
             }
@@ -259,6 +267,18 @@ public final class ScenarioScheduler {
                     .anyMatch(step -> step.ifMissing().isEmpty());
         }
         return List.of();
+    }
+
+    /** Removes the first scenario of the round that is due, or else its first. */
+    private FaultScenario takeNext(Duration now) {
+        FaultScenario next = round.stream()
+                .filter(scenario -> scenario.fromRound() == rounds)
+                .filter(scenario ->
+                        scenario.dueAt().filter(due -> due.compareTo(now) <= 0).isPresent())
+                .findFirst()
+                .orElseGet(round::element);
+        round.remove(next);
+        return next;
     }
 
     private void beginRound(int number, Set<Coverage> missing) {

@@ -62,6 +62,26 @@ class ScenarioSchedulerTest {
                 .containsExactly(3L, 6L, 1L);
     }
 
+    @Test
+    void doesNotRepeatASlowScenarioAfterNearMiss() throws IOException {
+        ScenarioScheduler scheduler = scheduler(TWO, 1000);
+        FixedFeedback nearMiss = new FixedFeedback(Set.of(), true);
+
+        assertThat(List.of(0, 10))
+                .map(now -> next(scheduler, now, nearMiss).get(0).fault())
+                .containsExactly("pause", "kill");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"59, pause kill pause kill", "60, kill pause pause kill"})
+    void runsAScenarioFirstOnceItIsDue(long now, String expected) throws IOException {
+        ScenarioScheduler scheduler = scheduler(TWO.replace("\"late\"", "\"late\", \"dueAt\": \"60s\""), 1000);
+
+        assertThat(List.of(1, 2, 3, 4))
+                .map(i -> next(scheduler, now, FixedFeedback.ALL).get(0).fault())
+                .containsExactly(expected.split(" "));
+    }
+
     @ParameterizedTest
     @ValueSource(longs = {100, 3000})
     void scalesOnlyTheElectionTimeoutsInATime(long millis) throws IOException {
