@@ -255,7 +255,9 @@ final class EtcdBugs {
 
     /** A crash, whose trigger is withheld. */
     static final Recognizable PANIC = new Recognizable(
-            "etcd-panic", Signature.of(CrashSymptom.ETCD_NIL_POINTER, Map.of()).seenIn("3.7"), "restart the member");
+            "etcd-panic",
+            Signature.of(CrashSymptom.ETCD_NIL_POINTER, Map.of()).seenIn("3.7"),
+            "give each member a supervisor that restarts it");
 
     private EtcdBugs() {}
 
