@@ -11,6 +11,7 @@ import java.time.Duration;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 
@@ -26,9 +27,12 @@ public final class TargetedSettings {
 
     /** Returns the shortest timeouts that this machine sustains now, or none if the user has set one of them. */
     static Map<String, String> shortTimeouts(TestDefaults defaults, int nodes, Map<String, String> explicit) {
-        Map<String, String> timeouts = defaults.shortTimeoutSettings(
+        Set<String> names = defaults.shortTimeoutSettings(LONGEST).keySet();
+        if (names.isEmpty() || !Collections.disjoint(names, explicit.keySet())) {
+            return Map.of();
+        }
+        return defaults.shortTimeoutSettings(
                 electionTimeout(nodes, Runtime.getRuntime().availableProcessors(), MachineLoad.pressureOfOthers()));
-        return Collections.disjoint(timeouts.keySet(), explicit.keySet()) ? timeouts : Map.of();
     }
 
     /**
