@@ -113,7 +113,7 @@ public record FaultPeriod(
         return is(Family.MEMBERSHIP) || is(Family.WIPE);
     }
 
-    /** Returns whether the nemesis compacts the history of revisions. */
+    /** Returns whether this fault is a compaction of the store. */
     public boolean compacts() {
         return is(Family.MAINTENANCE) && variant.equals("compact");
     }

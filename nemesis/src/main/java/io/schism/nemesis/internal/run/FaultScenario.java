@@ -13,7 +13,7 @@ import java.util.function.IntUnaryOperator;
  *
  * @param coverage the condition that the scenario is meant to provoke
  * @param fromRound the first round that includes the scenario, starting at 1
- * @param dueAt the time since the start of the run from which the scenario goes first in its round, until it has run once
+ * @param dueAt the time since the start of the run from which the scenario runs next, in its first round only
  * @param repeatFor for how long the scenario is started again in each round, so that a quick system meets it more often
  * @param fallbackFor a scenario that replaces this one wherever it is supported
  */

@@ -62,7 +62,7 @@ public final class MachineLoad {
                 || !(ManagementFactory.getOperatingSystemMXBean() instanceof OperatingSystemMXBean system)) {
             return recent;
         }
-        // Each of these calls measures the time since the previous one.
+        // Each getter returns the load since its previous call, so these two calls start the sample.
         system.getCpuLoad();
         system.getProcessCpuLoad();
         Polling.sleep(SAMPLE_TIME);
@@ -76,7 +76,7 @@ public final class MachineLoad {
      * @param own the share that this process uses, or a negative number if that is unknown
      */
     static double pressureOfOthers(double recent, double total, double own) {
-        // This process competes with the others, so they would also use their share of what it takes.
+        // Measure the others against the CPU time that this process leaves them, because its start-up crowds them out.
         return total < 0 || own < 0 || own >= 1 ? recent : Math.min(recent, Math.max(0, total - own) / (1 - own));
     }
 

@@ -253,7 +253,7 @@ final class EtcdBugs {
             Signature.of(LeaseSymptom.RENEWED_WHILE_EXPIRING, Map.of()).seenIn("3.5", "3.6", "3.7"),
             "give leases a TTL that outlasts a stall of the disk, and renew them early");
 
-    /** A crash, whose trigger is withheld. */
+    /** A nil pointer dereference. It has no reproduction, because triggers of server crashes are not published. */
     static final Recognizable PANIC = new Recognizable(
             "etcd-panic",
             Signature.of(CrashSymptom.ETCD_NIL_POINTER, Map.of()).seenIn("3.7"),

@@ -56,7 +56,7 @@ final class EtcdErrors {
         };
     }
 
-    /** Reclassifies the error of a serializable read, which a lagging member may ask for a revision that it lacks. */
+    /** Maps "future revision" to {@link Kind#NOT_FOUND}: a lagging member serves serializable reads from old state. */
     static StoreException ofSerializableRead(StoreException error) {
         return String.valueOf(error.getMessage()).endsWith(FUTURE_REVISION)
                 ? new StoreException(Kind.NOT_FOUND, FUTURE_REVISION, error)
