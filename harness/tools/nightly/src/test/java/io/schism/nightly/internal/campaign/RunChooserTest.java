@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
@@ -177,7 +178,8 @@ class RunChooserTest {
 
     @Test
     void usesTargetedFaultsWithoutFuseButNotAgainstTheMatrix() {
-        List<String> needFuse = List.of("disk:slow-fsync", "power@all", "power@one");
+        List<String> needFuse =
+                List.of("disk:slow-fsync", "disk:slow-db-fsync", "disk:io-error", "power@all", "power@one");
         List<String> others = Scenarios.forCluster(FaultCatalog.standard()).faults().stream()
                 .filter(fault -> !needFuse.contains(fault))
                 .toList();
@@ -187,7 +189,7 @@ class RunChooserTest {
                 WORKLOADS,
                 others,
                 1,
-                Map.of(needFuse.get(0), reason, needFuse.get(1), reason, needFuse.get(2), reason));
+                needFuse.stream().collect(Collectors.toMap(fault -> fault, fault -> reason)));
 
         assertThat(target.apply("no /dev/fuse").allowsTargetedFaults()).isTrue();
         assertThat(target.apply(CampaignTarget.NOT_SELECTED).allowsTargetedFaults())
