@@ -39,7 +39,7 @@ final class FailFast {
     private final RunProgress progress;
     private final Consumer<String> progressLog;
     private final boolean interactive;
-    private volatile boolean announced;
+    private boolean announced;
     private volatile @Nullable Duration stoppedAfter;
     private volatile List<String> violated = List.of();
     private volatile @Nullable Thread reviewer;
@@ -56,7 +56,12 @@ final class FailFast {
         run.events().subscribeDirect(InterimVerdict.Changed.class, event -> onVerdict(event.verdict()));
     }
 
-    private void onVerdict(InterimVerdict verdict) {
+    /** Acts on a violation that preceded the workload, such as one in the first election. Call this once it runs. */
+    void workloadStarted() {
+        progress.verdictSoFar().ifPresent(this::onVerdict);
+    }
+
+    private synchronized void onVerdict(InterimVerdict verdict) {
         violated = verdict.violated();
         if (announced || verdict.violated().isEmpty() || progress.phase() != Phase.RUNNING) {
             return;

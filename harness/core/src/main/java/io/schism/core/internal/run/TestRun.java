@@ -127,6 +127,7 @@ public final class TestRun {
                 failFast.reviewWith(new InterimReview(recording, configuration().system(), baseline));
             }
             progress().enter(Phase.RUNNING);
+            failFast.workloadStarted();
             faults.start().accept(nemesis, new CoverageFeedback(recording.coverage, recording.roles, clients));
             load.runMainPhase(clients, deployment.controls(), failFast::triggered);
             if (run.planning().interactive()) {

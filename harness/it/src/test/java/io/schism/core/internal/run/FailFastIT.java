@@ -63,6 +63,24 @@ class FailFastIT {
     }
 
     @Test
+    void stopsForViolationThatPrecedesTheWorkload() {
+        InterimVerdict violation = new InterimVerdict(List.of("protocol"), List.of(), List.of());
+
+        RunOutcome outcome = run(
+                Duration.ofHours(8),
+                Long.MAX_VALUE,
+                run -> run.events().subscribeDirect(InterimVerdict.Changed.class, event -> {
+                    if (run.progress().phase() == RunProgress.Phase.STARTING
+                            && event.verdict().violated().isEmpty()) {
+                        run.events().publish(new InterimVerdict.Changed(event.time(), violation));
+                    }
+                }));
+
+        assertThat(outcome.result().verdict()).isEqualTo(Verdict.UNKNOWN);
+        assertThat(outcome.record().notes()).anyMatch(note -> note.startsWith("--fail-fast stopped the run"));
+    }
+
+    @Test
     void runsToTheEndWithoutTheBug() throws IOException {
         RunOutcome outcome = run(Duration.ofSeconds(3), Long.MAX_VALUE);
 
