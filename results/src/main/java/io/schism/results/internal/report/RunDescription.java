@@ -46,10 +46,8 @@ final class RunDescription {
         List<String> sentences = new ArrayList<>();
         run.faults().stream()
                 .filter(fault -> fault.begun() != null && !fault.verified())
-                .map(fault -> "Fault " + fault.id() + " (" + fault.name()
-                        + ") was not verified, so it does not count"
-                        + (fault.evidence().isEmpty() ? "." : ": " + fault.evidence() + "."))
-                .forEach(sentences::add);
+                .collect(Collectors.groupingBy(FaultWindow::fault, LinkedHashMap::new, Collectors.toList()))
+                .forEach((family, faults) -> sentences.add(unverified(family, faults)));
         run.faults().stream()
                 .filter(fault -> !fault.problem().isEmpty())
                 .map(fault -> "Fault " + fault.id() + " (" + fault.name() + ") had a problem: " + fault.problem() + ".")
@@ -76,6 +74,17 @@ final class RunDescription {
         // A short summary omits caveats from the end, and already counts the faults that were not verified.
         Collections.rotate(sentences, -faultCaveats);
         return sentences;
+    }
+
+    /** Describes the first unverified fault of a family and counts the others, which scenarios repeat many times. */
+    private static String unverified(String family, List<FaultWindow> faults) {
+        FaultWindow first = faults.get(0);
+        return "Fault " + first.id() + " (" + first.name() + ") was not verified, so it does not count"
+                + (first.evidence().isEmpty() ? "." : ": " + first.evidence() + ".")
+                + (faults.size() == 1
+                        ? ""
+                        : " The same goes for " + Formats.count(faults.size() - 1, "more " + family + " fault")
+                                + "; see faults.jsonl.");
     }
 
     private static String load(RunInfo info, RunMetrics metrics) {

@@ -212,6 +212,22 @@ class ConsoleSummaryTest {
     }
 
     @Test
+    void groupsUnverifiedFaultsByFamily() {
+        FaultWindow unverified = SampleRuns.faults().get(3);
+        RunRecord run = new RunRecord(
+                SampleRuns.info(),
+                History.of(List.of()),
+                List.of(unverified, unverified, unverified),
+                CheckResult.unknown("run", "nothing succeeded"),
+                List.of(),
+                List.of());
+
+        assertThat(ConsoleSummary.of(run, "r", false).replaceAll("\\s+", " "))
+                .containsOnlyOnce("was not verified")
+                .contains("0 bytes held. The same goes for 2 more partition faults; see faults.jsonl.");
+    }
+
+    @Test
     void showsUnexpectedErrorsBoundedAndEscaped() {
         List<String> errors = new ArrayList<>(List.of("given up: no response", "unavailable: connection reset"));
         for (int i = 0; i < 3; i++) {
