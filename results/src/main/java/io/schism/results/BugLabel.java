@@ -48,9 +48,9 @@ public record BugLabel(
 
     /** Returns the label without a reference to the documentation. */
     public String summary() {
-        return (confirmed
-                        ? title() + " " + id + ": " + reason
-                        : "Resembles the " + kind() + " " + id + ", but " + reason + ". Treat it as a new failure")
-                + ".";
+        String sentence = reason.endsWith(".") ? reason : reason + ".";
+        return confirmed
+                ? title() + " " + id + ": " + sentence
+                : "Resembles the " + kind() + " " + id + ", but " + sentence + " Treat it as a new failure.";
     }
 }
