@@ -122,6 +122,30 @@ final class DurabilityRules {
                     member.disk.replaces(entryTerm, ack.index()) ? Circumstance.TRUNCATED : Circumstance.ANY,
                     ack.from() + " acknowledged entry " + ack.index() + " of term " + entryTerm,
                     cite(term.offered.get(ack.from())).cite(sent));
+        } else {
+            member.lastAck = sent;
+        }
+    }
+
+    /** Checks the log that a restarted member has recovered, which its pre-votes describe even if nobody grants them. */
+    void preVote(MemberState member, Traced sent) {
+        RaftMessage request = sent.message();
+        Traced ack = member.lastAck;
+        if (ack != null
+                && incarnationOf(ack) < incarnationOf(sent)
+                && tally.violated(
+                        RaftRule.ACK_SURVIVES_RESTART, logs.mayEndAt(request, ack.message(), Long.MAX_VALUE))) {
+            long index = ack.message().index();
+            tally.report(
+                    RaftRule.ACK_SURVIVES_RESTART,
+                    "%s acknowledged entry %s of term %s before its restart, and its log ended at entry %s of term %s after it"
+                            .formatted(
+                                    request.from(),
+                                    index,
+                                    logs.termAt(ack.message().term(), index),
+                                    request.index(),
+                                    request.logTerm()),
+                    cite(ack).cite(member.powerLoss).cite(member.start).cite(sent));
         }
     }
 

@@ -129,13 +129,7 @@ final class ElectionRules {
         long index = ack.message().index();
         long entryTerm = logs.termAt(earlier.number, index);
         RaftMessage last = campaign.message();
-        boolean upToDate = last.logTerm() > entryTerm || (last.logTerm() == entryTerm && last.index() >= index);
-        // A leader in between may have overwritten the entry.
-        boolean allowed = upToDate
-                || logs.terms.subMap(earlier.number, false, later.number, true).values().stream()
-                        .anyMatch(between ->
-                                between.offered.containsKey(voter) && logs.termAt(between.number, index) != entryTerm);
-        if (tally.violated(RaftRule.ELECTION_RESTRICTION, allowed)) {
+        if (tally.violated(RaftRule.ELECTION_RESTRICTION, logs.mayEndAt(last, ack.message(), later.number))) {
             tally.report(
                     RaftRule.ELECTION_RESTRICTION,
                     "%s acknowledged entry %s of term %s, but voted for %s, whose log ends at entry %s of term %s"

@@ -1,6 +1,7 @@
 package io.schism.checkers.internal.raft;
 
 import io.schism.checkers.raft.RaftEvent.Bootstrapped;
+import io.schism.checkers.raft.RaftMessage;
 import io.schism.checkers.raft.RaftMessage.Change;
 import io.schism.checkers.raft.RaftMessage.LogEntry;
 import java.util.ArrayList;
@@ -109,6 +110,19 @@ final class LeaderLogs {
             term = term.baseTerm < term.number ? terms.get(term.baseTerm) : null;
         }
         return UNKNOWN;
+    }
+
+    /**
+     * Returns whether the log that a vote request describes is at least as up to date as an acknowledged entry, or a
+     * leader of a later term, up to the given one, may have overwritten that entry at the acknowledging member.
+     */
+    boolean mayEndAt(RaftMessage request, RaftMessage ack, long upToTerm) {
+        long entryTerm = termAt(ack.term(), ack.index());
+        return request.logTerm() > entryTerm
+                || (request.logTerm() == entryTerm && request.index() >= ack.index())
+                || terms.subMap(ack.term(), false, upToTerm, true).values().stream()
+                        .anyMatch(later -> later.offered.containsKey(ack.from())
+                                && termAt(later.number, ack.index()) != entryTerm);
     }
 
     void addChange(LogEntry entry, Change change) {

@@ -12,6 +12,9 @@ final class MemberState {
     /** The same, of all incarnations before it. */
     @Nullable Traced termBeforeRestart;
 
+    /** The latest acknowledgement that did not break {@code ack-synced}. */
+    @Nullable Traced lastAck;
+
     long incarnation;
 
     @Nullable Traced start;

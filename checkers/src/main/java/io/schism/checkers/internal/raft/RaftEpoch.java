@@ -84,13 +84,15 @@ final class RaftEpoch {
                 new MemberState.Loss(member.incarnation, logs.terms.isEmpty() ? 0 : logs.terms.lastKey(), highestIndex);
         member.highestTerm = null;
         member.termBeforeRestart = null;
+        member.lastAck = null;
         logs.terms.values().forEach(term -> term.release(name));
     }
 
     private void send(MemberState sender, Traced sent) {
         RaftMessage message = sent.message();
         switch (message.type()) {
-            case PRE_VOTE, PRE_VOTE_RESPONSE -> {}
+            case PRE_VOTE -> durability.preVote(sender, sent);
+            case PRE_VOTE_RESPONSE -> {}
             case READ_INDEX -> reads.request(sent);
             case READ_INDEX_RESPONSE -> reads.respond(sent);
             default -> {

@@ -24,6 +24,8 @@ import java.util.List;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 final class RaftCheckerTest {
     private final RaftScript script = new RaftScript().firstTerm();
@@ -42,6 +44,51 @@ final class RaftCheckerTest {
                 .send(vote("a", "c", 1));
 
         assertThat(script.broken()).containsExactly("ack-survives-restart", "one-vote-per-term");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "2, 2, true", // the truncated log
+        "2, 3, true", // with an entry that it has not acknowledged yet
+        "1, 3, false", // with the suffix that it had truncated
+        "1, 1, false" // without the entry that replaced the suffix
+    })
+    void preVoteShowsTheRecoveredLog(long logTerm, long index, boolean correct) {
+        script.elect("b", "c", 2, 1, 1)
+                .replicate("b", "a", 2, entry(2, 2))
+                .start("a")
+                .send(preVote("a", 3, logTerm, index));
+
+        assertThat(script.broken()).isEqualTo(correct ? List.of() : List.of("ack-survives-restart"));
+    }
+
+    @Test
+    void preVoteMayLackAnEntryThatALaterLeaderOverwrote() {
+        script.pass(append("a", "b", 1, entry(1, 2), entry(1, 3)))
+                .send(ack("b", "a", 1, 3))
+                .elect("c", "a", 2, 1, 1)
+                .pass(append("c", "b", 2, entry(2, 2)))
+                .start("b")
+                .send(preVote("b", 3, 1, 1))
+                .assertClean();
+    }
+
+    @Test
+    void lossOfAnUnsyncedAcknowledgementIsReportedOnce() {
+        script.write("b", 1, "a", 0)
+                .write("b", entry(1, 1))
+                .sync("b")
+                .replicate("a", "b", 1, entry(1, 2))
+                .start("b")
+                .send(preVote("b", 2, 1, 1));
+        assertThat(script.broken()).containsExactly("ack-synced");
+
+        script.send(preVote("b", 2, 0, 0));
+        assertThat(script.broken()).containsExactlyInAnyOrder("ack-synced", "ack-survives-restart");
+    }
+
+    private static RaftMessage preVote(String from, long term, long logTerm, long index) {
+        return RaftMessage.of(MessageType.PRE_VOTE, from, "c", term).at(logTerm, index);
     }
 
     @Test
