@@ -15,6 +15,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
@@ -55,6 +56,8 @@ public final class Nemesis implements AutoCloseable {
     private final CountDownLatch stopping = new CountDownLatch(1);
     /** The signal that ends each active fault that {@link #inject} started, by id. */
     private final Map<Integer, CountDownLatch> releases = new ConcurrentHashMap<>();
+    /** The nodes that have not been healthy since the last scenario. */
+    private final Set<Node> unhealthy = ConcurrentHashMap.newKeySet();
 
     private final List<Thread> threads = new CopyOnWriteArrayList<>();
     private int lastId;
@@ -221,7 +224,8 @@ public final class Nemesis implements AutoCloseable {
 
     /**
      * Waits until each node has been healthy once, there is a leader, and the clients are being served again. A node that
-     * has rejoined Raft gets only as long as a lagging one, because it may take seconds more to accept clients.
+     * has rejoined Raft gets only as long as a lagging one, because it may take seconds more to accept clients. If
+     * that was too short, later scenarios do not wait for it until it has been healthy again.
      */
     private void awaitRecovery(ScenarioScheduler scheduler, long scenarioNanos, ScenarioScheduler.Feedback feedback) {
         long enough = feedback.successes() + SUCCESSES_BETWEEN_SCENARIOS;
@@ -234,15 +238,23 @@ public final class Nemesis implements AutoCloseable {
         }
         Duration caughtUp = scheduler.recoveryDeadline(now(), false);
         // Under load a probe takes as long as a quick scenario, so probe all nodes at once.
-        int firstProbe = threads.size();
+        Set<Node> overdue = Set.copyOf(unhealthy);
         for (Node node : controls.nodes()) {
-            launch(
-                    "nemesis probe " + node,
-                    () -> awaitUnlessStopped(() -> now().compareTo(caughtUp) > 0 || recovered(node)));
+            unhealthy.add(node);
+            launch("nemesis probe " + node, () -> probe(node, caughtUp));
         }
-        awaitUnlessStopped(() -> now().compareTo(caughtUp) > 0 || endedFrom(firstProbe));
+        awaitUnlessStopped(() -> now().compareTo(caughtUp) > 0 || overdue.containsAll(unhealthy));
         Duration latest = Collections.min(List.of(now().plus(SCENARIO_GAP), scheduler.recoveryDeadline(healed, true)));
         awaitUnlessStopped(() -> now().compareTo(latest) > 0 || feedback.successes() >= enough);
+    }
+
+    private void probe(Node node, Duration deadline) {
+        awaitUnlessStopped(() -> {
+            if (recovered(node)) {
+                unhealthy.remove(node);
+            }
+            return !unhealthy.contains(node) || now().compareTo(deadline) > 0;
+        });
     }
 
     private boolean endedFrom(int firstThread) {
