@@ -14,7 +14,9 @@ public interface AdminControl {
         /** Takes a snapshot. */
         SNAPSHOT,
         /** Appends entries that change no data until every node has started a new log segment. */
-        ROLL_LOG;
+        ROLL_LOG,
+        /** Commits a membership change that leaves the members as they are. */
+        RECONFIGURE;
 
         /** Returns the name of the fault variant that runs this action, such as {@code compact}. */
         public String id() {

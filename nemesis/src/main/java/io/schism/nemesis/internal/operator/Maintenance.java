@@ -25,7 +25,7 @@ import java.util.Map;
 import java.util.stream.Collectors;
 
 /**
- * Compacts, defragments or snapshots running nodes.
+ * Runs a maintenance operation, such as a compaction or a snapshot, on running nodes.
  *
  * <h2>Phases</h2>
  * The action runs on one node at a time, and each result is recorded. There is nothing to heal.
@@ -57,13 +57,19 @@ record Maintenance(Action action, List<Node> nodes, AdminControl admin, SharedPr
                         variant(
                                 Action.ROLL_LOG,
                                 "Fills the current log segment with entries that change no data.",
-                                "the number of bytes committed")));
+                                "the number of bytes committed"),
+                        variant(
+                                Action.RECONFIGURE,
+                                "Commits a membership change that leaves the members as they are.",
+                                "the node's response")));
     }
 
     private static FaultVariant variant(Action action, String summary, String evidence) {
         FaultVariant.Builder builder = FaultVariant.of(summary);
         if (action == Action.ROLL_LOG) {
             builder.minIntensity(Intensity.HIGH).onlyOnDemand("it writes a whole log segment on every node");
+        } else if (action == Action.RECONFIGURE) {
+            builder.onlyOnDemand("it tests little unless it overlaps another membership change");
         }
         return builder.verifiedBy(evidence)
                 .instantaneous()

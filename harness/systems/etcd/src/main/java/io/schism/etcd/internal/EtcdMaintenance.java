@@ -1,9 +1,12 @@
 package io.schism.etcd.internal;
 
+import io.etcd.jetcd.api.ClusterGrpc;
 import io.etcd.jetcd.api.CompactionRequest;
 import io.etcd.jetcd.api.DefragmentRequest;
 import io.etcd.jetcd.api.KVGrpc;
 import io.etcd.jetcd.api.MaintenanceGrpc;
+import io.etcd.jetcd.api.Member;
+import io.etcd.jetcd.api.MemberUpdateRequest;
 import io.etcd.jetcd.api.MoveLeaderRequest;
 import io.etcd.jetcd.api.PutRequest;
 import io.etcd.jetcd.api.RangeRequest;
@@ -12,6 +15,7 @@ import io.etcd.jetcd.api.RequestOp;
 import io.etcd.jetcd.api.SnapshotRequest;
 import io.etcd.jetcd.api.StatusResponse;
 import io.etcd.jetcd.api.TxnRequest;
+import io.schism.api.environment.NodeConfig;
 import io.schism.api.internal.admin.OperatorClient;
 import io.schism.grpc.internal.PinnedChannel;
 import io.schism.nemesis.FaultException;
@@ -40,12 +44,12 @@ final class EtcdMaintenance implements AdminControl {
 
     private final OperatorClient<PinnedChannel> operator;
 
-    /** etcd abandons a transfer after one election timeout, but its call then waits until the deadline. */
-    private final Duration transferTimeout;
+    /** etcd silently abandons a slow transfer or an overlapping membership change, so its call waits until the deadline. */
+    private final Duration abandonTimeout;
 
     EtcdMaintenance(OperatorClient<PinnedChannel> operator, Duration electionTimeout) {
         this.operator = operator;
-        this.transferTimeout = electionTimeout.multipliedBy(3).plusSeconds(1);
+        this.abandonTimeout = electionTimeout.multipliedBy(3).plusSeconds(1);
     }
 
     @Override
@@ -60,6 +64,8 @@ final class EtcdMaintenance implements AdminControl {
             case DEFRAGMENT -> operator.call(node, action.id(), DEFRAGMENT_TIMEOUT, channel -> defragment(channel));
             case SNAPSHOT -> operator.call(node, action.id(), channel -> snapshot(channel));
             case ROLL_LOG -> operator.call(node, action.id(), channel -> fillSegment(channel));
+            case RECONFIGURE ->
+                operator.call(node, action.id(), abandonTimeout, channel -> reconfigure(operator.site(node), channel));
         };
     }
 
@@ -134,6 +140,19 @@ final class EtcdMaintenance implements AdminControl {
         return String.format(Locale.ROOT, "committed %,d bytes", SEGMENT_BYTES);
     }
 
+    /** Sets the member's peer URLs to their current value, which the strict reconfiguration check always allows. */
+    private static String reconfigure(NodeConfig site, PinnedChannel channel) {
+        Member member = EtcdMembers.findByPeerUrl(site, StoreException.beforeWrite(() -> EtcdMembers.list(channel)))
+                .orElseThrow(() -> new FaultException(site.node() + " is not a member"));
+        var unused = channel.call(
+                ClusterGrpc.getMemberUpdateMethod(),
+                MemberUpdateRequest.newBuilder()
+                        .setID(member.getID())
+                        .addAllPeerURLs(member.getPeerURLsList())
+                        .build());
+        return "updated its peer URLs";
+    }
+
     private static String snapshot(PinnedChannel channel) {
         long revision = StoreException.beforeWrite(() -> EtcdMembers.status(channel))
                 .getHeader()
@@ -165,7 +184,7 @@ final class EtcdMaintenance implements AdminControl {
         var unused = operator.call(
                 leader,
                 "transfer leadership to " + to,
-                transferTimeout,
+                abandonTimeout,
                 channel -> channel.call(
                         MaintenanceGrpc.getMoveLeaderMethod(),
                         MoveLeaderRequest.newBuilder()

@@ -29,6 +29,7 @@ class EtcdOperatorIT extends OperatorContract {
     protected String expectedResultPattern(Action action) {
         return switch (action) {
             case COMPACT -> "(was already )?compacted (up to|beyond) revision \\d+.*";
+            case RECONFIGURE -> "updated its peer URLs";
             case ROLL_LOG -> "committed [\\d,]+ bytes";
             case DEFRAGMENT -> "defragmented from [\\d,]+ to [\\d,]+ bytes";
             case SNAPSHOT -> "streamed a snapshot of [\\d,]+ bytes at revision [\\d,]+";

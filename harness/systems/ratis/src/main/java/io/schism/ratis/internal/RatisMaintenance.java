@@ -32,6 +32,7 @@ final class RatisMaintenance implements AdminControl {
                 Optional.of("ratis has no database file to defragment; use maintenance:snapshot or another system");
             case ROLL_LOG ->
                 Optional.of("ratis rolls its log often by itself; lower --set snapshot-threshold for smaller segments");
+            case RECONFIGURE -> Optional.of("ratis ignores a configuration that changes nothing; use membership");
             case SNAPSHOT -> Optional.empty();
         };
     }
