@@ -186,11 +186,6 @@
       </dependency>
       <dependency>
         <groupId>io.schism</groupId>
-        <artifactId>schism-kubernetes</artifactId>
-        <version>${project.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>io.schism</groupId>
         <artifactId>schism-etcd</artifactId>
         <version>${project.version}</version>
       </dependency>

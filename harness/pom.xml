@@ -26,7 +26,6 @@
     <module>systems/ratis</module>
     <module>systems/jetcd</module>
     <module>systems/jetcd-latest</module>
-    <module>systems/kubernetes</module>
     <module>systems/etcd</module>
     <module>systems/maelstrom</module>
     <module>core</module>

@@ -45,10 +45,6 @@
       <artifactId>schism-grpc</artifactId>
     </dependency>
     <dependency>
-      <groupId>io.schism</groupId>
-      <artifactId>schism-kubernetes</artifactId>
-    </dependency>
-    <dependency>
       <!-- Only orders the build. At run time, an isolated class loader reads jetcd from its target directory. -->
       <groupId>io.schism</groupId>
       <artifactId>schism-jetcd</artifactId>

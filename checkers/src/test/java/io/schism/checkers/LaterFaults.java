@@ -14,7 +14,7 @@ import java.util.stream.Stream;
 /** Asserts that a fault that begins after a violation never removes it. */
 public final class LaterFaults {
     private static final List<String> FAMILIES = List.of("""
-            partition flap packet reset kill terminate pause freeze restart cpu-throttle memory wipe api-server clock
+            partition flap packet reset kill terminate pause freeze restart cpu-throttle memory wipe clock
             disk corrupt-file power membership leadership maintenance upgrade restore stall aborted
             """.split("\\s+"));
 

@@ -46,9 +46,6 @@ public record Control<P>(String description, Class<P> port) {
     /** Restores nodes from a snapshot. */
     public static final Control<SnapshotControl> SNAPSHOTS = new Control<>("snapshot restore", SnapshotControl.class);
 
-    /** Kills and pauses API servers. */
-    public static final Control<ApiServerControl> API_SERVERS = new Control<>("API servers", ApiServerControl.class);
-
     /** Names the services beside the nodes. */
     public static final Control<ClusterView.Services> SERVICES =
             new Control<>("other services", ClusterView.Services.class);

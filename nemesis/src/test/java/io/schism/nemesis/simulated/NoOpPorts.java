@@ -3,7 +3,6 @@ package io.schism.nemesis.simulated;
 import io.schism.nemesis.FaultException;
 import io.schism.nemesis.control.AdminControl;
 import io.schism.nemesis.control.AdminControl.Action;
-import io.schism.nemesis.control.ApiServerControl;
 import io.schism.nemesis.control.ClockControl;
 import io.schism.nemesis.control.ClockControl.Skew;
 import io.schism.nemesis.control.ClusterView;
@@ -59,7 +58,6 @@ public final class NoOpPorts {
                 .add(UpgradeControl.class, new Upgrades())
                 .add(SnapshotControl.class, new Snapshots())
                 .add(ClusterView.Services.class, new ClusterView.Services(List.of(SimulatedCluster.DATABASE)))
-                .add(ApiServerControl.class, new SimulatedApiServers(false))
                 .build();
     }
 

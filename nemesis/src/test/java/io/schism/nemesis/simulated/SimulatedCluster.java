@@ -1,7 +1,6 @@
 package io.schism.nemesis.simulated;
 
 import io.schism.nemesis.control.AdminControl;
-import io.schism.nemesis.control.ApiServerControl;
 import io.schism.nemesis.control.ClockControl;
 import io.schism.nemesis.control.ClusterView;
 import io.schism.nemesis.control.Control;
@@ -35,7 +34,6 @@ public final class SimulatedCluster implements ClusterView {
     private final SimulatedNetwork network;
     private final SimulatedFreezer freezer = new SimulatedFreezer();
     private final SimulatedClocks clocks = new SimulatedClocks();
-    private final SimulatedApiServers apiServers = new SimulatedApiServers(true);
     private final SimulatedMessages messages = new SimulatedMessages();
     private final SimulatedResources resources;
     private final SimulatedDisks disks;
@@ -134,8 +132,7 @@ public final class SimulatedCluster implements ClusterView {
                 .add(AdminControl.class, operator)
                 .add(UpgradeControl.class, operator)
                 .add(SnapshotControl.class, operator)
-                .add(ClusterView.Services.class, new ClusterView.Services(List.of(DATABASE)))
-                .add(ApiServerControl.class, apiServers);
+                .add(ClusterView.Services.class, new ClusterView.Services(List.of(DATABASE)));
     }
 
     /** Returns the controls in {@code required}, plus the process and network controls. */
@@ -156,7 +153,6 @@ public final class SimulatedCluster implements ClusterView {
                 && clocks.noneSkewed()
                 && resources.free()
                 && disks.healthy()
-                && apiServers.nonePaused()
                 && operator.hasInitialMembers()
                 && nodes.stream().allMatch(node -> runs(node) && !freezer.frozen(node));
     }

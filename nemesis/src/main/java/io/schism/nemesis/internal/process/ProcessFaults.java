@@ -20,8 +20,7 @@ public final class ProcessFaults {
                 RestartProcess.family(),
                 ThrottleCpu.family(),
                 ExhaustMemory.family(),
-                WipeNode.family(),
-                StopApiServer.family());
+                WipeNode.family());
     }
 
     /** Returns a fault that kills a process and later restarts it. */

@@ -62,8 +62,7 @@ public final class MixWorkload implements SessionWorkload {
                                 + " kept alive. Each node has the watch that feeds a watch cache: it requires a leader"
                                 + " and requests progress. etcd before 3.4.25 and 3.5.8 reports progress too early"
                                 + " (etcd-io/etcd#15220), so it gets no such requests unless you pass"
-                                + " `--set known-bugs=15220`. With `--set api-server=PATH`, the requests go to real API"
-                                + " servers, and their responses are compared with etcd's own events",
+                                + " `--set known-bugs=15220`",
                         "stale lists, missed or duplicate events, premature progress notifications, lost updates, and objects created twice",
                         "objects that outlive their lease by a few seconds",
                         "lease keep-alives, single-object reads"));

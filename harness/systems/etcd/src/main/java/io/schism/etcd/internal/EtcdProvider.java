@@ -54,13 +54,6 @@ public final class EtcdProvider
     /** The port that IANA has assigned to etcd's clients. */
     static final int CLIENT_PORT = 2379;
 
-    private static final String API_SERVER = "kube-apiserver";
-    /**
-     * The oldest etcd for Kubernetes API servers. Earlier versions do not handle {@code RequestWatchProgress} as API
-     * servers require.
-     */
-    private static final EtcdVersion FIRST_FOR_API_SERVERS = new EtcdVersion(3, 5, "3.5.13");
-
     @Override
     public LogLine parseLine(String line) {
         return EtcdLogs.parse(line);
@@ -164,30 +157,6 @@ public final class EtcdProvider
                 | downgrade by the `upgrade` fault | no | no | to 3.5 | to 3.6 |
                 | snapshot file targeted by the `corrupt-file` fault | `*.snap` (membership) | `*.snap` | `*.snap` | `db` (data without checksums: a corrupted member may return wrong results) |
                 | tested with | 3.4.23 | 3.5.16, 3.5.36 | 3.6.17 | 3.7.4 |
-
-                ### Testing with real Kubernetes API servers
-
-                `--workload kubernetes` imitates the requests of an API server. With `--set api-server=PATH`, a real API server runs
-                in front of each member, and clients create, update, delete, list and watch service accounts through it. An object's
-                `resourceVersion` is its etcd revision, so the same checkers apply.
-
-                Download the binary from a Kubernetes release. It needs neither root nor any other Kubernetes component:
-
-                ```
-                curl -LO https://dl.k8s.io/release/v1.37.3/bin/linux/amd64/kube-apiserver && chmod +x kube-apiserver
-                ./schism test --system etcd --binary 3.7 --nodes 3 --workload kubernetes --set api-server=./kube-apiserver
-                ```
-
-                - etcd must be 3.5.13 or later, without TLS.
-                - API servers run on the local machine. Each needs about 300 MB of memory and ten seconds to start, and logs to
-                  `nodes/NODE/api-server.log` in the run directory.
-                - `--faults api-server` kills and pauses API servers; all other faults target members and their links.
-                  `partition:client-node` partitions an API server from its member. Members added during a run have no API server.
-                - API servers serve many lists from their caches and retry some requests. This can hide an etcd bug that
-                  the workload finds without them, so test both ways.
-                - Objects with leases are not tested.
-                - Tested with kube-apiserver 1.34.3, one 30 s run per case: valid under partitions, killed and paused API servers, targeted
-                  faults and an upgrade from 3.6 to 3.7; invalid, as expected, under `restore` and `restore:ahead`.
                 """.formatted(EtcdRelease.OFFICIAL_IMAGE);
     }
 
@@ -199,9 +168,6 @@ public final class EtcdProvider
                     "--set prefix applies only to a running cluster; add --endpoints or omit it");
         }
         EtcdRelease release = EtcdRelease.of(options);
-        if (!settings.get(EtcdSettings.API_SERVER).isEmpty()) {
-            checkForApiServers(options.workload(), release.version());
-        }
         if (settings.get(EtcdSettings.PROXY) == EtcdSettings.Proxy.GRPC
                 && release.image().isPresent()) {
             throw new IllegalArgumentException("--set proxy=grpc runs etcd on this machine, so it cannot use the image "
@@ -224,28 +190,6 @@ public final class EtcdProvider
     @Override
     public Database attach(SystemOptions options, List<Endpoint> endpoints, double rate) {
         return ExternalEtcd.attach(options, endpoints, rate, System.getenv());
-    }
-
-    private static void checkForApiServers(String workload, EtcdVersion version) {
-        if (!Set.of("", "kubernetes").contains(workload)) {
-            throw new IllegalArgumentException("--set api-server requires --workload kubernetes, not " + workload
-                    + "; change the workload or remove the setting");
-        }
-        if (version.compareTo(FIRST_FOR_API_SERVERS) < 0) {
-            throw new IllegalArgumentException("--set api-server needs etcd " + FIRST_FOR_API_SERVERS.text()
-                    + " or later, not " + version.text() + "; select another version with --binary");
-        }
-    }
-
-    /**
-     * Returns a longer timeout if clients go through Kubernetes API servers, which wait up to three seconds for their
-     * watch cache before they query etcd.
-     */
-    @Override
-    public Duration defaultCallTimeout(Workload workload, Map<String, String> settings) {
-        return settings.getOrDefault(EtcdSettings.API_SERVER.name(), "").isEmpty()
-                ? workload.defaultCallTimeout()
-                : Duration.ofSeconds(5);
     }
 
     /** Uses three members to test a client library, so that a fault of one member hits more of its connections. */
@@ -293,10 +237,9 @@ public final class EtcdProvider
 
     @Override
     public List<DoctorCheck> doctorChecks() {
-        List<DoctorCheck> findings = new ArrayList<>();
         EtcdReleases releases = EtcdReleases.ofThisMachine();
         List<String> versions = releases.versions();
-        findings.add(new DoctorCheck(
+        return List.of(new DoctorCheck(
                 "upgrades",
                 !versions.isEmpty(),
                 versions.isEmpty()
@@ -304,15 +247,6 @@ public final class EtcdProvider
                                 + EtcdReleases.installHint("3.7")
                         : "to and from etcd " + String.join(", ", versions) + "; "
                                 + EtcdReleases.fetchCommand("VERSION") + " installs more"));
-        Optional<Path> apiServer = SearchPath.find(API_SERVER);
-        findings.add(new DoctorCheck(
-                "api-server",
-                apiServer.isPresent(),
-                apiServer
-                        .map(path -> path + "; use it with --workload kubernetes --set api-server=" + API_SERVER)
-                        .orElse("no " + API_SERVER
-                                + " on the PATH; the workload kubernetes sends the same requests without it")));
-        return findings;
     }
 
     @Override

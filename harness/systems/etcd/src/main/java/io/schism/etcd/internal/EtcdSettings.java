@@ -85,10 +85,6 @@ final class EtcdSettings {
             "",
             "Extra flags for every member: `--set flag=\"--max-wals=3 --snapshot-catchup-entries=10\"`. Flags that were experimental"
                     + " before 3.6 are translated to each version's spelling.");
-    static final Parameter<String> API_SERVER = Parameter.text(
-            "api-server",
-            "",
-            "Path of a `kube-apiserver` binary for the `kubernetes` workload. One API server runs in front of each member, and clients connect to the API servers.");
     static final Parameter<Proxy> PROXY = Parameter.choice(
             "proxy",
             Proxy.NONE,
@@ -115,7 +111,6 @@ final class EtcdSettings {
             FEATURE_GATES,
             VERIFY,
             FLAG,
-            API_SERVER,
             PROXY,
             PREFIX);
 
@@ -138,13 +133,12 @@ final class EtcdSettings {
     /** Returns whether Schism's own client connects to the members directly. */
     static boolean clientsUseMembers(Settings settings) {
         return settings.get(CLIENT) == Client.PINNED
-                && settings.get(PROXY) == Proxy.NONE
-                && settings.get(API_SERVER).isEmpty();
+                && settings.get(PROXY) == Proxy.NONE;
     }
 
     /** Returns whether the user's settings leave it to Schism how clients reach the members and authenticate. */
     static boolean allowsAuth(Map<String, String> explicit) {
-        return Stream.of(CLIENT, PROXY, API_SERVER, TLS, FLAG)
+        return Stream.of(CLIENT, PROXY, TLS, FLAG)
                 .map(Parameter::name)
                 .noneMatch(explicit::containsKey);
     }
@@ -210,20 +204,15 @@ final class EtcdSettings {
                     + " supports only linearizable reads without TLS; remove --set read and --set tls, or use client="
                     + Client.PINNED);
         }
-        if (!settings.get(API_SERVER).isEmpty() && (settings.get(CLIENT) != Client.PINNED || !defaultReadAndTls)) {
-            throw new IllegalArgumentException(
-                    "--set api-server cannot be combined with --set read, tls or client; remove those settings");
-        }
         if (settings.get(PROXY) == Proxy.GRPC
                 && (settings.get(TLS) != Tls.NONE
-                        || settings.get(CLIENT) != Client.PINNED
-                        || !settings.get(API_SERVER).isEmpty())) {
+                        || settings.get(CLIENT) != Client.PINNED)) {
             throw new IllegalArgumentException(
-                    "--set proxy=grpc cannot be combined with --set tls, client or api-server; remove those settings");
+                    "--set proxy=grpc cannot be combined with --set tls or client; remove those settings");
         }
         if (settings.get(AUTH) && !clientsUseMembers(settings)) {
             throw new IllegalArgumentException(
-                    "--set auth=on cannot be combined with --set client, proxy or api-server; remove those settings");
+                    "--set auth=on cannot be combined with --set client or proxy; remove those settings");
         }
         var unused = EtcdFeature.parse(settings.get(FEATURE_GATES));
         return settings;

@@ -15,7 +15,6 @@ import io.schism.api.system.DataFiles;
 import io.schism.api.system.DataLayout;
 import io.schism.api.system.Database;
 import io.schism.api.system.ElectionTimeout;
-import io.schism.api.system.FaultControls;
 import io.schism.api.system.Leadership;
 import io.schism.api.system.Lifecycle;
 import io.schism.api.system.LogPatterns;
@@ -36,10 +35,7 @@ import io.schism.etcd.internal.EtcdSettings.Read;
 import io.schism.etcd.internal.EtcdSettings.Tls;
 import io.schism.etcd.internal.raft.EtcdDecoder;
 import io.schism.grpc.internal.PinnedChannel;
-import io.schism.kubernetes.internal.ApiServerProcesses;
-import io.schism.kubernetes.internal.ApiServers;
 import io.schism.nemesis.control.AdminControl;
-import io.schism.nemesis.control.ApiServerControl;
 import io.schism.nemesis.control.MembershipControl;
 import io.schism.nemesis.control.Node;
 import io.schism.nemesis.control.ProcessExit;
@@ -99,8 +95,7 @@ final class EtcdSystem
                 Administration,
                 Snapshots,
                 Upgrades,
-                RaftProtocol,
-                FaultControls {
+                RaftProtocol {
     /** What Schism's own client offers with every version. */
     static final Set<Class<?>> CAPABILITIES = Set.of(
             KeyValue.class,
@@ -137,12 +132,8 @@ final class EtcdSystem
 
     private final Optional<GrpcProxies> proxies;
 
-    /** The {@code kube-apiserver} binary, if Kubernetes API servers run in front of the members. */
-    private final Optional<Path> apiServer;
-    /** The directory for the logs of the proxies and Kubernetes API servers, set by {@link #prepare}. */
+    /** The directory for the logs of the proxies, set by {@link #prepare}. */
     private volatile Path logs = Path.of("nodes");
-
-    private @Nullable ApiServers apiServers;
 
     private volatile boolean configuredByUser;
 
@@ -166,9 +157,6 @@ final class EtcdSystem
                 .filter(client -> client != Client.PINNED)
                 .map(ReleasedJetcd::new);
         this.roster = new EtcdRoster(release);
-        this.apiServer = Optional.of(settings.get(EtcdSettings.API_SERVER))
-                .filter(program -> !program.isEmpty())
-                .map(ApiServers::find);
         this.checkedIssues = EtcdIssue.checkedIssues(release.version(), settings.get(EtcdSettings.KNOWN_BUGS));
         Optional<EtcdVersion> other = versionsChange
                 ? EtcdUpgrades.target(release, settings.get(EtcdSettings.UPGRADE_TO))
@@ -207,7 +195,6 @@ final class EtcdSystem
                 release.image().orElse(release.program()));
         description.putAll(settings.all());
         description.remove(EtcdSettings.PREFIX.name());
-        apiServer.ifPresent(program -> description.put("api-server", ApiServers.version(program)));
         jetcd.ifPresent(client -> description.put("jetcd", client.version()));
         description.put("pre-vote", EtcdFlags.preVote(release.version(), settings) ? "on" : "off");
         if (configuredByUser) {
@@ -352,43 +339,12 @@ final class EtcdSystem
         return operator(environment)
                         .query(node, deadline, EtcdMembers::revision)
                         .isPresent()
-                && proxies.map(all -> all.ready(context, logs)).orElse(true)
-                && apiServer
-                        .map(program -> apiServers(program, environment).ready(node, deadline))
-                        .orElse(true);
-    }
-
-    /**
-     * Returns the Kubernetes API servers, starting them on first use. First called after an etcd member has responded,
-     * because an API server exits if etcd is unavailable.
-     */
-    private synchronized ApiServers apiServers(Path program, Environment environment) {
-        if (apiServers == null) {
-            apiServers = new ApiServers(program, environment, logs, apiServerFlags());
-        }
-        return apiServers;
-    }
-
-    private synchronized Optional<ApiServers> startedApiServers() {
-        return Optional.ofNullable(apiServers);
+                && proxies.map(all -> all.ready(context, logs)).orElse(true);
     }
 
     @Override
-    public void addControls(Environment environment, Controls.Builder controls) {
-        controls.add(ApiServerControl.class, new ApiServerProcesses(apiServer.isPresent(), this::startedApiServers));
-    }
-
-    /**
-     * Returns the extra flags for the Kubernetes API servers. Unless the run avoids {@link EtcdIssue#COMPACTION}, they
-     * compact etcd every 5 s, because the default of five minutes is longer than a run.
-     */
-    private List<String> apiServerFlags() {
-        return checkedIssues.contains(EtcdIssue.COMPACTION) ? List.of("--etcd-compaction-interval=5s") : List.of();
-    }
-
-    @Override
-    public synchronized Optional<String> fatalError(Node node) {
-        return apiServers == null ? proxies.flatMap(all -> all.fatalError(node)) : apiServers.fatalError(node);
+    public Optional<String> fatalError(Node node) {
+        return proxies.flatMap(all -> all.fatalError(node));
     }
 
     @Override
@@ -397,11 +353,8 @@ final class EtcdSystem
     }
 
     @Override
-    public synchronized List<Checker> finish() {
+    public List<Checker> finish() {
         proxies.ifPresent(GrpcProxies::close);
-        if (apiServers != null) {
-            apiServers.close();
-        }
         return List.of();
     }
 
@@ -465,9 +418,6 @@ final class EtcdSystem
 
     @Override
     public Set<Feature> storeFeatures() {
-        if (apiServer.isPresent()) {
-            return Set.of(Feature.PROGRESS); // API servers work around old etcd versions and compact on their own
-        }
         Set<Feature> features = EnumSet.allOf(Feature.class);
         for (EtcdIssue issue : EtcdIssue.values()) {
             issue.extra().filter(feature -> !checkedIssues.contains(issue)).ifPresent(features::remove);
@@ -480,9 +430,6 @@ final class EtcdSystem
 
     @Override
     public Set<Class<?>> capabilities() {
-        if (apiServer.isPresent()) {
-            return ApiServers.CAPABILITIES;
-        }
         if (jetcd.isPresent()) {
             return Set.of(KeyValue.class, Transactions.class, ClientLibrary.class);
         }
@@ -496,9 +443,6 @@ final class EtcdSystem
 
     @Override
     public List<Guarantee> probe(ClientContext context) {
-        if (apiServer.isPresent()) {
-            return List.of();
-        }
         try (PinnedChannel channel = channel(clientAddress(context), context.timeout())) {
             missing = OptionalApi.missing(partsToProbe(context.workload().orElse("")), channel, "probe");
         }
@@ -528,19 +472,12 @@ final class EtcdSystem
 
     @Override
     public Optional<String> capabilitiesLimitedBy(List<Class<?>> missing) {
-        return apiServer
-                .map(any -> "--set api-server")
-                .or(() -> jetcd.map(any -> "--set client=" + settings.get(EtcdSettings.CLIENT)));
+        return jetcd.map(any -> "--set client=" + settings.get(EtcdSettings.CLIENT));
     }
 
     /** Connects a workload through the client that the settings select. The harness always probes members directly. */
     @Override
     public Session connect(ClientContext context) {
-        Environment environment = context.environment();
-        if (context.workload().isPresent() && apiServer.isPresent()) {
-            return apiServers(apiServer.get(), environment)
-                    .session(context.node(), context.timeout(), pinnedSession(context));
-        }
         return context.workload().isPresent() && jetcd.isPresent()
                 ? jetcd.get().connect(context)
                 : pinnedSession(context);
