@@ -46,7 +46,6 @@ public final class Shrink {
 
     private static final String UNFINISHED =
             "\nThe search did not finish, so a smaller run may exist. Run schism shrink to resume it.\n";
-    private static final String CONTROL_HINT = "Use --control KEY=VALUE to name a setting that avoids the bug.";
     /** The maximum number of runs used to estimate the initial failure rate. */
     private static final int INITIAL_TRIALS = 6;
     /** The maximum number of runs that test whether the faults active during the violation suffice to reproduce it. */
@@ -323,43 +322,6 @@ public final class Shrink {
                 shorten(shorter);
             }
         }
-    }
-
-    /**
-     * Formats the smallest run as a known bug, after checking that a control run with other settings passes. Call this
-     * after {@link #run}.
-     *
-     * @param controlSettings the settings of the control run; empty for the system's defaults
-     * @return the entry and the path of its plan, or the reason why there is no entry
-     */
-    public String asBug(String name, Map<String, String> controlSettings) {
-        Setup control = smallest.withSettings(controlSettings);
-        if (control.settings().equals(smallest.settings())) {
-            return "No known-bug entry: the control run would have the same settings as the failing run. "
-                    + CONTROL_HINT;
-        }
-        try {
-            // Require enough passing control runs that, if the control setup failed as often as the shrunk run, they
-            // would all pass with a probability of at most 5%.
-            long requiredRuns = Math.round(
-                    Math.ceil(Math.log(FailureCheck.FALSE_ACCEPT_RATE) / Math.log(1 - check.rate(smallest))));
-            for (long i = 0; i < requiredRuns; i++) {
-                // An unknown verdict does not count as a pass.
-                if (check.runTrial(control, () -> attempt(control).verdict() != Verdict.VALID)) {
-                    return "No known-bug entry: the control run with "
-                            + (controlSettings.isEmpty() ? "default settings" : settings(controlSettings))
-                            + " did not pass. " + CONTROL_HINT;
-                }
-            }
-        } catch (BudgetExhaustedException e) {
-            return "No known-bug entry: the time budget ran out before enough control runs had passed. "
-                    + "Retry with a longer --budget.";
-        }
-        AtomicFile.write(directory.resolve(name + ".jsonl"), smallest.plan());
-        return "The control passed in " + Formats.count(check.count(control).runs(), "run")
-                + ". Add this entry to the known bugs, with "
-                + directory.resolve(name + ".jsonl") + " as a built-in plan:\n\n"
-                + new KnownBugSnippet(name, smallest, control, check.count(smallest)).toJava(plugins);
     }
 
     /** Stops the current run and the search. */

@@ -38,18 +38,6 @@ public final class ShrinkCommand extends Subcommand {
     @Option(names = "--budget", paramLabel = "TIME", description = "Time limit for the search (default: 30m).")
     private Duration budget = Duration.ofMinutes(30);
 
-    @Option(
-            names = "--as-bug",
-            paramLabel = "NAME",
-            description = "Also print the result as Java source for a known bug with this name.")
-    private @Nullable String bug;
-
-    @Option(
-            names = "--control",
-            paramLabel = "KEY=VALUE",
-            description = "With --as-bug: a setting for the control run, which must pass (default: none).")
-    private Map<String, String> controlSettings = new LinkedHashMap<>();
-
     @Option(names = "--no-fail-fast", description = "Let each run continue after its first violation.")
     private boolean noFailFast;
 
@@ -60,9 +48,6 @@ public final class ShrinkCommand extends Subcommand {
     @Override
     public Integer call() {
         PrintWriter out = out();
-        if (bug != null && !bug.matches("[a-z][a-z0-9-]*")) {
-            throw new UsageException("--as-bug (" + bug + ") must consist of lowercase letters, digits and dashes");
-        }
         Shrink shrink = shrink(out);
         shrink.failFast(!noFailFast);
         try (Interrupts interrupts = Interrupts.handledBy(shrink::stop)) {
@@ -73,10 +58,6 @@ public final class ShrinkCommand extends Subcommand {
                                     shrink.interrupted()
                                             ? "the search ended before the run failed again; run the same command to resume it"
                                             : "the run did not fail again, so it cannot be shrunk; try a longer run, or another run with the same failure"));
-            String name = bug;
-            if (steps.isPresent() && name != null) {
-                out.println(shrink.asBug(name, controlSettings));
-            }
             out.flush();
             return (steps.isPresent() && !shrink.stopped() ? ExitCode.VALID : ExitCode.UNKNOWN).number();
         }

@@ -75,7 +75,7 @@ class ShrinkTest {
     }
 
     @Test
-    void reducesToRequiredFaultAndFormatsKnownBug() throws IOException {
+    void reducesToRequiredFault() throws IOException {
         Shrink shrink = new Shrink(
                 Plugins.installed(),
                 List.of("sh", directory.resolve("schism").toString()),
@@ -92,14 +92,6 @@ class ShrinkTest {
                         "--plan")
                 .doesNotContain("4. ");
         assertThat(run.resolve("shrunk/plan.jsonl")).content().hasLineCount(1).contains("partition");
-
-        assertThat(shrink.asBug("weak-reads", Map.of()))
-                .contains(
-                        "entry(\"weak-reads\", \"ratis\", \"partition@one\")",
-                        ".reproduction(\"--system ratis",
-                        "read=default")
-                .contains(".control(\"--system ratis");
-        assertThat(shrink.asBug("weak-reads", Map.of("read", "default"))).startsWith("No known-bug entry");
     }
 
     @Test
