@@ -9,7 +9,7 @@
     <relativePath>../..</relativePath>
   </parent>
   <artifactId>schism-linux</artifactId>
-  <description>The Linux mechanisms behind clock, disk, network and cgroup faults, shared by all environments.</description>
+  <description>The Linux mechanisms behind clock, disk, network and CPU faults, shared by all environments.</description>
 
   <dependencies>
     <dependency>

@@ -28,7 +28,7 @@ import picocli.CommandLine.Option;
         name = "clean",
         description = {
             "Clean up after killed runs: remove their containers, networks, volumes, node data and temporary files.",
-            "Also removes leftover processes, control groups and mounts of local runs. Histories, verdicts and reports"
+            "Also removes leftover mounts of local runs. Histories, verdicts and reports"
                     + " are kept. Do not use it while another run is in progress."
         },
         footer = {

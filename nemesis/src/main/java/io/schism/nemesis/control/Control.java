@@ -18,13 +18,15 @@ public record Control<P>(String description, Class<P> port) {
     public static final Control<MessageControl> MESSAGES = new Control<>("decoded Raft messages", MessageControl.class);
 
     /** Freezes nodes. */
-    public static final Control<FreezeControl> FREEZER = new Control<>("the cgroup freezer", FreezeControl.class);
+    public static final Control<FreezeControl> FREEZER =
+            new Control<>("the cgroup freezer of a container", FreezeControl.class);
 
     /** Limits CPU time. */
     public static final Control<CpuControl> CPU = new Control<>("CPU limits", CpuControl.class);
 
     /** Limits memory. */
-    public static final Control<MemoryControl> MEMORY = new Control<>("memory limits", MemoryControl.class);
+    public static final Control<MemoryControl> MEMORY =
+            new Control<>("the memory limit of a container", MemoryControl.class);
 
     /** Skews clocks. */
     public static final Control<ClockControl> CLOCKS = new Control<>("clock control", ClockControl.class);

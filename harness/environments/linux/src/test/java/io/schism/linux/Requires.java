@@ -2,7 +2,6 @@ package io.schism.linux;
 
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import io.schism.linux.internal.cgroup.ControlGroups;
 import io.schism.linux.internal.disk.NodeDisks;
 import io.schism.nemesis.control.Node;
 import io.schism.platform.internal.DirectoryTree;
@@ -10,7 +9,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 
 /** JUnit assumptions about the host. A test whose requirement is not met is skipped with a one-line reason. */
@@ -20,13 +18,6 @@ public final class Requires {
     /** Requires etcd on the PATH. */
     public static void etcd() {
         program("etcd", "etcd-server");
-    }
-
-    /** Requires permission to create cgroups, with every controller that faults on local nodes use. */
-    public static void controlGroups() {
-        Map<String, List<String>> unsupportedReasons =
-                ControlGroups.ofThisMachine("needs").unsupportedReasons();
-        assumeTrue(unsupportedReasons.isEmpty(), () -> "needs cgroups: " + unsupportedReasons);
     }
 
     /** Requires permission to mount FUSE file systems. */

@@ -102,7 +102,7 @@ abstract class ContainerEnvironment implements Environment, ContainerProcesses.O
                 setup.monotonicUnsupportedReason());
         this.freezeControl = processes.freezer(noCgroups);
         this.limits = new ContainerLimits(client, this::sidecar, noCgroups);
-        this.cpu = new CpuLimits(limits::quotas);
+        this.cpu = new CpuLimits(limits.quotas());
         this.network = new ContainerNetwork(nodes, this::sidecar, !setup.foreign(), LocalImages.shaper(), executor);
     }
 

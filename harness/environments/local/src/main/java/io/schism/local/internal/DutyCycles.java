@@ -18,7 +18,7 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Throttles CPU with SIGSTOP and SIGCONT, which needs neither cgroups nor privileges. The process runs for 5 ms and is
+ * Throttles CPU with SIGSTOP and SIGCONT, which needs no privileges. The process runs for 5 ms and is
  * then stopped long enough to stay within its share even if all its threads run in parallel. The pauses are longer than
  * with a kernel quota, but look the same to clients. Thread-safe.
  */

@@ -10,7 +10,6 @@ import io.schism.api.environment.Provisioning;
 import io.schism.api.internal.tap.Tappable;
 import io.schism.api.system.DataLayout;
 import io.schism.api.system.NodeRequirements;
-import io.schism.linux.internal.cgroup.ControlGroups;
 import io.schism.linux.internal.clock.LocalProcess;
 import io.schism.linux.internal.clock.VdsoClocks;
 import io.schism.linux.internal.clock.VdsoProbe;
@@ -19,12 +18,9 @@ import io.schism.linux.internal.limits.CpuLimits;
 import io.schism.local.internal.proxy.LinkProxy;
 import io.schism.nemesis.FaultException;
 import io.schism.nemesis.control.ClockControl;
-import io.schism.nemesis.control.Control;
 import io.schism.nemesis.control.CpuControl;
 import io.schism.nemesis.control.DiskControl;
-import io.schism.nemesis.control.FreezeControl;
 import io.schism.nemesis.control.LinkImpairment;
-import io.schism.nemesis.control.MemoryControl;
 import io.schism.nemesis.control.NetworkControl;
 import io.schism.nemesis.control.Node;
 import io.schism.nemesis.control.ProcessControl;
@@ -34,13 +30,11 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -48,7 +42,7 @@ import java.util.stream.Stream;
 /**
  * Runs nodes as child processes on loopback, on Linux or macOS, without root or containers. All peer and client
  * traffic passes through a {@link LinkProxy} in this JVM. If the harness dies, a reaper process kills the nodes,
- * including paused and frozen ones. Thread-safe.
+ * including paused ones. Thread-safe.
  *
  * <p>A client that connects to {@link #clientAddress} observes the following:
  * <ul>
@@ -71,7 +65,6 @@ public final class LocalEnvironment implements Environment, Tappable {
     private final LocalProcesses processes;
     private final Provisioning provisioning;
     private final VdsoClocks clocks;
-    private final ControlGroups groups;
     private final DutyCycles cycles;
     private final CpuLimits cpu;
     private final Optional<NodeDisks> disks;
@@ -84,18 +77,17 @@ public final class LocalEnvironment implements Environment, Tappable {
         directories = new Directories(layout, disks);
         ports = Ports.ofThisMachine();
         proxy = LinkProxy.of(layout.nodes(), new SplittableRandom());
-        groups = ControlGroups.ofThisMachine(layout.runName());
         try {
             siteAllocator = new NodeConfigAllocator(directories, ports, proxy, layout.peerPorts(), this::running);
             sites = siteAllocator.open(layout.nodes());
             Shell shell = Shell.ofThisMachine();
             reaper = new Reaper(shell, layout.nodesDirectory().toString());
-            processes = new LocalProcesses(sites, proxy, ports.reservesPorts(), shell, reaper, groups, this::started);
+            processes = new LocalProcesses(sites, proxy, ports.reservesPorts(), shell, reaper, this::started);
             provisioning = new LocalProvisioning(siteAllocator, directories, processes);
             cycles = new DutyCycles(processes::of, shell);
-            cpu = new CpuLimits(() -> groups.haveQuotas() ? groups.quotas() : cycles);
+            cpu = new CpuLimits(cycles);
             clocks = new VdsoClocks(
-                    node -> processes.pid(node).map(pid -> new LocalProcess(pid, () -> processes.frozen(node))),
+                    node -> processes.pid(node).map(LocalProcess::new),
                     processes::withNodeLock,
                     VdsoProbe::unsupportedReason,
                     monotonicUnsupportedReason);
@@ -193,21 +185,6 @@ public final class LocalEnvironment implements Environment, Tappable {
     }
 
     @Override
-    public void prepare(Set<Control<?>> needs) {
-        if (Collections.disjoint(needs, ControlGroups.CONTROLS)) {
-            return;
-        }
-        try {
-            for (Path group : groups.paths()) {
-                reaper.watchGroup(group);
-            }
-            groups.create();
-        } catch (FaultException | IOException e) {
-            throw new EnvironmentException(String.valueOf(e.getMessage()), e);
-        }
-    }
-
-    @Override
     public void start(Launcher launcher) {
         processes.launcher(launcher);
         disks.ifPresent(all -> all.files(DataLayout.of(launcher)));
@@ -239,16 +216,6 @@ public final class LocalEnvironment implements Environment, Tappable {
     @Override
     public NetworkControl network() {
         return layout.udpPeers() ? new UdpNetwork() : proxy;
-    }
-
-    @Override
-    public Optional<FreezeControl> freezer() {
-        return Optional.of(groups.freezer(processes::withNodeLock));
-    }
-
-    @Override
-    public Optional<MemoryControl> memory() {
-        return Optional.of(groups.memory());
     }
 
     @Override
@@ -323,11 +290,6 @@ public final class LocalEnvironment implements Environment, Tappable {
             } catch (FaultException e) {
                 errors.add(String.valueOf(e.getMessage()));
             }
-        }
-        try {
-            groups.close();
-        } catch (FaultException e) {
-            errors.add(String.valueOf(e.getMessage()));
         }
         reaper.close();
         proxy.close();

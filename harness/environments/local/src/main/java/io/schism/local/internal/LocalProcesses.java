@@ -4,7 +4,6 @@ import io.schism.api.environment.LaunchSpec;
 import io.schism.api.environment.Launcher;
 import io.schism.api.environment.NodeConfig;
 import io.schism.api.internal.tap.Tappable;
-import io.schism.linux.internal.cgroup.ControlGroups;
 import io.schism.local.internal.proxy.LinkProxy;
 import io.schism.nemesis.FaultException;
 import io.schism.nemesis.control.Node;
@@ -34,7 +33,6 @@ final class LocalProcesses implements ProcessControl {
     private final List<NodeConfig> sites;
     private final LinkProxy proxy;
     private final boolean closesPorts;
-    private final ControlGroups groups;
     private final Function<NodeConfig, NodeProcess> processFactory;
     private final Map<Node, NodeConfig> sitesByNode = new ConcurrentHashMap<>();
     private final Map<Node, NodeProcess> processes = new ConcurrentSkipListMap<>();
@@ -50,21 +48,14 @@ final class LocalProcesses implements ProcessControl {
             boolean closesPorts,
             Shell shell,
             Reaper reaper,
-            ControlGroups groups,
             Consumer<Node> onStarted) {
         this.onStarted = onStarted;
         this.sites = sites;
         this.proxy = proxy;
         this.closesPorts = closesPorts;
-        this.groups = groups;
         ProcessTable table = ProcessTable.ofThisMachine();
         this.processFactory = site -> new NodeProcess(
-                site.node(),
-                shell,
-                reaper,
-                table,
-                groups,
-                Path.of(site.logDirectory()).resolve(LOG));
+                site.node(), shell, reaper, table, Path.of(site.logDirectory()).resolve(LOG));
         sites.forEach(this::add);
     }
 
@@ -211,11 +202,6 @@ final class LocalProcesses implements ProcessControl {
 
     List<Node> nodes() {
         return List.copyOf(processes.keySet());
-    }
-
-    /** Returns whether the node's cgroup is frozen. A frozen process ignores signals and need not be stopped. */
-    boolean frozen(Node node) {
-        return groups.frozen(node);
     }
 
     /** Runs an action while no other thread can signal or start the node's process. */

@@ -8,8 +8,6 @@ import io.schism.api.environment.provider.Placement;
 import io.schism.api.internal.admin.ImpairmentProbe;
 import io.schism.api.system.DataLayout;
 import io.schism.api.system.NodeRequirements;
-import io.schism.linux.internal.cgroup.ControlGroupCleanup;
-import io.schism.linux.internal.cgroup.ControlGroups;
 import io.schism.linux.internal.clock.VdsoProbe;
 import io.schism.linux.internal.disk.FuseMounts;
 import io.schism.linux.internal.disk.NodeDisks;
@@ -20,7 +18,6 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 
@@ -58,13 +55,6 @@ public final class LocalProvider implements EnvironmentProvider, ImpairmentProbe
         List<DoctorCheck> checks = new ArrayList<>();
         checks.add(new DoctorCheck(name(), true, "nodes can run as local processes"));
         checks.add(DoctorCheck.of("clocks", VdsoProbe.unsupportedReason(), "clock faults are supported"));
-        Map<String, List<String>> reasons =
-                ControlGroups.ofThisMachine("doctor").unsupportedReasons();
-        reasons.forEach((reason, controllers) ->
-                checks.add(new DoctorCheck("cgroups", false, "no " + String.join(", ", controllers) + ": " + reason)));
-        if (reasons.isEmpty()) {
-            checks.add(new DoctorCheck("cgroups", true, "freeze, memory and CPU faults are supported"));
-        }
         checks.add(DoctorCheck.of("disks", disksUnsupportedReason(), "disk faults and power loss are supported"));
         return checks;
     }
@@ -92,7 +82,7 @@ public final class LocalProvider implements EnvironmentProvider, ImpairmentProbe
         }
     }
 
-    /** Unmounts the disks of all runs on this machine, including those of containers, and ends leftover processes. */
+    /** Unmounts the disks of all runs on this machine, including those of containers. */
     @Override
     public Optional<String> clean(Optional<String> run, List<String> hosts, Consumer<String> progress) {
         for (Path mount : FuseMounts.all()) {
@@ -107,7 +97,6 @@ public final class LocalProvider implements EnvironmentProvider, ImpairmentProbe
                                 : mount + " is still mounted; umount -l " + mount);
             }
         }
-        ControlGroupCleanup.ofThisMachine().remove(run).forEach(progress);
         return Optional.empty();
     }
 }

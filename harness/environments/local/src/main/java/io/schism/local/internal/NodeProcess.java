@@ -1,7 +1,6 @@
 package io.schism.local.internal;
 
 import io.schism.api.environment.LaunchSpec;
-import io.schism.linux.internal.cgroup.ControlGroups;
 import io.schism.nemesis.FaultException;
 import io.schism.nemesis.control.Node;
 import io.schism.nemesis.control.ProcessControl.State;
@@ -51,7 +50,6 @@ final class NodeProcess {
     private final Shell shell;
     private final Reaper reaper;
     private final ProcessTable table;
-    private final ControlGroups groups;
     private final Path log;
     private volatile @Nullable Process process;
     /** Whether {@link #pause} stopped the process, as opposed to a brief stop for CPU throttling. */
@@ -64,12 +62,11 @@ final class NodeProcess {
     private String oomKillsAtStart = "";
     private boolean logIsCopied;
 
-    NodeProcess(Node node, Shell shell, Reaper reaper, ProcessTable table, ControlGroups groups, Path log) {
+    NodeProcess(Node node, Shell shell, Reaper reaper, ProcessTable table, Path log) {
         this.node = node;
         this.shell = shell;
         this.reaper = reaper;
         this.table = table;
-        this.groups = groups;
         this.log = log;
     }
 
@@ -122,7 +119,6 @@ final class NodeProcess {
         try {
             started = builder.start();
             reaper.watch(started.pid());
-            groups.admit(node, started.pid());
             process = started;
             paused = false;
             long pid = started.pid();
@@ -200,7 +196,6 @@ final class NodeProcess {
             return;
         }
         signal("KILL");
-        groups.thaw(node);
         awaitExit(10 * SECOND);
     }
 
@@ -215,7 +210,6 @@ final class NodeProcess {
         signal("TERM");
         // A stopped process handles only SIGKILL and SIGCONT.
         signal("CONT");
-        groups.thaw(node);
         if (!exitsWithin(5 * SECOND)
                 || !await(5 * SECOND, () -> descendants.stream().noneMatch(ProcessHandle::isAlive))) {
             kill();

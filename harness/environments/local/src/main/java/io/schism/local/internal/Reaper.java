@@ -1,19 +1,17 @@
 package io.schism.local.internal;
 
 import io.schism.api.environment.EnvironmentException;
-import io.schism.linux.internal.cgroup.CleanupScripts;
 import io.schism.platform.internal.ResourceText;
 import io.schism.process.internal.LineProcess;
 import io.schism.process.internal.Shell;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 
 /**
  * A shell process that cleans up after the harness dies, even from {@code kill -9}. When its stdin closes, it kills the
- * registered processes and removes the registered cgroups along with their members. Nodes cannot clean up after
- * themselves, because a stopped process runs no code. Thread-safe.
+ * registered processes. Nodes cannot clean up after themselves, because a stopped process runs no code.
+ * Thread-safe.
  */
 final class Reaper implements AutoCloseable {
     private static final Duration EXIT_TIMEOUT = Duration.ofSeconds(15);
@@ -24,8 +22,7 @@ final class Reaper implements AutoCloseable {
         try {
             // Pass the script in a variable, so that ps shows one short line.
             ProcessBuilder builder = shell.prepare("eval \"$SCHISM_GUARD\"", List.of("schism-guard", runName));
-            builder.environment()
-                    .put("SCHISM_GUARD", CleanupScripts.functions() + ResourceText.read(Reaper.class, "guard.sh"));
+            builder.environment().put("SCHISM_GUARD", ResourceText.read(Reaper.class, "guard.sh"));
             process = new LineProcess(builder.redirectError(ProcessBuilder.Redirect.DISCARD));
         } catch (IOException e) {
             throw new EnvironmentException(
@@ -40,15 +37,6 @@ final class Reaper implements AutoCloseable {
     synchronized void watch(long pid) throws IOException {
         send("+ " + pid);
         expect(String.valueOf(pid));
-    }
-
-    /**
-     * Registers the parent cgroup of the nodes and waits for the reaper's acknowledgement. Call this before creating
-     * the cgroup.
-     */
-    synchronized void watchGroup(Path group) throws IOException {
-        send("@ " + group);
-        expect("@");
     }
 
     private void expect(String expected) throws IOException {

@@ -1,7 +1,6 @@
 # shellcheck shell=sh
 # Kills the node processes of one run when stdin closes, which happens when the harness exits.
 # "+ PID" and "- PID" register and unregister a process. Its start time is recorded, because the PID may be reused.
-# "@ DIRECTORY" registers a cgroup to remove, along with its child cgroups and their processes.
 trap '' INT HUP TERM QUIT TSTP
 start_time() {
   if [ -r "/proc/$1/stat" ]; then
@@ -13,14 +12,7 @@ start_time() {
   fi
 }
 watched=''
-groups=''
 while read -r verb what; do
-  if [ "$verb" = '@' ]; then
-    groups="$groups$what
-"
-    echo '@'
-    continue
-  fi
   rest=''
   for entry in $watched; do
     [ "${entry%%/*}" = "$what" ] || rest="$rest $entry"
@@ -37,9 +29,4 @@ for entry in $watched; do
     kill -KILL "-$pid" 2>/dev/null
     kill -KILL "$pid" 2>/dev/null
   fi
-done
-tries=0
-until swept 2>/dev/null || [ $tries -ge 100 ]; do
-  tries=$((tries + 1))
-  sleep 0.1
 done

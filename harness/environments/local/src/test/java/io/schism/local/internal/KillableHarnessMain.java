@@ -1,14 +1,12 @@
 package io.schism.local.internal;
 
-import io.schism.nemesis.control.Control;
 import io.schism.nemesis.control.Node;
 import java.nio.file.Path;
-import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
  * A harness in its own JVM, for tests to kill. Starts three nodes, pauses n2, restarts n3, prints their PIDs and blocks
- * forever. If the second argument is {@code frozen}, it also freezes n1.
+ * forever.
  */
 final class KillableHarnessMain {
     private KillableHarnessMain() {}
@@ -16,17 +14,10 @@ final class KillableHarnessMain {
     public static void main(String[] arguments) throws InterruptedException {
         LocalEnvironment environment = LocalEnvironment.create(LocalLayout.of(3, Path.of(arguments[0])));
         // Each node also has a child process, because a node may be a wrapper script.
-        boolean frozen = arguments.length > 1 && arguments[1].equals("frozen");
-        if (frozen) {
-            environment.prepare(Set.of(Control.FREEZER));
-        }
         environment.start(ScriptedSystem.shell("sleep 600 & echo $!; wait"));
         environment.processes().pause(new Node("n2"));
         environment.processes().kill(new Node("n3"));
         environment.processes().start(new Node("n3"));
-        if (frozen) {
-            environment.freezer().orElseThrow().freeze(new Node("n1"));
-        }
         System.out.println(environment.nodes().stream()
                 .map(node -> environment.processes().pid(node).orElseThrow().toString())
                 .collect(Collectors.joining(" ")));

@@ -3,8 +3,6 @@ package io.schism.local.internal;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.schism.api.Await;
-import io.schism.linux.Requires;
-import io.schism.linux.internal.cgroup.ControlGroupCleanup;
 import io.schism.process.internal.ProcessTable;
 import io.schism.process.internal.Shell;
 import java.io.BufferedReader;
@@ -16,7 +14,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -29,63 +26,24 @@ final class ReaperIT {
 
     @Test
     void killsNodesWhenHarnessIsKilled() throws IOException, InterruptedException {
-        RunningHarness doomed = doomed("plain");
+        RunningHarness doomed = doomed();
 
         doomed.harness.destroyForcibly().waitFor();
 
         Await.until("the nodes are dead", () -> doomed.nodes.stream().noneMatch(ReaperIT::alive));
         Await.until("the reaper has exited", () -> !doomed.reaper.isAlive());
-    }
-
-    @Test
-    void killsFrozenNodesWhenHarnessIsKilled() throws IOException, InterruptedException {
-        Requires.controlGroups();
-        RunningHarness doomed = doomed("frozen");
-        assertThat(LimitedNodesIT.groups(run)).isNotEmpty();
-
-        doomed.harness.destroyForcibly().waitFor();
-
-        Await.until("the nodes are dead", () -> doomed.nodes.stream().noneMatch(ReaperIT::alive));
-        Await.until("the reaper has exited", () -> !doomed.reaper.isAlive());
-        assertThat(LimitedNodesIT.groups(run)).isEmpty();
-    }
-
-    @Test
-    void cleanupRemovesCgroupsWhenReaperWasKilledToo() throws IOException, InterruptedException {
-        Requires.controlGroups();
-        RunningHarness doomed = doomed("frozen");
-        List<String> skipped = ControlGroupCleanup.ofThisMachine().remove(Optional.of(name()));
-        assertThat(skipped).isNotEmpty().allMatch(line -> line.contains("its run is still active"));
-
-        doomed.reaper.destroyForcibly();
-        Await.until("the reaper is dead", () -> !doomed.reaper.isAlive());
-        doomed.harness.destroyForcibly().waitFor();
-        assertThat(alive(doomed.nodes.get(0)))
-                .as("no reaper was left to kill the node")
-                .isTrue();
-
-        List<String> removed = ControlGroupCleanup.ofThisMachine().remove(Optional.of(name()));
-
-        assertThat(removed).hasSameSizeAs(skipped).allMatch(line -> line.startsWith("removed control group"));
-        Await.until("the nodes are dead", () -> doomed.nodes.stream().noneMatch(ReaperIT::alive));
-        assertThat(LimitedNodesIT.groups(run)).isEmpty();
-    }
-
-    private String name() {
-        return run.getFileName().toString();
     }
 
     /** A harness with its reaper and three nodes of two processes each. */
     private record RunningHarness(Process harness, ProcessHandle reaper, List<Long> nodes) {}
 
-    private RunningHarness doomed(String kind) throws IOException {
+    private RunningHarness doomed() throws IOException {
         Process harness = new ProcessBuilder(
                         Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                         "-cp",
                         System.getProperty("java.class.path"),
                         KillableHarnessMain.class.getName(),
-                        run.toString(),
-                        kind)
+                        run.toString())
                 .redirectError(ProcessBuilder.Redirect.INHERIT)
                 .start();
         List<Long> doomed = new ArrayList<>();

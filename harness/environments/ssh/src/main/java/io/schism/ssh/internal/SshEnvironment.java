@@ -7,15 +7,12 @@ import io.schism.api.environment.NodeConfig;
 import io.schism.api.environment.Provisioning;
 import io.schism.api.internal.admin.LatencyProbe.Latencies;
 import io.schism.api.system.NodeRequirements;
-import io.schism.linux.internal.cgroup.ControlGroups;
 import io.schism.linux.internal.limits.CpuLimits;
 import io.schism.linux.internal.network.SshNetwork;
 import io.schism.nemesis.FaultException;
 import io.schism.nemesis.control.ClockControl;
 import io.schism.nemesis.control.Control;
 import io.schism.nemesis.control.CpuControl;
-import io.schism.nemesis.control.FreezeControl;
-import io.schism.nemesis.control.MemoryControl;
 import io.schism.nemesis.control.NetworkControl;
 import io.schism.nemesis.control.Node;
 import io.schism.nemesis.control.ProcessControl;
@@ -50,7 +47,7 @@ public final class SshEnvironment implements Environment {
     private final RecurringTask heartbeats;
     private final SshNetwork network;
     private final RootDirectories roots;
-    private final SshCgroups groups;
+    private final SshQuotas quotas;
     private final CpuLimits cpu;
     private final SshProcesses processes;
     private final SshProvisioning provisioning;
@@ -80,10 +77,10 @@ public final class SshEnvironment implements Environment {
             throw e;
         }
         roots = new RootDirectories(options.imageSpecs(), options.progress());
-        groups = new SshCgroups(machines.all(), options.run());
-        cpu = new CpuLimits(groups::quotas);
+        quotas = new SshQuotas(machines.all(), this::machine, options.run());
+        cpu = new CpuLimits(quotas);
         processes = new SshProcesses(
-                this::machine, this::nodeConfig, nodeConfigs(), roots, groups, options.monotonicUnsupportedReason());
+                this::machine, this::nodeConfig, nodeConfigs(), roots, options.monotonicUnsupportedReason());
         provisioning = new SshProvisioning(
                 this::machine,
                 this::nodeConfig,
@@ -195,8 +192,8 @@ public final class SshEnvironment implements Environment {
         if (requiredControls.contains(Control.LINKS) || requiredControls.contains(Control.PACKETS)) {
             machines.forEachInParallel(nodes, network::prepare);
         }
-        if (!Collections.disjoint(requiredControls, ControlGroups.CONTROLS)) {
-            machines.forEachInParallel(machines.all(), groups::make);
+        if (requiredControls.contains(Control.CPU)) {
+            machines.forEachInParallel(machines.all(), quotas::createGroup);
         }
     }
 
@@ -244,18 +241,8 @@ public final class SshEnvironment implements Environment {
     }
 
     @Override
-    public Optional<FreezeControl> freezer() {
-        return Optional.of(groups.freezer());
-    }
-
-    @Override
     public Optional<CpuControl> cpu() {
         return Optional.of(cpu);
-    }
-
-    @Override
-    public Optional<MemoryControl> memory() {
-        return Optional.of(groups.memory());
     }
 
     @Override

@@ -5,25 +5,16 @@ import io.schism.linux.internal.machine.ShellProcess;
 import io.schism.nemesis.FaultException;
 import java.io.IOException;
 import java.util.Optional;
-import java.util.function.BooleanSupplier;
 
 /** A process on an SSH host, as the target of a clock fault. Not thread-safe. */
 final class SshProcess extends ShellProcess {
     private final SshMachine machine;
     private final long pid;
-    private final BooleanSupplier frozen;
 
-    /**
-     * Creates a handle for a remote process.
-     *
-     * @param frozen reports whether the process is in a frozen cgroup, where it is already stopped and handles no
-     *     signals
-     */
-    SshProcess(SshMachine machine, long pid, BooleanSupplier frozen) {
+    SshProcess(SshMachine machine, long pid) {
         super(machine.shell(), pid);
         this.machine = machine;
         this.pid = pid;
-        this.frozen = frozen;
     }
 
     /**
@@ -33,7 +24,7 @@ final class SshProcess extends ShellProcess {
     static Optional<String> clockUnsupportedReason(SshMachine machine) {
         long pid = Long.parseLong(machine.run("sleeper"));
         try {
-            return VdsoProbe.unsupportedReason(new SshProcess(machine, pid, () -> false));
+            return VdsoProbe.unsupportedReason(new SshProcess(machine, pid));
         } finally {
             machine.run("signal", "KILL", pid);
         }
@@ -53,8 +44,7 @@ final class SshProcess extends ShellProcess {
     @Override
     public Stopped stop() throws IOException {
         try {
-            boolean mustResume = !frozen.getAsBoolean()
-                    && machine.run("suspend_process", pid).equals("stopped");
+            boolean mustResume = machine.run("suspend_process", pid).equals("stopped");
             return stoppedUntil(mustResume ? () -> machine.run("signal", "CONT", pid) : () -> {});
         } catch (FaultException e) {
             throw new IOException("could not stop " + this + ": " + e.getMessage(), e);

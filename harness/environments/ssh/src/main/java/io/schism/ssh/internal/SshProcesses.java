@@ -27,7 +27,6 @@ final class SshProcesses implements ProcessControl {
     private final Function<Node, NodeConfig> nodeConfigs;
     private final List<NodeConfig> initialConfigs;
     private final RootDirectories roots;
-    private final SshCgroups groups;
     private final VdsoClocks clocks;
     private final ExitWatch exits = new ExitWatch(this::withNodeLock, this::termination);
     private final Map<Node, Optional<String>> clockUnsupportedReasons = new ConcurrentHashMap<>();
@@ -45,15 +44,13 @@ final class SshProcesses implements ProcessControl {
             Function<Node, NodeConfig> nodeConfigs,
             List<NodeConfig> initialConfigs,
             RootDirectories roots,
-            SshCgroups groups,
             Optional<String> monotonicUnsupportedReason) {
         this.machines = machines;
         this.nodeConfigs = nodeConfigs;
         this.initialConfigs = List.copyOf(initialConfigs);
         this.roots = roots;
-        this.groups = groups;
         this.clocks = new VdsoClocks(
-                node -> pid(node).map(pid -> new SshProcess(machines.apply(node), pid, () -> groups.frozen(node))),
+                node -> pid(node).map(pid -> new SshProcess(machines.apply(node), pid)),
                 this::withNodeLock,
                 this::clockUnsupportedReason,
                 monotonicUnsupportedReason);
@@ -150,7 +147,6 @@ final class SshProcesses implements ProcessControl {
             }
             exits.release(node);
             LaunchSpec localLaunch = launch(current, node);
-            groups.prepareStart(node);
             String root = roots.ensureUploaded(machine, localLaunch.command().get(0));
             rootDirectories.put(node, root);
             localLaunch.files().forEach(file -> machine.runWithInput(file, "receive", root + file));
@@ -204,7 +200,6 @@ final class SshProcesses implements ProcessControl {
             exits.release(node);
             machine.run("signal_node", "TERM");
             machine.run("signal_node", "CONT"); // a stopped process handles only KILL and CONT
-            groups.thaw(node);
             if (parseState(machine.run("await", State.DEAD, GRACE_SECONDS)) != State.DEAD) {
                 kill(node);
             }
@@ -227,9 +222,6 @@ final class SshProcesses implements ProcessControl {
         SshMachine machine = machines.apply(node);
         synchronized (machine) {
             machine.run("signal_node", signal);
-            if (expected == State.DEAD) {
-                groups.thaw(node);
-            }
             State actual = parseState(machine.run("await", expected, GRACE_SECONDS));
             if (actual != expected) {
                 throw new FaultException(

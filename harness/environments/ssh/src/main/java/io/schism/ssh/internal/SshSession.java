@@ -1,7 +1,6 @@
 package io.schism.ssh.internal;
 
 import io.schism.api.environment.EnvironmentException;
-import io.schism.linux.internal.cgroup.CleanupScripts;
 import io.schism.linux.internal.machine.ProgramSession;
 import io.schism.nemesis.FaultException;
 import io.schism.platform.internal.DaemonThread;
@@ -79,7 +78,7 @@ final class SshSession extends ProgramSession {
     }
 
     private static String script() {
-        return CleanupScripts.functions() + ResourceText.read(SshSession.class, "machine.sh");
+        return ResourceText.read(SshSession.class, "machine.sh");
     }
 
     private void readDiagnostics() {

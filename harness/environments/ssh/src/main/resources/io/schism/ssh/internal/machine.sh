@@ -142,12 +142,9 @@ enter='
     "$(command -v chroot)" --userspec=65534:65534 --groups=65534 "$root" "${@:number+1}"
 '
 
-# Moves the current process into the node's cgroups.
+# Moves the current process into the node's cgroup, if the run has one.
 join() {
-  local group
-  [ ! -e "$run/joins" ] || while read -r group; do
-    echo $$ >"$group/cgroup.procs" || return
-  done <"$run/joins"
+  [ ! -e "$run/group" ] || echo $$ >"$(<"$run/group")/cgroup.procs"
 }
 
 # Starts the node, waits for its program to be executed, and prints its state. Takes the same arguments as $enter.
@@ -206,15 +203,38 @@ receive() {
   mkdir -p "${1%/*}" && (umask 077 && cat >"$1") && chown 65534:65534 "$1"
 }
 
-# File operations for managing cgroups.
-write_lines() {
-  printf '%s\n' "${@:2}" >"$run/$1"
+# Prints the root of the cgroup hierarchy, of version 2 or 1, that has CPU quotas. Prints nothing if there is none.
+cpu_hierarchy() {
+  if grep -qsw cpu /sys/fs/cgroup/cgroup.controllers && [ -w /sys/fs/cgroup/cgroup.subtree_control ]; then
+    echo /sys/fs/cgroup
+  elif [ -w /sys/fs/cgroup/cpu/cpu.cfs_quota_us ]; then
+    echo /sys/fs/cgroup/cpu
+  fi
 }
-write_file() {
-  printf %s "$2" >"$1"
+
+# create_group NAME: creates the node's cgroup, if the host has CPU quotas. Records it first, so that erase finds it.
+create_group() {
+  local root
+  root=$(cpu_hierarchy)
+  [ -n "$root" ] || return 0
+  [ ! -e "$root/cgroup.subtree_control" ] || echo +cpu >"$root/cgroup.subtree_control" || return
+  echo "$root/$1" >"$run/group" && mkdir -p "$root/$1"
 }
-child_groups() {
-  find "$1" -mindepth 1 -maxdepth 1 -type d 2>/dev/null | sort
+
+# limit_cpu QUOTA PERIOD: limits the node to QUOTA microseconds of CPU time per PERIOD. The quota "max" is no limit.
+limit_cpu() {
+  local group
+  group=$(<"$run/group") || return
+  if [ -e "$group/cpu.max" ]; then
+    echo "$1 $2" >"$group/cpu.max"
+  else
+    echo "$2" >"$group/cpu.cfs_period_us" && echo "${1/max/-1}" >"$group/cpu.cfs_quota_us"
+  fi
+}
+
+# Prints the number of periods in which the node has used up its quota.
+throttled_periods() {
+  sed -n 's/^nr_throttled //p' "$(<"$run/group")/cpu.stat"
 }
 
 # Access to the node's log. follow streams the whole log until stdin is closed.
@@ -274,13 +294,13 @@ clean_up() {
   erase "$run.over"
 }
 
-# erase DIR: kills the node of the run in DIR, and removes its cgroups and the directory.
+# erase DIR: kills the node of the run in DIR, and removes its cgroup and the directory.
 erase() {
-  local i run=$1 groups
-  groups=$(cat "$run/groups" 2>/dev/null)$'\n'
+  local i run=$1 group
+  group=$(cat "$run/group" 2>/dev/null)
   for ((i = 0; i < 500; i++)); do
     signal_node KILL
-    swept 2>/dev/null && ! alive "$run/node" && break
+    ! alive "$run/node" && { [ ! -d "$group" ] || rmdir "$group" 2>/dev/null; } && break
     sleep 0.01
   done
   rm -rf --one-file-system "$run"

@@ -15,8 +15,8 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * A harness that tests start in a separate JVM and then kill. It starts two nodes, freezes one, pauses the other and
- * partitions them. It then prints their PIDs and blocks forever.
+ * A harness that tests start in a separate JVM and then kill. It starts two nodes, throttles one, pauses the other
+ * and partitions them. It then prints their PIDs and blocks forever.
  */
 final class KillableHarnessMain {
     /**
@@ -46,12 +46,12 @@ final class KillableHarnessMain {
 
     public static void main(String[] arguments) throws InterruptedException {
         SshEnvironment environment = SshEnvironment.create(sleeperOptions(List.of("m1", "m2"), Path.of(arguments[0])));
-        boolean canFreeze =
-                environment.freezer().orElseThrow().unsupportedReason().isEmpty();
-        environment.prepare(canFreeze ? Set.of(Control.LINKS, Control.FREEZER) : Set.of(Control.LINKS));
+        boolean canThrottle =
+                environment.cpu().orElseThrow().unsupportedReason().isEmpty();
+        environment.prepare(Set.of(Control.LINKS, Control.CPU));
         environment.start((config, all) -> sleep());
-        if (canFreeze) {
-            environment.freezer().orElseThrow().freeze(new Node("n1"));
+        if (canThrottle) {
+            var unusedLimit = environment.cpu().orElseThrow().limit(new Node("n1"), 0.1);
         }
         environment.processes().pause(new Node("n2"));
         var unused = environment

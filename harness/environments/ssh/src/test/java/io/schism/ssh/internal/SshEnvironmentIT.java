@@ -7,9 +7,12 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import io.schism.api.Await;
 import io.schism.api.environment.DoctorCheck;
 import io.schism.api.environment.EnvironmentException;
+import io.schism.api.environment.LaunchSpec;
 import io.schism.linux.Requires;
 import io.schism.linux.internal.clock.VdsoProbe;
 import io.schism.nemesis.control.ClockControl;
+import io.schism.nemesis.control.Control;
+import io.schism.nemesis.control.CpuControl;
 import io.schism.nemesis.control.Link;
 import io.schism.nemesis.control.LinkImpairment;
 import io.schism.nemesis.control.NetworkControl.ActiveLinkImpairment;
@@ -17,11 +20,14 @@ import io.schism.nemesis.control.Node;
 import io.schism.nemesis.control.ProcessControl;
 import io.schism.nemesis.control.ProcessControl.State;
 import io.schism.nemesis.control.ProcessExit;
+import io.schism.process.internal.SearchPath;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -93,6 +99,28 @@ final class SshEnvironmentIT {
     private static String probeUnrelatedPort() throws IOException, InterruptedException {
         String address = machines.run("m2", "set -- $(ip -4 -o address show eth0); echo ${4%/*}");
         return machines.run("m1", "timeout 2 bash -c ': >/dev/tcp/" + address + "/27377'");
+    }
+
+    @Test
+    void throttlesNodeAcrossRestartsAndRemovesItsCgroup() throws IOException, InterruptedException {
+        String before = machines.snapshot("m1");
+        try (SshEnvironment environment = environment("m1")) {
+            CpuControl cpu = environment.cpu().orElseThrow();
+            assumeTrue(cpu.unsupportedReason().isEmpty(), "needs cgroups with CPU quotas");
+            environment.prepare(Set.of(Control.CPU));
+            String shell = SearchPath.find("sh").orElseThrow().toString();
+            environment.start((config, all) -> new LaunchSpec(List.of(shell, "-c", "while :; do :; done"), Map.of()));
+
+            try (CpuControl.CpuLimit limit = cpu.limit(N1, 0.01)) {
+                Await.until("n1 is throttled", () -> limit.throttled() > 3);
+                environment.processes().kill(N1);
+                environment.processes().start(N1);
+                long earlier = limit.throttled();
+                Await.until("n1 is throttled again", () -> limit.throttled() > earlier + 3);
+            }
+            assertThat(machines.snapshot("m1")).contains("/schism-" + KillableHarnessMain.RUN);
+        }
+        assertThat(machines.snapshot("m1")).isEqualTo(before);
     }
 
     @Test
@@ -193,7 +221,7 @@ final class SshEnvironmentIT {
                 SshMachine machine = new SshMachine(program, "m1", N1, () -> {})) {
             machine.acquire("test");
 
-            assertThat(Duration.ofNanos(new SshProcess(machine, 1, () -> false).monotonicClockOffset()))
+            assertThat(Duration.ofNanos(new SshProcess(machine, 1).monotonicClockOffset()))
                     .isBetween(Duration.ofDays(364), Duration.ofDays(400));
         }
     }

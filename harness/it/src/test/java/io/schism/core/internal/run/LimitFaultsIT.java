@@ -2,8 +2,8 @@ package io.schism.core.internal.run;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.schism.api.Leftovers;
 import io.schism.checkers.Verdict;
+import io.schism.docker.internal.RequiresDocker;
 import io.schism.linux.Requires;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -15,9 +15,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/**
- * End-to-end runs with cgroup faults. Each fault must be verified, the cluster must recover, and no cgroup may remain.
- */
+/** End-to-end runs with the faults that limit a container. Each must be verified, and the cluster must recover. */
 @Timeout(300)
 final class LimitFaultsIT {
     /** The fault plan. Its last two faults overlap on one node. */
@@ -33,13 +31,13 @@ final class LimitFaultsIT {
     Path directory;
 
     @BeforeAll
-    static void needsCgroups() {
-        Requires.controlGroups();
+    static void needsContainers() {
+        RequiresDocker.containers();
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"etcd", "ratis"})
-    void verifiesEveryCgroupFaultAndRecovers(String system) throws Exception {
+    void verifiesEveryLimitAndRecovers(String system) throws Exception {
         if (system.equals("etcd")) {
             Requires.etcd();
         }
@@ -47,6 +45,7 @@ final class LimitFaultsIT {
 
         RunOutcome outcome = WholeRun.of(RunConfiguration.builder()
                 .system(system)
+                .environment("docker")
                 .nodes(3)
                 .plan(plan)
                 .seed(1)
@@ -65,12 +64,6 @@ final class LimitFaultsIT {
             String end = "{\"id\":" + id + ",\"event\":\"healed\"";
             assertThat(faults).anyMatch(line -> line.startsWith(end));
         }
-        assertThat(cgroups(outcome.directory())).isEmpty();
-    }
-
-    private static List<Path> cgroups(Path run) throws Exception {
-        String name = "schism-" + run.toRealPath().getFileName() + ".";
-        return Leftovers.controlGroups(name);
     }
 
     private static String planned(int id, String at, String fault, String variant) {

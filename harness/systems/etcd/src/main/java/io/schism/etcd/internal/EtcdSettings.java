@@ -132,15 +132,12 @@ final class EtcdSettings {
 
     /** Returns whether Schism's own client connects to the members directly. */
     static boolean clientsUseMembers(Settings settings) {
-        return settings.get(CLIENT) == Client.PINNED
-                && settings.get(PROXY) == Proxy.NONE;
+        return settings.get(CLIENT) == Client.PINNED && settings.get(PROXY) == Proxy.NONE;
     }
 
     /** Returns whether the user's settings leave it to Schism how clients reach the members and authenticate. */
     static boolean allowsAuth(Map<String, String> explicit) {
-        return Stream.of(CLIENT, PROXY, TLS, FLAG)
-                .map(Parameter::name)
-                .noneMatch(explicit::containsKey);
+        return Stream.of(CLIENT, PROXY, TLS, FLAG).map(Parameter::name).noneMatch(explicit::containsKey);
     }
 
     enum Read {
@@ -205,8 +202,7 @@ final class EtcdSettings {
                     + Client.PINNED);
         }
         if (settings.get(PROXY) == Proxy.GRPC
-                && (settings.get(TLS) != Tls.NONE
-                        || settings.get(CLIENT) != Client.PINNED)) {
+                && (settings.get(TLS) != Tls.NONE || settings.get(CLIENT) != Client.PINNED)) {
             throw new IllegalArgumentException(
                     "--set proxy=grpc cannot be combined with --set tls or client; remove those settings");
         }

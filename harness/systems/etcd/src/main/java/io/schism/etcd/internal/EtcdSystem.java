@@ -41,7 +41,6 @@ import io.schism.nemesis.control.Node;
 import io.schism.nemesis.control.ProcessExit;
 import io.schism.nemesis.control.SnapshotControl;
 import io.schism.nemesis.control.UpgradeControl;
-import io.schism.nemesis.family.Controls;
 import io.schism.results.RoleChange.Role;
 import io.schism.workloads.client.ClientLibrary;
 import io.schism.workloads.client.FilteredWatchStore;
@@ -77,7 +76,6 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /** An etcd cluster under test: starts its members, opens client sessions and provides the fault controls. */
 final class EtcdSystem

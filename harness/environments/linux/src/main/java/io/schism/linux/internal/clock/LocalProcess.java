@@ -10,7 +10,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.BooleanSupplier;
 
 /** A local process, accessed through {@code /proc}. Needs no privileges for child processes. */
 public final class LocalProcess implements TargetProcess {
@@ -21,22 +20,10 @@ public final class LocalProcess implements TargetProcess {
     private static final int MAX_POLLS = 5_000;
 
     private final long pid;
-    private final BooleanSupplier frozen;
     private final Path proc;
 
-    /** Creates a handle for a process that is never frozen. */
     public LocalProcess(long pid) {
-        this(pid, () -> false);
-    }
-
-    /**
-     * Creates a handle for a process that its cgroup may freeze.
-     *
-     * @param frozen whether the process is currently frozen; a frozen process ignores signals and need not be stopped
-     */
-    public LocalProcess(long pid, BooleanSupplier frozen) {
         this.pid = pid;
-        this.frozen = frozen;
         this.proc = Path.of("/proc", Long.toString(pid));
     }
 
@@ -78,7 +65,7 @@ public final class LocalProcess implements TargetProcess {
 
     @Override
     public Stopped stop() throws IOException {
-        boolean alreadyStopped = frozen.getAsBoolean() || stopped();
+        boolean alreadyStopped = stopped();
         if (!alreadyStopped) {
             signal("STOP");
             awaitStopped();

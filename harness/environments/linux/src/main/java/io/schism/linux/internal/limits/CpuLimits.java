@@ -10,7 +10,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalDouble;
 import java.util.OptionalLong;
-import java.util.function.Supplier;
 
 /**
  * Tracks the CPU limits of nodes and applies them through the environment's {@link Throttle}. If a node has several
@@ -22,14 +21,10 @@ public final class CpuLimits implements CpuControl {
 
     private static final long MIN_QUOTA_MICROS = 1_000;
 
-    private final Supplier<Throttle> throttle;
+    private final Throttle throttle;
     private final Map<Node, List<Limit>> limits = new HashMap<>();
 
-    /**
-     * Creates the tracker. The {@code throttle} supplier is called on every use, because the available mechanism may be
-     * known only once the environment is prepared.
-     */
-    public CpuLimits(Supplier<Throttle> throttle) {
+    public CpuLimits(Throttle throttle) {
         this.throttle = throttle;
     }
 
@@ -63,19 +58,19 @@ public final class CpuLimits implements CpuControl {
 
     @Override
     public Optional<String> unsupportedReason() {
-        return throttle.get().unsupportedReason();
+        return throttle.unsupportedReason();
     }
 
     @Override
     public synchronized CpuLimit limit(Node node, double cores) {
-        Limit limit = new Limit(node, cores, throttle.get().baselineThrottleCount(node));
+        Limit limit = new Limit(node, cores, throttle.baselineThrottleCount(node));
         List<Limit> before = limits.getOrDefault(node, List.of());
         List<Limit> after = new ArrayList<>(before);
         after.add(limit);
         try {
-            throttle.get().applyLimit(node, lowest(after));
+            throttle.applyLimit(node, lowest(after));
         } catch (FaultException e) {
-            FaultException.rollBack(e, () -> throttle.get().applyLimit(node, lowest(before)));
+            FaultException.rollBack(e, () -> throttle.applyLimit(node, lowest(before)));
             throw e;
         }
         limits.put(node, after);
@@ -86,7 +81,7 @@ public final class CpuLimits implements CpuControl {
     public synchronized void reapply(Node node) {
         List<Limit> current = limits.getOrDefault(node, List.of());
         if (!current.isEmpty()) {
-            throttle.get().applyLimit(node, lowest(current));
+            throttle.applyLimit(node, lowest(current));
         }
     }
 
@@ -94,7 +89,7 @@ public final class CpuLimits implements CpuControl {
     private synchronized void lift(Limit limit) {
         List<Limit> remaining = new ArrayList<>(limits.getOrDefault(limit.node, List.of()));
         if (remaining.remove(limit)) {
-            throttle.get().applyLimit(limit.node, lowest(remaining));
+            throttle.applyLimit(limit.node, lowest(remaining));
             limits.put(limit.node, remaining);
         }
     }
@@ -116,7 +111,7 @@ public final class CpuLimits implements CpuControl {
 
         @Override
         public synchronized long throttled() {
-            long now = throttle.get().throttled(node);
+            long now = throttle.throttled(node);
             if (before.isEmpty()) {
                 before = OptionalLong.of(now);
             }
