@@ -7,6 +7,7 @@ import io.schism.checkers.history.History;
 import io.schism.results.internal.metrics.Activity;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -23,6 +24,7 @@ import org.jspecify.annotations.Nullable;
  * @param activity the aggregates of the whole history
  * @param resources the resource usage of the nodes and of the harness over time
  * @param events what the nodes logged, in chronological order; read only for an invalid run
+ * @param cause the likely cause of the violation that reports draw; null if it is unknown
  */
 public record RunRecord(
         RunInfo info,
@@ -34,7 +36,8 @@ public record RunRecord(
         Traffic traffic,
         Activity activity,
         Resources resources,
-        List<NodeEvent> events) {
+        List<NodeEvent> events,
+        @Nullable Cause cause) {
     public RunRecord {
         Objects.requireNonNull(history, "history");
         faults = List.copyOf(faults);
@@ -62,7 +65,8 @@ public record RunRecord(
                 traffic,
                 Activity.of(history, info),
                 Resources.NONE,
-                List.of());
+                List.of(),
+                null);
     }
 
     /** Creates a record for a run in which the messages between nodes were not recorded. */
@@ -78,17 +82,24 @@ public record RunRecord(
 
     /** Returns a copy with the given result and notes. */
     public RunRecord with(CheckResult newResult, List<String> newNotes) {
-        return new RunRecord(info, history, faults, newResult, newNotes, roles, traffic, activity, resources, events);
+        return new RunRecord(
+                info, history, faults, newResult, newNotes, roles, traffic, activity, resources, events, cause);
     }
 
     /** Returns a copy with the given events. */
     public RunRecord withEvents(List<NodeEvent> logged) {
-        return new RunRecord(info, history, faults, result, notes, roles, traffic, activity, resources, logged);
+        return new RunRecord(info, history, faults, result, notes, roles, traffic, activity, resources, logged, cause);
+    }
+
+    /** Returns a copy with the given cause. */
+    public RunRecord withCause(Optional<Cause> found) {
+        return new RunRecord(
+                info, history, faults, result, notes, roles, traffic, activity, resources, events, found.orElse(null));
     }
 
     /** Returns a copy with another excerpt of the same run. */
     public RunRecord withHistory(History excerpt) {
-        return new RunRecord(info, excerpt, faults, result, notes, roles, traffic, activity, resources, events);
+        return new RunRecord(info, excerpt, faults, result, notes, roles, traffic, activity, resources, events, cause);
     }
 
     /**

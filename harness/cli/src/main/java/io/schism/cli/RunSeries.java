@@ -1,7 +1,6 @@
 package io.schism.cli;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
-import io.schism.api.system.TestDefaults;
 import io.schism.checkers.Verdict;
 import io.schism.checkers.internal.Formats;
 import io.schism.cli.internal.console.ExitCode;
@@ -13,23 +12,18 @@ import io.schism.cli.internal.console.Terminal;
 import io.schism.cli.internal.console.UsageException;
 import io.schism.core.internal.run.RunConfiguration;
 import io.schism.core.internal.run.RunOptions;
-import io.schism.core.internal.run.RunOutcome;
 import io.schism.core.internal.run.TestRun;
+import io.schism.core.spi.verdict.Baseline;
+import io.schism.core.spi.verdict.Baseline.Decision;
+import io.schism.core.spi.verdict.RunOutcome;
+import io.schism.core.spi.verdict.RunVerdict;
 import io.schism.results.Assessment;
 import io.schism.results.BugLabel;
 import io.schism.results.Failure;
 import io.schism.results.RunInfo;
-import io.schism.results.RunRecord;
-import io.schism.results.internal.campaign.CampaignRun;
-import io.schism.results.internal.campaign.Fingerprint;
-import io.schism.results.internal.campaign.Gate;
-import io.schism.results.internal.campaign.Gate.Decision;
-import io.schism.results.internal.campaign.GatedRun;
 import io.schism.results.internal.report.CommandLine;
 import io.schism.results.internal.report.ConsoleSummary;
 import io.schism.results.internal.store.Json;
-import io.schism.results.internal.store.RunDirectory;
-import io.schism.results.internal.store.RunStore;
 import java.io.PrintWriter;
 import java.io.Writer;
 import java.security.SecureRandom;
@@ -50,10 +44,15 @@ import org.jspecify.annotations.Nullable;
  * @param json whether to print one JSON object per run
  * @param maxRuns the maximum number of runs
  * @param page the page that shows each run, if any
- * @param gate the failures that do not make a run invalid, if there is a baseline
+ * @param baseline the failures that do not make a run invalid, if there is a baseline
  */
 public record RunSeries(
-        PrintWriter out, PrintWriter err, boolean json, int maxRuns, Optional<LivePage> page, Optional<Gate> gate) {
+        PrintWriter out,
+        PrintWriter err,
+        boolean json,
+        int maxRuns,
+        Optional<LivePage> page,
+        Optional<Baseline> baseline) {
     private static final int SEED_BOUND = 1_000_000;
     private static final String SEED = "--seed";
     private static final String REPEAT = "--repeat";
@@ -87,14 +86,14 @@ public record RunSeries(
                 options.soak().failFastByDefault();
             }
             AtomicBoolean stopped = new AtomicBoolean();
-            Finished worst = null;
+            RunOutcome worst = null;
             int completedRuns = 0;
             while (completedRuns < maxRuns && !stopped.get() && !(worst != null && verdict(worst) == Verdict.INVALID)) {
                 RunConfiguration configuration = options.seed(seed + completedRuns)
                         .commandLine(singleRunCommand(commandLine, seed + completedRuns))
                         .build();
                 check.accept(configuration);
-                Finished outcome = run(configuration, stopped);
+                RunOutcome outcome = run(configuration, stopped);
                 completedRuns++;
                 if (maxRuns > 1 && !json) {
                     out.println(line(completedRuns, outcome));
@@ -102,7 +101,7 @@ public record RunSeries(
                 out.flush();
                 worst = worst == null || verdict(outcome).compareTo(verdict(worst)) >= 0 ? outcome : worst;
             }
-            Finished shown = Objects.requireNonNull(worst, "most is positive");
+            RunOutcome shown = Objects.requireNonNull(worst, "most is positive");
             if (!json) {
                 printSummary(shown);
             }
@@ -119,27 +118,15 @@ public record RunSeries(
         }
     }
 
-    private record Finished(RunOutcome outcome, GatedRun gated) {}
-
-    private static Verdict verdict(Finished run) {
-        return run.gated().verdict();
+    private static Verdict verdict(RunOutcome run) {
+        return run.verdict().verdict();
     }
 
-    /** Compares the failures of a run with the baseline. Returns no decisions if there is none. */
-    private List<Decision> decide(RunConfiguration configuration, RunRecord run, List<Failure> failures) {
-        String target = Fingerprint.target(
-                run.info(), TestDefaults.of(configuration.system()).selfCheckSettings());
-        return gate.map(rules -> rules.decide(target, CampaignRun.verifiedLabels(run.faults()), failures))
-                .orElse(List.of());
-    }
-
-    private Finished run(RunConfiguration configuration, AtomicBoolean stopped) {
+    private RunOutcome run(RunConfiguration configuration, AtomicBoolean stopped) {
         try (ProgressLine line =
                 new ProgressLine(json ? new PrintWriter(Writer.nullWriter()) : err, Terminal.ERR.rewrites())) {
             TestRun test = new TestRun(configuration, line::println);
-            if (gate.isPresent()) {
-                test.continuePast((run, failures) -> decide(configuration, run, failures));
-            }
+            baseline.ifPresent(test::accept);
             Runnable stop = () -> {
                 stopped.set(true);
                 line.println("stopping early (press Ctrl-C again to exit immediately)");
@@ -153,11 +140,8 @@ public record RunSeries(
                 });
                 RunOutcome outcome = test.execute();
                 page.ifPresent(live -> live.conclude(outcome));
-                List<Failure> failures = RunStore.open(outcome.directory()).readFailures();
-                GatedRun gated = new GatedRun(
-                        outcome.result(), decide(configuration, outcome.record(), failures), test.failedFast());
-                out.print(json ? object(outcome, gated) : "");
-                return new Finished(outcome, gated);
+                out.print(json ? object(outcome) : "");
+                return outcome;
             }
         }
     }
@@ -179,36 +163,34 @@ public record RunSeries(
         return singleRunCommand;
     }
 
-    private String line(int number, Finished run) {
-        RunOutcome outcome = run.outcome();
+    private String line(int number, RunOutcome outcome) {
         String reason = outcome.result().verdict() == Verdict.VALID
                 ? ""
-                : "  " + run.gated().reason();
-        return "run " + number + " of " + maxRuns + "  " + run.gated().status() + "  seed "
+                : "  " + outcome.verdict().reason();
+        return "run " + number + " of " + maxRuns + "  " + outcome.verdict().status() + "  seed "
                 + outcome.record().info().seed() + "  "
                 + Formats.count(outcome.record().activity().invocations(), "operation") + "  " + outcome.directory()
                 + reason;
     }
 
-    private void printSummary(Finished run) {
-        RunOutcome outcome = run.outcome();
+    private void printSummary(RunOutcome outcome) {
         // Bypass escaping: the summary contains its own color codes and sanitizes the text that it quotes.
         SafeWriter.printTrusted(
                 out,
                 "\n"
                         + ConsoleSummary.of(
                                 outcome.record(),
-                                run.gated().status(),
+                                outcome.verdict().status(),
                                 outcome.directory().toString(),
                                 Terminal.OUT.supportsColor()));
         out.print(suggestion(outcome.record().info()));
-        if (!run.gated().decisions().isEmpty()) {
-            printDecisions(run.gated());
+        if (baseline.isPresent() && !outcome.verdict().decisions().isEmpty()) {
+            printDecisions(outcome.verdict());
         }
     }
 
     /** Ends the summary with what the baseline accepted, and with the verdict that results. */
-    private void printDecisions(GatedRun run) {
+    private void printDecisions(RunVerdict run) {
         out.println();
         for (Decision decision : run.accepted()) {
             out.println("accepted  " + describe(decision));
@@ -243,21 +225,21 @@ public record RunSeries(
     }
 
     /** Formats the outcome as a single-line JSON object. */
-    private String object(RunOutcome outcome, GatedRun gated) {
-        RunDirectory run = RunStore.open(outcome.directory());
+    private String object(RunOutcome outcome) {
+        RunVerdict verdict = outcome.verdict();
         OptionalLong first = outcome.result().firstViolationTime();
-        Optional<BugLabel> bug = run.readBugLabel();
+        Optional<BugLabel> bug = verdict.classification().label();
         JsonOutput object = new JsonOutput(
-                gated.verdict(),
-                gated.reason(),
+                verdict.verdict(),
+                verdict.reason(),
                 first.isPresent() ? first.getAsLong() : null,
                 bug.filter(BugLabel::confirmed).map(BugLabel::id).orElse(null),
                 bug.filter(label -> !label.confirmed()).map(BugLabel::id).orElse(null),
-                gated.assessment(),
-                run.readFailures(),
-                gate.isPresent() ? gated.accepted() : null,
-                gate.isPresent() ? gated.rejected() : null,
-                gated.failedFast(),
+                verdict.assessment(),
+                verdict.classification().failures(),
+                baseline.isPresent() ? verdict.accepted() : null,
+                baseline.isPresent() ? verdict.rejected() : null,
+                verdict.failedFast(),
                 outcome.directory().toString(),
                 outcome.record().info().seed(),
                 outcome.record().activity().invocations(),

@@ -10,10 +10,8 @@ import io.schism.cli.internal.console.Subcommand;
 import io.schism.cli.internal.console.UsageException;
 import io.schism.core.internal.run.RunConfiguration;
 import io.schism.core.internal.run.RunOptions;
-import io.schism.results.internal.campaign.Gate;
+import io.schism.core.spi.verdict.Baseline;
 import io.schism.results.internal.report.CommandLine;
-import java.time.LocalDate;
-import java.time.ZoneId;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -71,26 +69,14 @@ final class TestCommand extends Subcommand {
         }
         List<String> command = new ArrayList<>(List.of(CommandLine.launcher()));
         command.addAll(spec.commandLine().getParent().getParseResult().originalArgs());
-        Optional<Gate> gate = baselines.isEmpty() ? Optional.empty() : Optional.of(gate());
+        Optional<Baseline> baseline = BaselineReader.load(plugins(), baselines, json ? line -> {} : err()::println);
         Optional<LivePage> page = live ? Optional.of(installedPage()) : Optional.empty();
-        RunSeries series = new RunSeries(out(), err(), json, repeat, page, gate);
+        RunSeries series = new RunSeries(out(), err(), json, repeat, page, baseline);
         try {
             return series.execute(run.plugins(plugins()), command, isSpecified("--seed"), this::rejectIgnoredOptions);
         } finally {
             page.ifPresent(LivePage::close);
         }
-    }
-
-    private Gate gate() {
-        BaselineReader reader = ServiceLoader.load(BaselineReader.class)
-                .findFirst()
-                .orElseThrow(
-                        () -> new UsageException(
-                                "--baseline needs the module schism-nightly, which is not installed; add it or omit --baseline"));
-        return new Gate(
-                reader.read(plugins(), baselines, json ? line -> {} : err()::println),
-                LocalDate.now(ZoneId.systemDefault()),
-                0);
     }
 
     private static LivePage installedPage() {

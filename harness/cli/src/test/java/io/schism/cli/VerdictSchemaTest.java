@@ -16,6 +16,8 @@ import io.schism.checkers.history.Operation;
 import io.schism.nemesis.Coverage;
 import io.schism.results.Assessment;
 import io.schism.results.BugLabel;
+import io.schism.results.Cause;
+import io.schism.results.Classification;
 import io.schism.results.Failure;
 import io.schism.results.internal.store.RunDirectory;
 import io.schism.results.internal.store.RunStore;
@@ -25,6 +27,7 @@ import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -59,7 +62,13 @@ class VerdictSchemaTest {
         RunDirectory run = RunStore.open(directory);
 
         run.writeVerdict(
-                result, List.of("a note"), new BugLabel("some-bug", true, "it fits", "upgrade"), Failure.in(result));
+                result,
+                List.of("a note"),
+                new Classification(
+                        Failure.in(result),
+                        Optional.of(new BugLabel("some-bug", true, "it fits", "upgrade")),
+                        Optional.of(new Cause(Cause.Rule.POWER_LOSS, "n1 lost power.", 6))),
+                true);
 
         PublishedSchemas.assertValidVerdict(directory);
         assertThat(new ObjectMapper().readTree(run.verdictFile().toFile()).fieldNames())

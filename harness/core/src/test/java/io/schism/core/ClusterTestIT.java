@@ -9,7 +9,7 @@ import io.schism.api.cluster.NotAppliedException;
 import io.schism.api.internal.client.ClientOutcomes;
 import io.schism.checkers.Verdict;
 import io.schism.checkers.history.ErrorKind;
-import io.schism.core.internal.run.RunOutcome;
+import io.schism.core.spi.verdict.RunOutcome;
 import io.schism.nemesis.control.Node;
 import io.schism.results.RecordedCall;
 import io.schism.workloads.client.Outcome;

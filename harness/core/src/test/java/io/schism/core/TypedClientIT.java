@@ -10,7 +10,7 @@ import io.schism.checkers.Verdict;
 import io.schism.checkers.replay.StoreRequest;
 import io.schism.checkers.replay.StoreResponse;
 import io.schism.checkers.replay.StoreResponse.WatchResponse;
-import io.schism.core.internal.run.RunOutcome;
+import io.schism.core.spi.verdict.RunOutcome;
 import io.schism.workloads.catalog.Workloads;
 import io.schism.workloads.client.RevisionedStore;
 import io.schism.workloads.client.WatchableStore;

@@ -25,6 +25,7 @@ class PackageLayoutTest {
         boolean exported() {
             return main
                     && !packageName.contains(".internal")
+                    && !packageName.contains(".spi")
                     && PUBLIC.matcher(text).find();
         }
 

@@ -8,7 +8,7 @@ import io.schism.api.cluster.ClusterClient;
 import io.schism.checkers.Verdict;
 import io.schism.core.ClusterTest;
 import io.schism.core.internal.plugin.Plugins;
-import io.schism.core.internal.run.RunOutcome;
+import io.schism.core.spi.verdict.RunOutcome;
 import io.schism.docker.internal.DockerEngine;
 import io.schism.docker.internal.RequiresDocker;
 import io.schism.docker.internal.image.LocalImages;

@@ -6,7 +6,7 @@ import io.schism.api.system.Database;
 import io.schism.api.system.DatabaseProvider;
 import io.schism.checkers.Verdict;
 import io.schism.core.ClusterTest;
-import io.schism.core.internal.run.RunOutcome;
+import io.schism.core.spi.verdict.RunOutcome;
 import io.schism.nemesis.schedule.Durations;
 import java.lang.reflect.Field;
 import java.lang.reflect.Method;

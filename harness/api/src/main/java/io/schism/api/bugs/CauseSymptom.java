@@ -2,11 +2,11 @@ package io.schism.api.bugs;
 
 import io.schism.checkers.SystemFailure;
 import io.schism.checkers.history.FaultPeriod.Family;
+import io.schism.results.Cause;
 import io.schism.results.Incident;
 import io.schism.results.RecordedCall;
 import io.schism.results.RoleChange;
 import io.schism.results.RunRecord;
-import io.schism.results.internal.cluster.Cause;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import java.util.function.ToLongFunction;

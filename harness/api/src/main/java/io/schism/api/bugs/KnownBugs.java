@@ -1,7 +1,10 @@
 package io.schism.api.bugs;
 
 import io.schism.api.system.DatabaseProvider;
+import io.schism.checkers.Evidence;
 import io.schism.results.BugLabel;
+import io.schism.results.Cause;
+import io.schism.results.RunRecord;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -47,6 +50,14 @@ public interface KnownBugs {
                         label.documented()))
                 .findFirst()
                 .orElse(label);
+    }
+
+    /**
+     * Returns the cause of a violation that only knowledge of this system reveals, such as how it expires leases. If
+     * this is empty, as by default, the rules for all systems apply.
+     */
+    default Optional<Cause> causeOf(RunRecord run, Evidence evidence) {
+        return Optional.empty();
     }
 
     /** Returns the run with which a campaign verifies that it can detect a bug. Empty by default. */

@@ -1,9 +1,9 @@
 package io.schism.api.bugs;
 
 import io.schism.checkers.internal.raft.ProtocolReport;
+import io.schism.results.Cause;
 import io.schism.results.RecordedCall;
 import io.schism.results.RunRecord;
-import io.schism.results.internal.cluster.Cause;
 import java.util.Optional;
 import java.util.function.ToLongFunction;
 

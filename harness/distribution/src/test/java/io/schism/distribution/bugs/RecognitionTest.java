@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.tuple;
 import io.schism.api.bugs.KnownBugs;
 import io.schism.api.bugs.Symptom;
 import io.schism.api.bugs.Violation;
+import io.schism.api.system.DatabaseProvider;
 import io.schism.checkers.Budget;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Checker;
@@ -19,20 +20,23 @@ import io.schism.checkers.internal.lock.MutualExclusion;
 import io.schism.checkers.replay.Replay;
 import io.schism.checkers.set.SetFull;
 import io.schism.core.internal.plugin.Plugins;
-import io.schism.core.internal.recognition.Classification;
 import io.schism.core.internal.recognition.Recognition;
+import io.schism.core.spi.verdict.Baseline;
+import io.schism.core.spi.verdict.CheckedRun;
 import io.schism.nightly.internal.campaign.BugCatalog;
+import io.schism.nightly.internal.report.CampaignRun;
 import io.schism.results.Assessment;
 import io.schism.results.BugLabel;
+import io.schism.results.Cause;
+import io.schism.results.Classification;
 import io.schism.results.Failure;
 import io.schism.results.Incident;
 import io.schism.results.RunRecord;
-import io.schism.results.internal.campaign.Baseline;
-import io.schism.results.internal.cluster.Cause;
 import io.schism.results.internal.store.Json;
 import io.schism.results.internal.store.RoleLog;
 import io.schism.results.internal.store.RunDirectory;
 import io.schism.results.internal.store.RunStore;
+import io.schism.results.logs.LogFormat;
 import io.schism.workloads.internal.discovery.DiscoveryWorkload;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -303,14 +307,25 @@ class RecognitionTest extends RecognitionFixture {
         RunDirectory run = RunStore.open(directory);
         CheckResult invalid = CheckResult.of("replay", Verdict.INVALID, "a violation", Map.of());
 
-        run.writeVerdict(invalid, List.of(), new BugLabel("some-bug", true, "it fits", "upgrade"), List.of());
+        run.writeVerdict(
+                invalid,
+                List.of(),
+                new Classification(
+                        List.of(), Optional.of(new BugLabel("some-bug", true, "it fits", "upgrade")), Optional.empty()),
+                false);
         assertThat(run.verdictFile()).content().contains("knownBug", "some-bug");
-        assertThat(Recognition.of(run, Plugins.installed()).bug()).isEqualTo("some-bug");
+        assertThat(CampaignRun.Explanation.of(run).bug()).isEqualTo("some-bug");
 
         run.writeVerdict(
-                invalid, List.of(), new BugLabel("some-bug", false, "the version differs", "upgrade"), List.of());
-        assertThat(Recognition.of(run, Plugins.installed()).bug()).isEmpty();
-        assertThat(Recognition.of(run, Plugins.installed()).cause())
+                invalid,
+                List.of(),
+                new Classification(
+                        List.of(),
+                        Optional.of(new BugLabel("some-bug", false, "the version differs", "upgrade")),
+                        Optional.empty()),
+                false);
+        assertThat(CampaignRun.Explanation.of(run).bug()).isEmpty();
+        assertThat(CampaignRun.Explanation.of(run).cause())
                 .startsWith("Resembles the known bug some-bug, but the version differs");
     }
 
@@ -434,22 +449,28 @@ class RecognitionTest extends RecognitionFixture {
         Files.writeString(directory.resolve("run.json"), "{}");
         RunDirectory run = RunStore.open(directory);
         run.writeInfo(record.info().withOrigin(Instant.EPOCH));
-        run.writeVerdict(record.result(), List.of());
         Files.write(
                 run.historyFile(),
                 record.history().operations().stream().map(Json::line).toList());
         try (RoleLog log = RoleLog.create(run.rolesFile())) {
             roles.forEach(change -> log.append(change.node(), change.time(), change.role(), change.term()));
         }
-        assertThat(Recognition.of(run, PLUGINS).cause()).isEmpty();
+        assertThat(storedCause(run, record)).isEmpty();
 
         Files.writeString(
                 Files.createDirectories(directory.resolve("nodes/n3")).resolve("output.log"),
                 "1970-01-01T00:00:29.1Z failed to revoke lease\n");
 
-        assertThat(Recognition.of(run, PLUGINS).cause())
-                .startsWith("n3 believed")
-                .contains("nodes/n3/output.log:1");
+        assertThat(storedCause(run, record)).startsWith("n3 believed").contains("nodes/n3/output.log:1");
+    }
+
+    private String storedCause(RunDirectory run, RunRecord checked) {
+        DatabaseProvider etcd = PLUGINS.system("etcd");
+        RunRecord record = run.readRecord(
+                checked.info(), checked.history(), checked.activity(), checked.result(), List.of(), LogFormat.of(etcd));
+        new CheckedRun(record, HistoryArchive.of(record.history()), Optional.of(etcd), List.of(checker), budget, false)
+                .conclude(run, Baseline.EMPTY, line -> {});
+        return CampaignRun.Explanation.of(run).cause();
     }
 
     /** Key a is lost with revision 3. Key old was written before, and key new afterwards. */

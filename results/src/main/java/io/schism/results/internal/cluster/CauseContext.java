@@ -1,5 +1,8 @@
 package io.schism.results.internal.cluster;
 
+import io.schism.checkers.Evidence;
+import io.schism.checkers.history.Operation;
+import io.schism.results.Cause;
 import io.schism.results.FaultWindow;
 import io.schism.results.RecordedCall;
 import io.schism.results.RunRecord;
@@ -7,16 +10,26 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.stream.Stream;
 
 /** The data about a run and one violation that the {@link Cause} rules query. */
 public record CauseContext(RunRecord run, Roles roles, ViolationCalls violation) {
+    /** Returns the context of a violation; empty if its evidence has no calls. */
+    public static Optional<CauseContext> of(RunRecord run, Evidence evidence) {
+        long end = run.history().operations().stream()
+                .mapToLong(Operation::time)
+                .max()
+                .orElse(0);
+        return ViolationCalls.of(evidence, run).map(calls -> new CauseContext(run, Roles.of(run, end), calls));
+    }
+
     /** Returns a system setting, or an empty string if it is not set. */
-    String setting(String name) {
+    public String setting(String name) {
         return run.info().versions().getOrDefault(name, "");
     }
 
-    Stream<RecordedCall> calls(String f) {
+    public Stream<RecordedCall> calls(String f) {
         return RecordedCall.of(run.history()).stream()
                 .filter(call -> call.invocation().f().equals(f));
     }
@@ -35,7 +48,7 @@ public record CauseContext(RunRecord run, Roles roles, ViolationCalls violation)
                         link.from().name().equals(node) || link.to().name().equals(node));
     }
 
-    String nodeOf(RecordedCall call) {
+    public String nodeOf(RecordedCall call) {
         return run.info().nodeOf(call.invocation().process());
     }
 
@@ -43,7 +56,7 @@ public record CauseContext(RunRecord run, Roles roles, ViolationCalls violation)
         return String.format(Locale.ROOT, "%.1f s", nanos / 1e9);
     }
 
-    static String joinNames(List<String> names) {
+    public static String joinNames(List<String> names) {
         List<String> all = new ArrayList<>(names);
         String last = all.remove(all.size() - 1);
         return all.isEmpty() ? last : String.join(", ", all) + " and " + last;

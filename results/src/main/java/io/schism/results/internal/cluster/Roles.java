@@ -30,7 +30,8 @@ public final class Roles {
         return of(run.info().nodes(), run.roles(), run.faults(), Restores.in(run.history()), end);
     }
 
-    static Roles of(List<String> nodes, List<RoleChange> all, List<FaultWindow> faults, Restores restores, long end) {
+    public static Roles of(
+            List<String> nodes, List<RoleChange> all, List<FaultWindow> faults, Restores restores, long end) {
         Roles roles = new Roles(restores);
         for (String node : nodes) {
             List<RoleChange> changes =
@@ -50,7 +51,7 @@ public final class Roles {
     }
 
     /** Returns whether the fault kills its nodes and starts them again during its injection. */
-    static boolean restartsAtOnce(FaultWindow fault) {
+    public static boolean restartsAtOnce(FaultWindow fault) {
         return fault.is(Family.RESTART, Family.RESTORE);
     }
 
@@ -58,7 +59,7 @@ public final class Roles {
      * Returns when the fault's injection began. Its targets may be dead from then on, well before the fault is recorded
      * as active.
      */
-    static long injectionStart(FaultWindow fault) {
+    public static long injectionStart(FaultWindow fault) {
         Double injection = fault.injectionMillis();
         return fault.start() - (injection == null ? 0 : (long) (injection * 1e6));
     }
@@ -99,12 +100,12 @@ public final class Roles {
         return spans;
     }
 
-    List<Span> of(String node) {
+    public List<Span> of(String node) {
         return spans.getOrDefault(node, List.of());
     }
 
     /** Returns the period in which the node was leader that covers all of {@code from} to {@code to}, if any. */
-    Optional<Span> leaderSpan(String node, long from, long to) {
+    public Optional<Span> leaderSpan(String node, long from, long to) {
         return of(node).stream()
                 .filter(span -> span.role() == Role.LEADER && span.from() <= from && span.to() >= to)
                 .findFirst();

@@ -7,6 +7,7 @@ import io.schism.checkers.history.Operation;
 import io.schism.checkers.history.OperationKind;
 import io.schism.checkers.internal.Formats;
 import io.schism.checkers.replay.StoreRequest;
+import io.schism.results.Cause;
 import io.schism.results.FaultWindow;
 import io.schism.results.RecordedCall;
 import io.schism.results.RunRecord;
@@ -49,9 +50,7 @@ public final class RunDiagram {
         this.violation = ViolationCalls.of(run).orElse(null);
         this.roles = Roles.of(run, end);
         this.focus = DetailWindow.of(run);
-        this.cause = violation == null
-                ? null
-                : Cause.of(new CauseContext(run, roles, violation)).orElse(null);
+        this.cause = run.cause();
         this.diagram = new Diagram(
                 end,
                 Stream.concat(run.info().nodes().stream(), services(run))

@@ -9,12 +9,12 @@ import io.schism.checkers.linear.Linearizable;
 import io.schism.results.RecordedCall;
 import io.schism.results.RunRecord;
 import io.schism.results.internal.timeline.EvidenceCalls;
-import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,53 +26,39 @@ import org.jspecify.annotations.Nullable;
  */
 public record ViolationCalls(Evidence evidence, List<RecordedCall> calls, RecordedCall offending) {
     /** Returns the anomaly's id. */
-    String title() {
+    public String title() {
         return evidence.anomaly();
     }
 
-    Evidence.Subject subject() {
+    public Evidence.Subject subject() {
         return evidence.subject();
     }
 
-    /** Returns the first violation that involves any calls. */
-    static Optional<ViolationCalls> of(RunRecord run) {
-        return all(run).stream().flatMap(Optional::stream).findFirst();
+    /** Returns the first violation that involves any calls, which is the one that reports draw. */
+    public static Optional<ViolationCalls> of(RunRecord run) {
+        return Stream.ofNullable(run.result())
+                .flatMap(ViolationCalls::evidence)
+                .flatMap(evidence -> of(evidence, run).stream())
+                .findFirst();
     }
 
-    /**
-     * Returns all violations of the run. An element is empty if the checker's evidence for it has no calls, or if a
-     * checker reported an invalid result without evidence.
-     */
-    static List<Optional<ViolationCalls>> all(RunRecord run) {
-        List<Optional<ViolationCalls>> all = new ArrayList<>();
-        if (run.result() != null) {
-            add(run.result(), run, all);
-        }
-        return all;
+    private static Stream<Evidence> evidence(CheckResult result) {
+        return result.verdict() != Verdict.INVALID
+                ? Stream.empty()
+                : Stream.concat(
+                        result.evidence().stream(), result.parts().stream().flatMap(ViolationCalls::evidence));
     }
 
-    private static void add(CheckResult result, RunRecord run, List<Optional<ViolationCalls>> all) {
-        if (result.verdict() != Verdict.INVALID) {
-            return;
-        }
-        int before = all.size();
-        for (Evidence evidence : result.evidence()) {
-            List<RecordedCall> calls = EvidenceCalls.core(
-                    EvidenceCalls.of(evidence.operations(), run.history()), EvidenceCalls.transactions(evidence));
-            all.add(
-                    calls.isEmpty()
-                            ? Optional.empty()
-                            : Optional.of(
-                                    new ViolationCalls(evidence, calls, EvidenceCalls.offending(calls, evidence))));
-        }
-        result.parts().forEach(part -> add(part, run, all));
-        if (all.size() == before) {
-            all.add(Optional.empty());
-        }
+    static Optional<ViolationCalls> of(Evidence evidence, RunRecord run) {
+        List<RecordedCall> calls = EvidenceCalls.core(
+                EvidenceCalls.of(evidence.operations(), run.history()), EvidenceCalls.transactions(evidence));
+        return calls.isEmpty()
+                ? Optional.empty()
+                : Optional.of(new ViolationCalls(evidence, calls, EvidenceCalls.offending(calls, evidence)));
     }
 
     /** Returns whether the offending call read a state that was overwritten before the call was invoked. */
-    boolean isStaleRead() {
+    public boolean isStaleRead() {
         if (title().equals("stale-read") || title().equals("stale")) {
             return true;
         }
@@ -105,7 +91,7 @@ public record ViolationCalls(Evidence evidence, List<RecordedCall> calls, Record
      * Returns the last write that was acknowledged before the offending call began but is missing from that call's
      * response.
      */
-    Optional<RecordedCall> newestWrite() {
+    public Optional<RecordedCall> newestWrite() {
         return calls.stream()
                 .filter(call -> call.outcome() == Operation.Type.OK && call.end() <= offending.start())
                 .filter(call -> Set.of("add", "write", "cas", "put", "delete", "txn")

@@ -1,8 +1,6 @@
 /**
  * Cluster state over time. {@link io.schism.results.internal.cluster.Diagram} is the model that {@code cluster.js} draws, and
- * {@link io.schism.results.internal.cluster.RunDiagram} builds it from a run. {@link io.schism.results.internal.cluster.Cause} explains
- * violations. {@link io.schism.results.internal.cluster.CoverageChecker} and {@link io.schism.results.internal.cluster.NearMisses}
- * measure a run's coverage.
+ * {@link io.schism.results.internal.cluster.RunDiagram} builds it from a run.
  */
 @NullMarked
 package io.schism.results.internal.cluster;

@@ -10,11 +10,11 @@ import io.schism.nemesis.Coverage;
 import io.schism.results.Failure;
 import io.schism.results.RunInfo;
 import io.schism.results.RunRecord;
-import io.schism.results.internal.cluster.CoverageChecker;
 import io.schism.results.internal.cluster.RunDiagram;
 import io.schism.results.internal.metrics.OperationMetrics;
 import io.schism.results.internal.metrics.RunMetrics;
 import io.schism.results.internal.report.SummaryLayout.Priority;
+import io.schism.results.spi.CoverageSummary;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -174,7 +174,7 @@ public final class ConsoleSummary {
                 .filter(checker -> checker.checker().equals(ProtocolReport.NAME) && checker.verdict() == Verdict.VALID)
                 .forEach(this::protocol);
         if (run.result() != null && run.result().verdict() == Verdict.VALID) {
-            coverage(CoverageChecker.counts(run.result()));
+            coverage(CoverageSummary.counts(run.result()));
         }
         RunDescription.caveats(run).forEach(concern -> paragraph(Priority.NOTE, "note", concern));
         blankLine();

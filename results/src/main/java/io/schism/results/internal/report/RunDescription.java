@@ -11,9 +11,9 @@ import io.schism.nemesis.Coverage;
 import io.schism.results.FaultWindow;
 import io.schism.results.RunInfo;
 import io.schism.results.RunRecord;
-import io.schism.results.internal.cluster.CoverageChecker;
 import io.schism.results.internal.metrics.OperationMetrics;
 import io.schism.results.internal.metrics.RunMetrics;
+import io.schism.results.spi.CoverageSummary;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.LinkedHashMap;
@@ -36,7 +36,7 @@ final class RunDescription {
         sentences.add(faults(run.faults()));
         outage(run, metrics).ifPresent(sentences::add);
         run.activity().unexpected().groups().forEach(error -> sentences.add("Unexpected error: " + error(error) + "."));
-        CoverageChecker.in(run.result()).ifPresent(coverage -> sentences.add("Coverage: " + coverage + "."));
+        CoverageSummary.in(run.result()).ifPresent(coverage -> sentences.add("Coverage: " + coverage + "."));
         sentences.addAll(caveats(run));
         return sentences;
     }
@@ -67,7 +67,7 @@ final class RunDescription {
                 .ifPresent(sentences::add);
         if (run.result() != null
                 && run.result().verdict() == Verdict.VALID
-                && Objects.equals(CoverageChecker.counts(run.result()).get(Coverage.RACING_WRITE), 0L)) {
+                && Objects.equals(CoverageSummary.counts(run.result()).get(Coverage.RACING_WRITE), 0L)) {
             sentences.add("No two writes to the same key overlapped, so races between writers were not tested.");
         }
         run.notes().stream().map(RunDescription::asSentence).forEach(sentences::add);

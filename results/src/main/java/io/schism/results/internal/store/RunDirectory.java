@@ -3,14 +3,18 @@ package io.schism.results.internal.store;
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Verdict;
+import io.schism.checkers.history.History;
 import io.schism.results.BugLabel;
+import io.schism.results.Classification;
 import io.schism.results.Failure;
 import io.schism.results.FaultWindow;
 import io.schism.results.NodeEvent;
 import io.schism.results.Resources;
 import io.schism.results.RoleChange;
 import io.schism.results.RunInfo;
+import io.schism.results.RunRecord;
 import io.schism.results.Traffic;
+import io.schism.results.internal.metrics.Activity;
 import io.schism.results.logs.LogFormat;
 import io.schism.results.logs.NodeEvents;
 import java.io.IOException;
@@ -149,6 +153,33 @@ public final class RunDirectory {
         return MessageFile.near(path.resolve("messages.jsonl"), moment);
     }
 
+    /**
+     * Returns the record of a run that has ended.
+     *
+     * @param history the whole history, or an {@link Excerpt}
+     * @param activity the aggregates of the whole history
+     */
+    public RunRecord readRecord(
+            RunInfo info,
+            History history,
+            Activity activity,
+            CheckResult result,
+            List<String> notes,
+            LogFormat format) {
+        return new RunRecord(
+                info,
+                history,
+                readFaults(),
+                result,
+                notes,
+                readRoles(),
+                readTraffic(result),
+                activity,
+                readResources(),
+                readEvents(result, format),
+                null);
+    }
+
     /** Writes or replaces {@code run.json}. */
     public void writeInfo(RunInfo info) {
         AtomicFile.write(infoFile(), Json.indented(new InfoFile(FORMAT_VERSION, info)) + "\n");
@@ -160,16 +191,18 @@ public final class RunDirectory {
      * @param notes remarks that do not affect the verdict, one sentence each
      */
     public void writeVerdict(CheckResult result, List<String> notes) {
-        writeVerdict(result, notes, null, List.of());
+        writeVerdict(result, notes, Classification.NONE, false);
     }
 
     /**
      * Writes or replaces {@code verdict.json} with the classification of the run's failures.
      *
-     * @param label the known bug that the run shows or resembles, if any
+     * @param failedFast whether {@code --fail-fast} ended the run
      */
-    public void writeVerdict(CheckResult result, List<String> notes, @Nullable BugLabel label, List<Failure> failures) {
-        AtomicFile.write(verdictFile(), Json.indented(VerdictFile.of(result, notes, label, failures)) + "\n");
+    public void writeVerdict(
+            CheckResult result, List<String> notes, Classification classification, boolean failedFast) {
+        AtomicFile.write(
+                verdictFile(), Json.indented(VerdictFile.of(result, notes, classification, failedFast)) + "\n");
         try {
             Files.deleteIfExists(interimFile());
         } catch (IOException e) {
@@ -197,6 +230,18 @@ public final class RunDirectory {
     /** Returns the known bug that the run shows or resembles; empty if there is none or the run has no verdict. */
     public Optional<BugLabel> readBugLabel() {
         return read(verdictFile(), VerdictFile.class).map(VerdictFile::knownBug);
+    }
+
+    /** Returns the likely cause of the first violation; empty if it is unknown. */
+    public String readCause() {
+        return read(verdictFile(), VerdictFile.class).map(VerdictFile::cause).orElse("");
+    }
+
+    /** Returns whether {@code --fail-fast} ended the run. */
+    public boolean failedFast() {
+        return read(verdictFile(), VerdictFile.class)
+                .filter(VerdictFile::failedFast)
+                .isPresent();
     }
 
     /** Returns the violations and exceeded limits by kind; at least one if the run is invalid, and otherwise none. */

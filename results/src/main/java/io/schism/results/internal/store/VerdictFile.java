@@ -6,6 +6,8 @@ import io.schism.checkers.CheckResult;
 import io.schism.checkers.Verdict;
 import io.schism.results.Assessment;
 import io.schism.results.BugLabel;
+import io.schism.results.Cause;
+import io.schism.results.Classification;
 import io.schism.results.Failure;
 import java.util.Arrays;
 import java.util.List;
@@ -19,6 +21,8 @@ import org.jspecify.annotations.Nullable;
  * @param formatVersion {@link RunDirectory#FORMAT_VERSION}
  * @param firstViolationNanos the history time of the first violation in nanoseconds; null if there is none
  * @param knownBug the known bug that the run shows or resembles; null if there is none
+ * @param cause the likely cause of the first violation; empty if it is unknown
+ * @param failedFast whether {@code --fail-fast} ended the run
  * @param results safety, limits and completeness; null if the file lacks them
  * @param failures the violations and exceeded limits, by kind
  * @param notTested the ids of the guarantees without a checked case
@@ -30,10 +34,14 @@ record VerdictFile(
         String reason,
         int formatVersion,
 
-        @JsonProperty("firstViolationNanos") @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Long firstViolationNanos,
+        @JsonProperty("firstViolationNanos") @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable
+        Long firstViolationNanos,
 
-        @JsonProperty("knownBug") @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable BugLabel knownBug,
+        @JsonProperty("knownBug") @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable
+        BugLabel knownBug,
 
+        @JsonInclude(JsonInclude.Include.NON_EMPTY) String cause,
+        @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean failedFast,
         @Nullable Assessment results,
         @JsonInclude(JsonInclude.Include.NON_EMPTY) List<Failure> failures,
         @JsonInclude(JsonInclude.Include.NON_EMPTY) List<String> notTested,
@@ -43,7 +51,7 @@ record VerdictFile(
         Objects.requireNonNull(verdict, "verdict");
     }
 
-    static VerdictFile of(CheckResult result, List<String> notes, @Nullable BugLabel label, List<Failure> failures) {
+    static VerdictFile of(CheckResult result, List<String> notes, Classification classification, boolean failedFast) {
         return new VerdictFile(
                 result.verdict(),
                 result.reason(),
@@ -51,9 +59,11 @@ record VerdictFile(
                 result.firstViolationTime().isPresent()
                         ? (Long) result.firstViolationTime().getAsLong()
                         : null,
-                label,
+                classification.label().orElse(null),
+                classification.cause().map(Cause::description).orElse(""),
+                failedFast,
                 Assessment.of(result),
-                failures,
+                classification.failures(),
                 result.notTested(),
                 notes,
                 result.parts().isEmpty() ? List.of(result) : result.parts());

@@ -1,10 +1,14 @@
 package io.schism.results.internal.web;
 
+import io.schism.platform.internal.DirectoryTree;
 import io.schism.results.Failure;
-import io.schism.results.internal.campaign.CampaignDirectory;
-import io.schism.results.internal.campaign.CampaignRun;
+import io.schism.results.internal.store.JsonLines;
+import io.schism.results.internal.store.RunStoreException;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -29,28 +33,57 @@ record CampaignRow(
         List<String> targets,
         List<Count> counts,
         String reason) {
+    private static final String RUNS = "campaign.jsonl";
+    private static final String PAGE = "campaign.html";
+
     /** The number of runs with one verdict. */
     record Count(String verdict, long runs) {}
 
-    static CampaignRow of(CampaignDirectory campaign) {
-        List<CampaignRun> runs =
-                campaign.runs().stream().filter(run -> !run.canary()).toList();
+    /** What the list shows of a line of {@code campaign.jsonl}. The canary has the number 0. */
+    private record Run(int number, String target, Instant started, String verdict, List<Failure> failures) {}
+
+    /** Returns the newest campaigns in a runs directory. */
+    static List<CampaignRow> newest(Path root, int limit) {
+        Path campaigns = root.resolve("campaigns");
+        Map<Path, Instant> started = new HashMap<>();
+        try {
+            DirectoryTree.entries(campaigns).stream()
+                    .filter(path -> Files.isRegularFile(path.resolve(RUNS)))
+                    .forEach(path -> started.put(
+                            path,
+                            JsonLines.readFirst(path.resolve(RUNS), Run.class)
+                                    .map(Run::started)
+                                    .orElse(Instant.MAX)));
+        } catch (IOException e) {
+            throw new RunStoreException("cannot list the campaigns in", campaigns, e);
+        }
+        return started.entrySet().stream()
+                .sorted(Map.Entry.<Path, Instant>comparingByValue()
+                        .thenComparing(Map.Entry.comparingByKey())
+                        .reversed())
+                .limit(limit)
+                .map(campaign -> of(campaign.getKey()))
+                .toList();
+    }
+
+    private static CampaignRow of(Path path) {
+        String name = String.valueOf(path.getFileName());
+        List<Run> runs = JsonLines.read(path.resolve(RUNS), Run.class).stream()
+                .filter(run -> run.number() != 0)
+                .toList();
         Map<String, Long> counts = runs.stream()
                 .collect(Collectors.groupingBy(
-                        run -> run.verdict() == null ? "unknown" : run.verdict().id(),
+                        run -> run.verdict().equals("failed") ? "unknown" : run.verdict(),
                         TreeMap::new,
                         Collectors.counting()));
-        ResultFile summary = ResultFile.read(campaign.path().resolve("summary.json"));
-        Path path = campaign.path();
+        ResultFile summary = ResultFile.read(path.resolve("summary.json"));
         return new CampaignRow(
-                campaign.name(),
-                path.getName(path.getNameCount() - 2) + "/" + RunFiles.encode(campaign.name()),
-                Files.isRegularFile(campaign.page())
-                        ? String.valueOf(campaign.page().getFileName())
-                        : "",
+                name,
+                "campaigns/" + RunFiles.encode(name),
+                Files.isRegularFile(path.resolve(PAGE)) ? PAGE : "",
                 summary.verdict(),
                 summary.text("verdict").isPresent() ? summary.verdict() : "none",
-                runs.stream().map(CampaignRun::target).distinct().sorted().toList(),
+                runs.stream().map(Run::target).distinct().sorted().toList(),
                 counts.entrySet().stream()
                         .map(count -> new Count(count.getKey(), count.getValue()))
                         .toList(),

@@ -2,7 +2,6 @@ package io.schism.results.internal.web;
 
 import io.schism.checkers.Verdict;
 import io.schism.results.RunInfo;
-import io.schism.results.internal.campaign.CampaignDirectory;
 import io.schism.results.internal.page.Page;
 import io.schism.results.internal.report.Headline;
 import io.schism.results.internal.store.RunSummary;
@@ -37,10 +36,10 @@ final class RunList {
         int from = Math.min((query.page() - 1) * PAGE_SIZE, matching.size());
         int to = Math.min(from + PAGE_SIZE, matching.size());
         int limit = query.first("all").isEmpty() ? RECENT : Integer.MAX_VALUE - 1;
-        List<CampaignDirectory> campaigns = CampaignDirectory.all(root);
+        List<CampaignRow> campaigns = CampaignRow.newest(root, limit + 1);
         List<TuningRow> tunings = TuningRow.newest(root, limit + 1);
         Model model = new Model(
-                campaigns.stream().limit(limit).map(CampaignRow::of).toList(),
+                campaigns.stream().limit(limit).toList(),
                 tunings.stream().limit(limit).toList(),
                 campaigns.size() > limit || tunings.size() > limit,
                 query.first("text"),

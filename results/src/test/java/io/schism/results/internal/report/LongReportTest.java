@@ -122,7 +122,8 @@ class LongReportTest {
                 Traffic.NONE,
                 activity(operations),
                 new Resources(samples),
-                List.of());
+                List.of(),
+                null);
     }
 
     private static Activity activity(List<Operation> operations) {

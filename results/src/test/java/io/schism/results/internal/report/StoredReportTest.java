@@ -7,6 +7,7 @@ import io.schism.checkers.history.History;
 import io.schism.checkers.history.Operation;
 import io.schism.checkers.replay.StoreRequest;
 import io.schism.results.BugLabel;
+import io.schism.results.Classification;
 import io.schism.results.RunInfo;
 import io.schism.results.RunRecord;
 import io.schism.results.SampleRuns;
@@ -37,13 +38,24 @@ class StoredReportTest {
         RunDirectory directory = RunStore.at(runs).create(run.info());
 
         directory.writeVerdict(
-                run.result(), List.of(), new BugLabel("old-reads", true, "it matches", "upgrade"), List.of());
+                run.result(),
+                List.of(),
+                new Classification(
+                        List.of(),
+                        Optional.of(new BugLabel("old-reads", true, "it matches", "upgrade")),
+                        Optional.empty()),
+                false);
         assertThat(banner(Report.html(run, directory, LogFormat.TEXT)))
                 .contains(" in " + run.info().software() + "</h1>")
                 .contains("<b>Known bug old-reads</b>: it matches. Workaround: upgrade.");
         assertThat(Report.html(run, directory, LogFormat.TEXT)).doesNotContain("standalone reproduction");
 
-        directory.writeVerdict(run.result(), List.of(), new BugLabel("old-reads", false, "it is fixed", ""), List.of());
+        directory.writeVerdict(
+                run.result(),
+                List.of(),
+                new Classification(
+                        List.of(), Optional.of(new BugLabel("old-reads", false, "it is fixed", "")), Optional.empty()),
+                false);
         assertThat(banner(Report.html(run, directory, LogFormat.TEXT)))
                 .contains("Treat this as a new failure")
                 .doesNotContain("Known bug");
@@ -73,7 +85,8 @@ class StoredReportTest {
                 sample.traffic(),
                 sample.activity(),
                 sample.resources(),
-                List.of());
+                List.of(),
+                null);
         RunDirectory directory = RunStore.at(runs).create(run.info());
         StringBuilder log = new StringBuilder();
         for (int before = 600; before > 0; before--) {

@@ -18,7 +18,7 @@ import io.schism.cli.internal.console.ExitCode;
 import io.schism.cli.internal.console.HelpPosition;
 import io.schism.cli.internal.console.Subcommand;
 import io.schism.cli.internal.console.UsageException;
-import io.schism.core.internal.run.Heap;
+import io.schism.core.spi.jvm.Heap;
 import io.schism.results.internal.report.CommandLine;
 import java.io.IOException;
 import java.io.PrintWriter;

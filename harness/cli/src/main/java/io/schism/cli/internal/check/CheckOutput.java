@@ -10,8 +10,8 @@ import io.schism.checkers.history.Operation;
 import io.schism.checkers.history.OperationJson;
 import io.schism.checkers.internal.Formats;
 import io.schism.checkers.internal.IsolationDetails;
-import io.schism.results.internal.cluster.CoverageChecker;
 import io.schism.results.internal.report.GuaranteeSummary;
+import io.schism.results.spi.CoverageSummary;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -74,7 +74,7 @@ interface CheckOutput {
                 explain(checked);
             }
             GuaranteeSummary.of(checked.result()).notTested().ifPresent(names -> detail("Not tested: " + names));
-            CoverageChecker.in(checked.result()).ifPresent(coverage -> detail("Coverage: " + coverage));
+            CoverageSummary.in(checked.result()).ifPresent(coverage -> detail("Coverage: " + coverage));
             out.flush();
         }
 

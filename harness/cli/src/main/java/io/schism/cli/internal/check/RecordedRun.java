@@ -14,13 +14,13 @@ import io.schism.checkers.history.MalformedHistoryException;
 import io.schism.checkers.history.RecordedHistory;
 import io.schism.checkers.internal.replica.ReplicaConsistency;
 import io.schism.cli.internal.console.UsageException;
+import io.schism.core.internal.coverage.CoverageChecker;
 import io.schism.core.internal.plugin.Plugins;
 import io.schism.core.internal.run.NodeLogScan;
 import io.schism.core.internal.supervisor.IncidentLog;
 import io.schism.nemesis.schedule.Durations;
 import io.schism.results.RunInfo;
 import io.schism.results.RunRecord;
-import io.schism.results.internal.cluster.CoverageChecker;
 import io.schism.results.internal.metrics.Activity;
 import io.schism.results.internal.report.Report;
 import io.schism.results.internal.store.Announcement;
@@ -247,17 +247,7 @@ record RecordedRun(Plugins plugins, Path path, RunDirectory run, HistoryOptions 
         }
         LogFormat format =
                 plugins.findSystem(info.get().system()).map(LogFormat::of).orElse(LogFormat.TEXT);
-        RunRecord record = new RunRecord(
-                info.get(),
-                history,
-                run.readFaults(),
-                checked.result(),
-                notes,
-                run.readRoles(),
-                run.readTraffic(checked.result()),
-                activity,
-                run.readResources(),
-                run.readEvents(checked.result(), format));
+        RunRecord record = run.readRecord(info.get(), history, activity, checked.result(), notes, format);
         return Report.html(record, run, format);
     }
 }

@@ -1,7 +1,7 @@
 package io.schism.cli.internal.console;
 
-import io.schism.core.internal.run.RunOutcome;
 import io.schism.core.internal.run.TestRun;
+import io.schism.core.spi.verdict.RunOutcome;
 import java.net.URI;
 
 /**

@@ -17,14 +17,12 @@ import io.schism.checkers.history.History;
 import io.schism.checkers.history.HistoryArchive;
 import io.schism.checkers.internal.Formats;
 import io.schism.checkers.linear.Linearizable;
-import io.schism.core.internal.plugin.Plugins;
+import io.schism.core.internal.cause.Causes;
 import io.schism.results.Assessment;
 import io.schism.results.BugLabel;
+import io.schism.results.Classification;
 import io.schism.results.Failure;
 import io.schism.results.RunRecord;
-import io.schism.results.internal.campaign.CampaignRun.Explanation;
-import io.schism.results.internal.cluster.Cause;
-import io.schism.results.internal.store.RunDirectory;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -51,19 +49,22 @@ public final class Recognition {
 
     private final RunRecord run;
     private final HistoryArchive archive;
+    private final KnownBugs system;
     private final List<Checker> checkers;
     private final Budget budget;
     private final BudgetMeter meter;
     private final Surroundings surroundings;
     private final Map<String, Optional<CheckResult>> rechecked = new HashMap<>();
 
-    private Recognition(RunRecord run, HistoryArchive archive, List<Checker> checkers, Budget budget) {
+    private Recognition(
+            RunRecord run, HistoryArchive archive, KnownBugs system, List<Checker> checkers, Budget budget) {
         this.run = run;
         this.archive = archive;
+        this.system = system;
         this.checkers = checkers;
         this.budget = budget;
         this.meter = BudgetMeter.start(budget);
-        this.surroundings = new Surroundings(run, archive);
+        this.surroundings = new Surroundings(run, archive, system);
     }
 
     /**
@@ -81,7 +82,7 @@ public final class Recognition {
         if (result == null || result.verdict() != Verdict.INVALID) {
             return Classification.NONE;
         }
-        Recognition recognition = new Recognition(run, archive, checkers, budget);
+        Recognition recognition = new Recognition(run, archive, bugs, checkers, budget);
         List<Recognizable> configured = bugs.recognizableBugs().stream()
                 .filter(bug -> bug.signature().matchesSettings(run.info()))
                 .toList();
@@ -90,7 +91,9 @@ public final class Recognition {
                 .toList();
         List<Failure> failures = recognition.attributeAll(result, candidates);
         return new Classification(
-                failures, recognition.label(failures, configured, result).map(bugs::withStandaloneReproduction));
+                failures,
+                recognition.label(failures, configured, result).map(bugs::withStandaloneReproduction),
+                Causes.ofFirst(run, bugs));
     }
 
     /**
@@ -194,7 +197,7 @@ public final class Recognition {
                         part,
                         checker,
                         budget,
-                        rest -> new Recognition(rest, HistoryArchive.of(rest.history()), checkers, budget)
+                        rest -> new Recognition(rest, HistoryArchive.of(rest.history()), system, checkers, budget)
                                 .attributeAll(Objects.requireNonNull(rest.result()), others)));
     }
 
@@ -335,7 +338,7 @@ public final class Recognition {
      * a stale read and a lost write look alike.
      */
     private List<Failure> byCause(Check part) {
-        String cause = violations(run, part.result())
+        String cause = violations(part.result())
                 .findFirst()
                 .flatMap(Violation::cause)
                 .map(found -> "/" + found.rule().name().toLowerCase(Locale.ROOT).replace('_', '-'))
@@ -354,25 +357,12 @@ public final class Recognition {
         Optional<BugLabel> resembled = Optional.empty();
         for (Recognizable bug : bugs) {
             if ((resembled.isEmpty() || bug.signature().affects(run.info()))
-                    && violations(run, result).anyMatch(bug.signature().symptom()::resembles)) {
+                    && violations(result).anyMatch(bug.signature().symptom()::resembles)) {
                 String reason = whyNot(bug.signature(), result);
                 resembled = Optional.of(new BugLabel(bug.id(), false, reason, bug.workaround(), "", bug.documented()));
             }
         }
         return resembled;
-    }
-
-    /**
-     * Returns the likely cause of a run's failure and its stored known-bug label, for a campaign's report. Only a
-     * confirmed label names a bug.
-     */
-    public static Explanation of(RunDirectory run, Plugins plugins) {
-        String cause = StoredCause.of(run, plugins).map(Cause::description).orElse("");
-        return run.readBugLabel()
-                .map(label -> label.confirmed()
-                        ? new Explanation(cause, label.id(), label.reason(), label.workaround())
-                        : new Explanation((cause + " " + label.describe()).strip(), "", "", ""))
-                .orElseGet(() -> new Explanation(cause, "", "", ""));
     }
 
     /** Returns why a bug does not explain all violations of the run. */
@@ -482,7 +472,7 @@ public final class Recognition {
                 .findFirst();
     }
 
-    static Stream<Violation> violations(RunRecord run, CheckResult result) {
-        return result.allEvidence().map(evidence -> new Violation(run, evidence));
+    private Stream<Violation> violations(CheckResult result) {
+        return result.allEvidence().map(evidence -> surroundings.violation(run, evidence));
     }
 }

@@ -1,9 +1,11 @@
 package io.schism.core.internal.recognition;
 
+import io.schism.api.bugs.KnownBugs;
 import io.schism.api.bugs.Violation;
 import io.schism.checkers.Evidence;
 import io.schism.checkers.history.HistoryArchive;
 import io.schism.checkers.history.Operation;
+import io.schism.core.internal.cause.Causes;
 import io.schism.results.RunRecord;
 import io.schism.results.internal.cluster.LeaseRenewal;
 import io.schism.results.internal.store.Excerpt;
@@ -17,13 +19,15 @@ import java.util.List;
 final class Surroundings {
     private final RunRecord run;
     private final HistoryArchive archive;
+    private final KnownBugs system;
     private RunRecord window;
     private boolean hasRenewals;
 
     /** The index of the violation for which the window was read, or -1. */
     private long anchor = -1;
 
-    Surroundings(RunRecord run, HistoryArchive archive) {
+    Surroundings(RunRecord run, HistoryArchive archive, KnownBugs system) {
+        this.system = system;
         this.run = run;
         this.archive = archive;
         this.window = run;
@@ -31,12 +35,12 @@ final class Surroundings {
 
     Violation of(Evidence evidence) {
         if (!run.isExcerpt()) {
-            return new Violation(run, evidence);
+            return violation(run, evidence);
         }
         long size = run.activity().size();
         long index = Excerpt.index(evidence, size).orElse(-1L);
         if (index < 0) {
-            return new Violation(run, evidence);
+            return violation(run, evidence);
         }
         // Whether a lease had expired at a former leader depends on keep-alives from long before the violation.
         boolean needsRenewals = LeaseRenewal.isEarlyExpiry(evidence.anomaly());
@@ -49,6 +53,11 @@ final class Surroundings {
                             ? Excerpt.withBackground(archive, size, nemesis, index, LeaseRenewal::renews)
                             : Excerpt.around(archive, size, nemesis, index));
         }
-        return new Violation(window, evidence);
+        return violation(window, evidence);
+    }
+
+    /** Pairs a violation with a record as it is. */
+    Violation violation(RunRecord record, Evidence evidence) {
+        return new Violation(record, evidence, () -> Causes.of(record, evidence, system));
     }
 }

@@ -1,10 +1,10 @@
 package io.schism.core.internal.run;
 
+import io.schism.core.internal.coverage.CoverageCheck;
 import io.schism.core.internal.engine.Engine;
 import io.schism.core.internal.replica.RoleFile;
 import io.schism.nemesis.Coverage;
 import io.schism.nemesis.internal.run.ScenarioScheduler;
-import io.schism.results.internal.cluster.CoverageCheck;
 import java.time.Duration;
 import java.util.Set;
 

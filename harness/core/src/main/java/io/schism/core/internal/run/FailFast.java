@@ -6,9 +6,9 @@ import io.schism.checkers.CheckResult;
 import io.schism.checkers.Verdict;
 import io.schism.checkers.internal.Formats;
 import io.schism.core.internal.run.RunProgress.Phase;
+import io.schism.core.spi.verdict.Baseline.Decision;
 import io.schism.platform.Polling;
 import io.schism.platform.internal.DaemonThread;
-import io.schism.results.internal.campaign.Gate.Decision;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -113,7 +113,7 @@ final class FailFast {
      * Ends the workload if two reviews in a row reject the same failure. One is not enough, because the evidence of a
      * known bug, such as an election, may be recorded after the violation.
      */
-    void onReview(List<Decision> decisions) {
+    private void onReview(List<Decision> decisions) {
         for (Decision decision : decisions) {
             if (!running()) {
                 return;

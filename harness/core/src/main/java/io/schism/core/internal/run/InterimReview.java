@@ -1,6 +1,5 @@
 package io.schism.core.internal.run;
 
-import io.schism.api.bugs.KnownBugs;
 import io.schism.api.system.DatabaseProvider;
 import io.schism.checkers.Budget;
 import io.schism.checkers.CheckResult;
@@ -10,27 +9,25 @@ import io.schism.checkers.CombinedChecker;
 import io.schism.checkers.history.History;
 import io.schism.checkers.history.HistoryArchive;
 import io.schism.checkers.history.Operation;
-import io.schism.core.internal.recognition.Recognition;
-import io.schism.results.Failure;
+import io.schism.core.spi.verdict.Baseline;
+import io.schism.core.spi.verdict.Baseline.Decision;
+import io.schism.core.spi.verdict.CheckedRun;
 import io.schism.results.Resources;
 import io.schism.results.RunRecord;
 import io.schism.results.Traffic;
-import io.schism.results.internal.campaign.Gate.Decision;
 import io.schism.results.internal.metrics.Activity;
 import io.schism.results.internal.store.Excerpt;
 import io.schism.results.logs.LogFormat;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CancellationException;
-import java.util.function.BiFunction;
 
 /**
  * Compares the violations of a run that is still going with a baseline. A running check only says whether it has found a
  * violation, so the history so far is checked again and classified like that of a finished run.
  */
-record InterimReview(
-        RunRecording recording, DatabaseProvider system, BiFunction<RunRecord, List<Failure>, List<Decision>> baseline)
-        implements FailFast.Review {
+record InterimReview(RunRecording recording, DatabaseProvider system, Baseline baseline) implements FailFast.Review {
     @Override
     public List<Decision> decide(List<String> violated) {
         List<Checker> checkers = recording.checking.options().checkers();
@@ -71,10 +68,12 @@ record InterimReview(
                 Traffic.NONE,
                 activity,
                 Resources.NONE,
-                recording.directory.readEvents(result, LogFormat.of(system)));
-        return baseline.apply(
-                run,
-                Recognition.classify(run, prefix, KnownBugs.of(system), checkers, budget)
-                        .failures());
+                recording.directory.readEvents(result, LogFormat.of(system)),
+                null);
+        return new CheckedRun(run, prefix, Optional.of(system), checkers, budget, false)
+                .verdict(baseline, problem -> {
+                    throw new IllegalStateException(problem);
+                })
+                .decisions();
     }
 }

@@ -1,6 +1,7 @@
 package io.schism.core.internal.run;
 
 import io.schism.api.environment.InternalFailure;
+import io.schism.core.spi.jvm.Heap;
 import io.schism.platform.Polling;
 import io.schism.platform.internal.DaemonThread;
 import java.lang.Thread.UncaughtExceptionHandler;

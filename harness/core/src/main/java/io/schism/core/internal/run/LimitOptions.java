@@ -1,6 +1,6 @@
 package io.schism.core.internal.run;
 
-import io.schism.results.internal.metrics.Limits;
+import io.schism.core.spi.verdict.Limits;
 import java.time.Duration;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;

@@ -1,11 +1,13 @@
 package io.schism.core.internal.run;
 
+import io.schism.api.bugs.KnownBugs;
 import io.schism.api.environment.Environment;
 import io.schism.api.system.Database;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Checker;
 import io.schism.checkers.CombinedChecker;
 import io.schism.checkers.history.History;
+import io.schism.core.internal.cause.Causes;
 import io.schism.core.internal.protocol.MessageGate;
 import io.schism.nemesis.internal.run.Nemesis;
 import io.schism.results.RunInfo;
@@ -89,7 +91,9 @@ public final class LiveCluster {
                 List.of(),
                 directory().readRoles());
         LogFormat format = LogFormat.of(run.configuration().system());
-        return Optional.of(soFar.withEvents(directory().readEvents(result, format)));
+        RunRecord logged = soFar.withEvents(directory().readEvents(result, format));
+        return Optional.of(logged.withCause(
+                Causes.ofFirst(logged, KnownBugs.of(run.configuration().system()))));
     }
 
     /** Returns why {@link #inject} would reject a fault, with a hint, or empty if it accepts it. */

@@ -1,23 +1,22 @@
 package io.schism.core.internal.run;
 
-import io.schism.api.bugs.KnownBugs;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Checker;
 import io.schism.checkers.CombinedChecker;
-import io.schism.checkers.Verdict;
 import io.schism.checkers.history.History;
 import io.schism.checkers.internal.Formats;
 import io.schism.checkers.internal.replica.ReplicaConsistency;
 import io.schism.checkers.internal.stats.Statistics;
 import io.schism.core.internal.engine.Recorder;
-import io.schism.core.internal.recognition.Classification;
-import io.schism.core.internal.recognition.Recognition;
 import io.schism.core.internal.run.RunProgress.Phase;
-import io.schism.results.BugLabel;
+import io.schism.core.spi.jvm.Heap;
+import io.schism.core.spi.verdict.Baseline;
+import io.schism.core.spi.verdict.CheckedRun;
+import io.schism.core.spi.verdict.RunOutcome;
+import io.schism.results.Classification;
 import io.schism.results.RunInfo;
 import io.schism.results.RunRecord;
 import io.schism.results.internal.metrics.Activity;
-import io.schism.results.internal.report.Report;
 import io.schism.results.internal.store.Excerpt;
 import io.schism.results.internal.store.ObservationLog;
 import io.schism.results.internal.store.RunDirectory;
@@ -102,62 +101,22 @@ final class RunConclusion {
         NodeLogScan.notes(directory.path()).forEach(notes::add);
     }
 
-    /**
-     * Writes the verdict, then labels it with the known bug that the run matches, if any, and writes the report. The
-     * verdict remains even if labeling or reporting fails.
-     */
-    RunOutcome write(CheckResult result) {
+    /** Stores the result at once, so that it remains whatever follows, and then reaches the verdict. */
+    RunOutcome write(CheckResult result, Baseline baseline, boolean failedFast) {
         run.progress().enter(Phase.REPORTING);
         info = info.endedAt(Instant.now());
         directory.writeInfo(info);
         collectNotes(result);
-        directory.writeVerdict(result, List.copyOf(notes));
-        int written = notes.size();
-        RunRecord record = record(result);
-        if (!recorder.inMemory() && result.verdict() == Verdict.INVALID) {
-            // The comparison reads a long history again, which can take minutes. Let the user start without it.
-            if (writeReport(record).isEmpty()) {
-                run.progressLog()
-                        .accept("invalid, see " + directory.reportFile()
-                                + "; comparing the violations with known bugs");
-            }
-        }
-        Classification classified = Classification.NONE;
-        try {
-            OnlineChecking.Options options = recording.checking.options();
-            KnownBugs bugs = KnownBugs.of(run.configuration().system());
-            classified = Recognition.classify(record, recorder, bugs, options.checkers(), options.budget());
-        } catch (RuntimeException | OutOfMemoryError e) {
-            notes.add("the run could not be compared with the known bugs: "
-                    + Heap.exhaustion(e).orElseGet(e::toString));
-        }
-        BugLabel label = classified.label().orElse(null);
-        if (label != null) {
-            notes.add(label.describe());
-        }
-        if (notes.size() > written || !classified.failures().isEmpty()) {
-            directory.writeVerdict(result, List.copyOf(notes), label, classified.failures());
-            record = record.with(result, List.copyOf(notes));
-        }
-        Optional<String> problem = writeReport(record);
-        if (problem.isPresent()) {
-            notes.add("the report could not be written: " + problem.get());
-            directory.writeVerdict(result, List.copyOf(notes), label, classified.failures());
-            record = record.with(result, List.copyOf(notes));
-        }
-        return new RunOutcome(directory.path(), result, record);
-    }
-
-    /** Writes the report, and returns the reason if that failed. */
-    private Optional<String> writeReport(RunRecord record) {
-        try {
-            directory.writeReport(Report.html(record, directory, logFormat));
-            Report.picture(record).ifPresent(directory::writePicture);
-            return Optional.empty();
-        } catch (RuntimeException | OutOfMemoryError | StackOverflowError e) {
-            // The report contains arbitrary responses of the system; a rendering error must not lose the verdict.
-            return Optional.of(Heap.exhaustion(e).orElseGet(e::toString));
-        }
+        directory.writeVerdict(result, notes, Classification.NONE, failedFast);
+        OnlineChecking.Options options = recording.checking.options();
+        return new CheckedRun(
+                        record(result),
+                        recorder,
+                        Optional.of(run.configuration().system()),
+                        options.checkers(),
+                        options.budget(),
+                        failedFast)
+                .conclude(directory, baseline, run.progressLog());
     }
 
     private RunRecord record(CheckResult result) {
@@ -170,17 +129,7 @@ final class RunConclusion {
             aggregates = recording.activity.build();
             history = excerpt(aggregates, result);
         }
-        return new RunRecord(
-                info,
-                history,
-                directory.readFaults(),
-                result,
-                List.copyOf(notes),
-                directory.readRoles(),
-                directory.readTraffic(result),
-                aggregates,
-                directory.readResources(),
-                directory.readEvents(result, logFormat));
+        return directory.readRecord(info, history, aggregates, result, notes, logFormat);
     }
 
     private History excerpt(Activity aggregates, CheckResult result) {

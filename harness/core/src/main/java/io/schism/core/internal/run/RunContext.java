@@ -16,7 +16,7 @@ record RunContext(
         FaultPlanning planning,
         EventBus events,
         RunProgress progress,
-        RunVerdict verdict,
+        RunProblems verdict,
         Consumer<String> progressLog) {
     static RunContext of(RunConfiguration configuration, Consumer<String> progressLog, boolean interactive) {
         FaultPlanning planning = new FaultPlanning(configuration, interactive);
@@ -24,7 +24,7 @@ record RunContext(
         Database system = RunFacts.system(configuration, configuration.selectedWorkload(), versions, progressLog);
         EventBus events = new EventBus(configuration.checkBudget());
         return new RunContext(
-                configuration, system, planning, events, new RunProgress(events), new RunVerdict(events), progressLog);
+                configuration, system, planning, events, new RunProgress(events), new RunProblems(events), progressLog);
     }
 
     /** Records a harness failure. The history so far is still checked, but the verdict cannot be valid. */

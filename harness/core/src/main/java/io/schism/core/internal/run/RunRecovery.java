@@ -41,7 +41,7 @@ final class RunRecovery implements RecoveryCheck.Run {
 
     private final RunConfiguration configuration;
     private final EventBus events;
-    private final RunVerdict verdict;
+    private final RunProblems verdict;
     private final RunRecording recording;
     private final RunProgress progress;
     private final Duration stallLimit;

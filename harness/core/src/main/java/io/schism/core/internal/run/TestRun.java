@@ -10,17 +10,15 @@ import io.schism.core.internal.engine.Engine;
 import io.schism.core.internal.replica.ReplicaWatch;
 import io.schism.core.internal.run.RunProgress.Phase;
 import io.schism.core.internal.supervisor.Supervisor;
+import io.schism.core.spi.jvm.Heap;
+import io.schism.core.spi.verdict.Baseline;
+import io.schism.core.spi.verdict.RunOutcome;
 import io.schism.nemesis.internal.run.Nemesis;
 import io.schism.nemesis.internal.run.NemesisSummary;
-import io.schism.results.Failure;
 import io.schism.results.RunInfo;
-import io.schism.results.RunRecord;
-import io.schism.results.internal.campaign.Gate.Decision;
 import io.schism.results.internal.store.RunDirectory;
 import io.schism.results.internal.store.RunStore;
-import java.util.List;
 import java.util.Optional;
-import java.util.function.BiFunction;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -33,7 +31,7 @@ public final class TestRun {
     private final RunContext run;
     private final ClientLoad load;
     private final FailFast failFast;
-    private @Nullable BiFunction<RunRecord, List<Failure>, List<Decision>> baseline;
+    private Baseline baseline = Baseline.EMPTY;
     private Consumer<RaftEvent> raftObserver = event -> {};
     private volatile @Nullable Thread runner;
     private volatile @Nullable LiveCluster cluster;
@@ -105,7 +103,7 @@ public final class TestRun {
             run.abort(failure);
         }
         CheckResult result = failFast.confirm(conclusion.check(deployment.systemCheckers()));
-        return conclusion.write(configuration().limits().addTo(result));
+        return conclusion.write(configuration().limits().addTo(result), baseline, failedFast());
     }
 
     /** Runs the workload under faults, heals them, and tests the recovery. */
@@ -123,7 +121,7 @@ public final class TestRun {
                 @Nullable ReplicaWatch replicas = deployment.watchReplicas()) {
             run.progressLog().accept("running " + configuration().workload() + " " + faults.description());
             cluster = new LiveCluster(run, deployment, recording, nemesis);
-            if (baseline != null) {
+            if (!baseline.entries().isEmpty()) {
                 failFast.reviewWith(new InterimReview(recording, configuration().system(), baseline));
             }
             progress().enter(Phase.RUNNING);
@@ -185,13 +183,11 @@ public final class TestRun {
     }
 
     /**
-     * Makes {@code --fail-fast} continue past accepted failures. Does not change the result of the checkers. Call this
-     * before {@link #execute}.
-     *
-     * @param baseline decides on the failures of the run so far; called on another thread
+     * Applies a baseline to the verdict, and makes {@code --fail-fast} continue past the failures that it accepts. Does
+     * not change the result of the checkers. Call this before {@link #execute}.
      */
-    public void continuePast(BiFunction<RunRecord, List<Failure>, List<Decision>> baseline) {
-        this.baseline = baseline;
+    public void accept(Baseline accepted) {
+        baseline = accepted;
     }
 
     /**

@@ -78,7 +78,7 @@ class MissingFaultsTest {
     private static CheckResult resultOf(RunOptions run, Set<String> injectedFamilies, Missed... missed) {
         NemesisSummary summary =
                 new NemesisSummary(3, 1, 1, 1, List.of(missed), injectedFamilies, List.<Problem>of(), Map.of());
-        RunVerdict verdict = new RunVerdict(new EventBus(Duration.ZERO));
+        RunProblems verdict = new RunProblems(new EventBus(Duration.ZERO));
         verdict.faults(summary, new FaultPlanning(run.build()).missing(summary));
         return new CombinedChecker("run", List.of(new AlwaysValid()), verdict.findings())
                 .check(History.of(List.of()), Budget.ofDefaults());

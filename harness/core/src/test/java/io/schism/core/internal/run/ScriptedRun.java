@@ -9,6 +9,8 @@ import io.schism.checkers.Checker;
 import io.schism.core.internal.engine.Clock;
 import io.schism.core.internal.engine.Recorder;
 import io.schism.core.internal.event.EventBus;
+import io.schism.core.spi.verdict.Baseline;
+import io.schism.core.spi.verdict.RunOutcome;
 import io.schism.nemesis.internal.run.FaultEvent;
 import io.schism.results.RunInfo;
 import io.schism.results.internal.store.RunDirectory;
@@ -64,7 +66,7 @@ final class ScriptedRun implements AutoCloseable {
     RunOutcome conclude() {
         close();
         RunConclusion conclusion = new RunConclusion(context, recording);
-        return conclusion.write(conclusion.check(List.of()));
+        return conclusion.write(conclusion.check(List.of()), Baseline.EMPTY, false);
     }
 
     @Override

@@ -8,6 +8,7 @@ import io.schism.checkers.Verdict;
 import io.schism.checkers.history.History;
 import io.schism.checkers.history.Operation.Type;
 import io.schism.core.internal.event.EventBus;
+import io.schism.core.spi.verdict.RunOutcome;
 import io.schism.results.FaultWindow;
 import io.schism.results.internal.store.RunDirectory;
 import io.schism.results.internal.store.RunStore;

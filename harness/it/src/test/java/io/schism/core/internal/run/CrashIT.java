@@ -2,6 +2,7 @@ package io.schism.core.internal.run;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.schism.core.spi.verdict.RunOutcome;
 import io.schism.linux.Requires;
 import io.schism.results.Failure;
 import java.io.IOException;

@@ -6,6 +6,7 @@ import io.schism.checkers.CheckResult;
 import io.schism.checkers.Verdict;
 import io.schism.checkers.internal.raft.ProtocolReport;
 import io.schism.checkers.raft.RaftRule;
+import io.schism.core.spi.verdict.RunOutcome;
 import io.schism.docker.internal.RequiresDocker;
 import io.schism.etcd.internal.NeedsEtcd;
 import io.schism.linux.Requires;

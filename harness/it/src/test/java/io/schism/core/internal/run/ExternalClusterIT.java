@@ -13,6 +13,7 @@ import io.schism.api.Await;
 import io.schism.api.environment.Endpoint;
 import io.schism.checkers.Verdict;
 import io.schism.cli.ForkedJvm;
+import io.schism.core.spi.verdict.RunOutcome;
 import io.schism.grpc.internal.CertificateAuthority;
 import io.schism.grpc.internal.PinnedChannel;
 import io.schism.process.internal.SearchPath;

@@ -14,9 +14,11 @@ import io.schism.api.system.SystemOptions;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Verdict;
 import io.schism.cli.PublishedSchemas;
+import io.schism.core.spi.verdict.Baseline;
+import io.schism.core.spi.verdict.RunOutcome;
+import io.schism.core.spi.verdict.RunVerdict;
 import io.schism.local.solo.SoloProvider;
 import io.schism.results.Resources;
-import io.schism.results.internal.campaign.Gate;
 import io.schism.workloads.client.KeyValue;
 import io.schism.workloads.client.Session;
 import java.io.IOException;
@@ -28,7 +30,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -94,18 +95,22 @@ class FailFastIT {
 
     @Test
     void continuesPastAcceptedViolationsAndStopsAtTheFirstThatIsNot() {
-        AtomicInteger reviews = new AtomicInteger();
+        RunVerdict stopped = run(Duration.ofHours(8), BUG_INDEX, run -> run.accept(baseline("another-bug")))
+                .verdict();
 
-        RunOutcome outcome = run(
-                Duration.ofHours(8),
-                BUG_INDEX,
-                run -> run.continuePast((record, failures) -> List.of(
-                        new Gate.Decision("3fa9c2d1", failures.get(0), reviews.incrementAndGet() == 1, "scripted"))));
+        assertThat(stopped.failedFast()).isTrue();
+        assertThat(stopped.status()).isEqualTo("invalid");
 
-        assertThat(reviews)
-                .as("one that accepts, one that rejects, and one that confirms")
-                .hasValue(3);
-        assertThat(outcome.record().notes()).anyMatch(note -> note.startsWith("--fail-fast stopped the run"));
+        Baseline baseline = baseline(stopped.rejected().get(0).id());
+        RunVerdict continued = run(Duration.ofSeconds(12), BUG_INDEX, run -> run.accept(baseline))
+                .verdict();
+
+        assertThat(continued.failedFast()).isFalse();
+        assertThat(continued.status()).as(continued.reason()).isEqualTo("accepted");
+    }
+
+    private static Baseline baseline(String id) {
+        return new Baseline(List.of(new Baseline.Entry(id, "known", "", "", false)));
     }
 
     private RunOutcome run(Duration timeLimit, long bugIndex) {

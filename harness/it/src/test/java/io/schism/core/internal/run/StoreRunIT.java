@@ -9,11 +9,12 @@ import io.schism.checkers.history.Operation;
 import io.schism.checkers.replay.StoreRequest.Put;
 import io.schism.checkers.replay.StoreResponse;
 import io.schism.cli.PublishedSchemas;
+import io.schism.core.spi.verdict.RunOutcome;
 import io.schism.linux.Requires;
 import io.schism.nemesis.Coverage;
 import io.schism.nemesis.catalog.FaultCatalog;
 import io.schism.nemesis.internal.run.Scenarios;
-import io.schism.results.internal.cluster.CoverageChecker;
+import io.schism.results.spi.CoverageSummary;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -93,7 +94,7 @@ class StoreRunIT {
                 .isNotEmpty()
                 .allMatch(fault -> fault.until().isPresent())
                 .hasSameSizeAs(outcome.record().faults());
-        assertThat(CoverageChecker.counts(outcome.result()).keySet())
+        assertThat(CoverageSummary.counts(outcome.result()).keySet())
                 .containsAll(Scenarios.forCluster(FaultCatalog.standard()).all().stream()
                         .filter(scenario -> scenario.fromRound() == 1)
                         .flatMap(scenario -> scenario.coverage().stream())
@@ -108,7 +109,7 @@ class StoreRunIT {
         RunOutcome outcome = WholeRun.of(
                 store("etcd").settings(Map.of("catch-up-entries", "1000000")).timeLimit(Duration.ofSeconds(60)));
 
-        assertThat(CoverageChecker.counts(outcome.result()).get(Coverage.SNAPSHOT_INSTALLED))
+        assertThat(CoverageSummary.counts(outcome.result()).get(Coverage.SNAPSHOT_INSTALLED))
                 .isPositive();
     }
 

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.schism.api.environment.EnvironmentException;
 import io.schism.checkers.Verdict;
+import io.schism.core.spi.verdict.RunOutcome;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicReference;

@@ -7,7 +7,7 @@ import io.schism.api.bugs.KnownBug.Requirement;
 import io.schism.api.bugs.KnownBugs.Recognizable;
 import io.schism.api.bugs.Signature;
 import io.schism.api.bugs.Symptom;
-import io.schism.results.internal.cluster.Cause;
+import io.schism.results.Cause;
 import java.util.List;
 import java.util.Map;
 

@@ -16,10 +16,13 @@ import io.schism.api.system.SystemWorkloads;
 import io.schism.api.system.TestDefaults;
 import io.schism.api.system.timeouts.TimeoutModel;
 import io.schism.api.system.timeouts.Tunable;
+import io.schism.checkers.Evidence;
 import io.schism.nemesis.schedule.Parameter;
 import io.schism.process.internal.Programs;
 import io.schism.process.internal.SearchPath;
+import io.schism.results.Cause;
 import io.schism.results.NodeEvent;
+import io.schism.results.RunRecord;
 import io.schism.results.logs.LogFormat;
 import io.schism.results.logs.LogLine;
 import io.schism.workloads.SessionWorkload;
@@ -331,6 +334,11 @@ public final class EtcdProvider
                         "jetcd-orphaned-lock-key",
                         "jetcd-watch-loses-backlog",
                         "jetcd-watch-early-event"));
+    }
+
+    @Override
+    public Optional<Cause> causeOf(RunRecord run, Evidence evidence) {
+        return LeaseExpiryCause.of(run, evidence);
     }
 
     @Override

@@ -1,10 +1,12 @@
 package io.schism.etcd.internal;
 
+import io.schism.checkers.Evidence;
 import io.schism.checkers.history.FaultPeriod.Family;
+import io.schism.results.Cause;
+import io.schism.results.Cause.Rule;
 import io.schism.results.FaultWindow;
 import io.schism.results.NodeEvent;
-import io.schism.results.internal.cluster.Cause;
-import io.schism.results.internal.cluster.Cause.Rule;
+import io.schism.results.RunRecord;
 import io.schism.results.internal.cluster.CauseContext;
 import io.schism.results.internal.cluster.LeaseRenewal;
 import io.schism.results.internal.cluster.Roles;
@@ -25,7 +27,7 @@ import java.util.stream.Stream;
  *
  * <p>The faults do not select the node.
  */
-public final class LeaseExpiryCause {
+final class LeaseExpiryCause {
     /** How long a node may keep expiring leases after it has logged that it steps down. */
     private static final long DEMOTION = TimeUnit.MILLISECONDS.toNanos(250);
 
@@ -44,12 +46,12 @@ public final class LeaseExpiryCause {
     private final List<LeaseRenewal> renewals;
     private final long observed;
 
-    /** Offers this rule to reports. */
-    public static final class Provider implements Cause.EarlyExpiryRule {
-        @Override
-        public Optional<Cause> explain(CauseContext context) {
-            return new LeaseExpiryCause(context).revokedByFormerLeader();
-        }
+    /** Returns the cause of an early expiry; empty unless the run shows all of its preconditions. */
+    static Optional<Cause> of(RunRecord run, Evidence evidence) {
+        return LeaseRenewal.isEarlyExpiry(evidence.anomaly())
+                ? CauseContext.of(run, evidence)
+                        .flatMap(context -> new LeaseExpiryCause(context).revokedByFormerLeader())
+                : Optional.empty();
     }
 
     private LeaseExpiryCause(CauseContext context) {
@@ -68,7 +70,7 @@ public final class LeaseExpiryCause {
      */
     private record Suspect(LeaderInterval old, LeaderInterval next, long steppedDown, long demoted, long expiry) {}
 
-    Optional<Cause> revokedByFormerLeader() {
+    private Optional<Cause> revokedByFormerLeader() {
         if (renewals.isEmpty()) {
             return Optional.empty();
         }

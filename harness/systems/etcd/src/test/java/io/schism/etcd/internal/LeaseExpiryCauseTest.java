@@ -79,7 +79,8 @@ class LeaseExpiryCauseTest {
                 CheckResult.invalid("c", "", Map.of(), List.of(evidence)),
                 List.of(),
                 roles);
-        return RunDiagram.of(run.withEvents(events), nanos(30));
+        RunRecord logged = run.withEvents(events);
+        return RunDiagram.of(logged.withCause(LeaseExpiryCause.of(logged, evidence)), nanos(30));
     }
 
     private static RoleChange role(String node, double time, Role role, long term) {

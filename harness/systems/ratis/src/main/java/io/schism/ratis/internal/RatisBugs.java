@@ -10,7 +10,7 @@ import io.schism.api.system.Settings;
 import io.schism.checkers.raft.RaftRule;
 import io.schism.checkers.raft.RaftRule.Circumstance;
 import io.schism.checkers.raft.RaftRule.Deviation;
-import io.schism.results.internal.cluster.Cause;
+import io.schism.results.Cause;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

@@ -11,7 +11,7 @@ import io.schism.cli.internal.console.SafeWriter;
 import io.schism.cli.internal.console.Subcommand;
 import io.schism.cli.internal.console.Terminal;
 import io.schism.cli.internal.console.UsageException;
-import io.schism.core.internal.run.RunOutcome;
+import io.schism.core.spi.verdict.RunOutcome;
 import io.schism.learn.internal.play.PlayOptions;
 import io.schism.learn.internal.play.PlayRun;
 import io.schism.learn.internal.play.Playground;

@@ -1,8 +1,8 @@
 package io.schism.learn.internal.command;
 
 import io.schism.cli.internal.console.LivePage;
-import io.schism.core.internal.run.RunOutcome;
 import io.schism.core.internal.run.TestRun;
+import io.schism.core.spi.verdict.RunOutcome;
 import io.schism.learn.internal.play.Stage;
 import java.net.URI;
 import org.jspecify.annotations.Nullable;

@@ -2,7 +2,7 @@ package io.schism.learn.internal.lessons;
 
 import io.schism.checkers.Verdict;
 import io.schism.core.internal.run.RunConfiguration;
-import io.schism.core.internal.run.RunOutcome;
+import io.schism.core.spi.verdict.RunOutcome;
 import io.schism.learn.internal.lessons.Experiment.ClusterRun;
 import io.schism.learn.internal.lessons.Experiment.Outcome;
 import io.schism.learn.internal.lessons.Phrases.Phrase;

@@ -1,7 +1,7 @@
 package io.schism.learn.internal.play;
 
 import io.schism.api.environment.EnvironmentException;
-import io.schism.core.internal.run.RunOutcome;
+import io.schism.core.spi.verdict.RunOutcome;
 import java.util.Optional;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;

@@ -1,7 +1,7 @@
 package io.schism.learn.internal.play;
 
-import io.schism.core.internal.run.RunOutcome;
 import io.schism.core.internal.run.TestRun;
+import io.schism.core.spi.verdict.RunOutcome;
 import io.schism.platform.Polling;
 import io.schism.platform.internal.ResourceText;
 import io.schism.results.internal.page.Page;

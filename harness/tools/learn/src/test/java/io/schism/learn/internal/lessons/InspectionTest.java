@@ -7,7 +7,8 @@ import io.schism.checkers.Evidence;
 import io.schism.checkers.Verdict;
 import io.schism.checkers.history.History;
 import io.schism.checkers.history.Operation;
-import io.schism.core.internal.run.RunOutcome;
+import io.schism.core.spi.verdict.RunOutcome;
+import io.schism.core.spi.verdict.RunVerdict;
 import io.schism.learn.internal.lessons.Experiment.ClusterRun;
 import io.schism.learn.internal.lessons.Experiment.Outcome;
 import io.schism.learn.internal.lessons.Experiment.RequiredEvent;
@@ -130,6 +131,7 @@ class InspectionTest {
                 new RunRecord(info, History.of(operations), List.of(partition), result, List.of(), List.of(roles));
         Outcome expected = result.verdict() == Verdict.VALID ? Outcome.VALID : Outcome.INVALID;
         return Inspection.of(
-                new ClusterRun("", requiredEvent, expected), new RunOutcome(Path.of("run"), result, record));
+                new ClusterRun("", requiredEvent, expected),
+                new RunOutcome(Path.of("run"), RunVerdict.of(result), record));
     }
 }

@@ -1,7 +1,7 @@
 package io.schism.nightly.internal.campaign;
 
 import io.schism.api.environment.EnvironmentException;
-import io.schism.results.internal.campaign.CampaignDirectory;
+import io.schism.nightly.internal.report.CampaignDirectory;
 import io.schism.results.internal.store.Json;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -1,9 +1,9 @@
 package io.schism.nightly.internal.campaign;
 
 import io.schism.checkers.Verdict;
+import io.schism.nightly.internal.report.CampaignDirectory;
+import io.schism.nightly.internal.report.CampaignRun;
 import io.schism.platform.internal.DirectoryTree;
-import io.schism.results.internal.campaign.CampaignDirectory;
-import io.schism.results.internal.campaign.CampaignRun;
 import io.schism.results.internal.store.RunStoreException;
 import java.io.IOException;
 import java.io.UncheckedIOException;

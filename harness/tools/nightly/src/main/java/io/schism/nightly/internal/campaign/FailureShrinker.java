@@ -2,9 +2,9 @@ package io.schism.nightly.internal.campaign;
 
 import io.schism.api.environment.EnvironmentException;
 import io.schism.core.internal.plugin.Plugins;
-import io.schism.results.internal.campaign.CampaignDirectory;
-import io.schism.results.internal.campaign.CampaignReport;
-import io.schism.results.internal.campaign.CampaignRun;
+import io.schism.nightly.internal.report.CampaignDirectory;
+import io.schism.nightly.internal.report.CampaignReport;
+import io.schism.nightly.internal.report.CampaignRun;
 import io.schism.results.internal.store.RunStore;
 import io.schism.results.internal.store.RunStoreException;
 import java.nio.file.Path;

@@ -11,7 +11,7 @@ import com.fasterxml.jackson.databind.exc.UnrecognizedPropertyException;
 import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
 import io.schism.core.internal.plugin.Plugins;
 import io.schism.nightly.internal.campaign.Matrix.InvalidValueException;
-import io.schism.results.internal.campaign.CampaignDirectory;
+import io.schism.nightly.internal.report.CampaignDirectory;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;

@@ -3,7 +3,7 @@ package io.schism.nightly.internal.campaign;
 import io.schism.core.internal.plugin.Plugins;
 import io.schism.nemesis.internal.crash.CrashPointSweep;
 import io.schism.nemesis.internal.run.ScenarioScheduler;
-import io.schism.results.internal.campaign.CampaignRun;
+import io.schism.nightly.internal.report.CampaignRun;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;

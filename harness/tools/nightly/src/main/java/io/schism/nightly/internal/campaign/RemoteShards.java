@@ -2,10 +2,10 @@ package io.schism.nightly.internal.campaign;
 
 import io.schism.api.environment.EnvironmentException;
 import io.schism.core.internal.plugin.Plugins;
+import io.schism.core.spi.verdict.Baseline;
+import io.schism.nightly.internal.report.CampaignDirectory;
+import io.schism.nightly.internal.report.CampaignReport;
 import io.schism.platform.internal.DirectoryTree;
-import io.schism.results.internal.campaign.Baseline;
-import io.schism.results.internal.campaign.CampaignDirectory;
-import io.schism.results.internal.campaign.CampaignReport;
 import io.schism.results.internal.store.Json;
 import io.schism.results.internal.store.JsonLines;
 import java.io.IOException;

@@ -1,7 +1,7 @@
 package io.schism.nightly.internal.campaign;
 
 import io.schism.core.internal.plugin.Plugins;
-import io.schism.results.internal.campaign.CampaignRun;
+import io.schism.nightly.internal.report.CampaignRun;
 import java.util.List;
 import java.util.Optional;
 

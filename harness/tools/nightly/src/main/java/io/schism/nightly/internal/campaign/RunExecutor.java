@@ -6,14 +6,14 @@ import io.schism.api.environment.provider.EnvironmentProvider;
 import io.schism.api.environment.provider.Placement;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Verdict;
-import io.schism.core.internal.recognition.Recognition;
+import io.schism.core.spi.verdict.Baseline;
 import io.schism.nightly.internal.campaign.RunProcess.Outcome;
+import io.schism.nightly.internal.report.CampaignDirectory;
+import io.schism.nightly.internal.report.CampaignRun;
+import io.schism.nightly.internal.report.CampaignRun.Explanation;
+import io.schism.nightly.internal.report.Gate;
 import io.schism.results.Assessment;
 import io.schism.results.Incident;
-import io.schism.results.internal.campaign.CampaignDirectory;
-import io.schism.results.internal.campaign.CampaignRun;
-import io.schism.results.internal.campaign.CampaignRun.Explanation;
-import io.schism.results.internal.campaign.Gate;
 import io.schism.results.internal.store.JsonLines;
 import io.schism.results.internal.store.RunDirectory;
 import io.schism.results.internal.store.RunStore;
@@ -153,7 +153,7 @@ final class RunExecutor {
             progress.accept("        " + run.outcome());
             return Optional.of(run);
         }
-        for (Gate.Decision decision : gate.decide(run)) {
+        for (Baseline.Decision decision : gate.decide(run)) {
             progress.accept("        " + (decision.accepted() ? "accepted " : "") + decision.id() + ": "
                     + decision.failure().message());
         }
@@ -209,10 +209,8 @@ final class RunExecutor {
                         ? ""
                         : campaignDirectory.path().relativize(directory).toString(),
                 CampaignRun.metrics(result.orElse(null)),
-                CampaignRun.verifiedLabels(stored.map(RunDirectory::readFaults).orElse(List.of())),
-                directory == null || number == 0
-                        ? Explanation.NONE
-                        : Recognition.of(RunStore.open(directory), matrix.plugins()));
+                Baseline.verifiedLabels(stored.map(RunDirectory::readFaults).orElse(List.of())),
+                stored.filter(run -> number != 0).map(Explanation::of).orElse(Explanation.NONE));
     }
 
     boolean isBackingOff(String target) {

@@ -1,9 +1,9 @@
 package io.schism.nightly.internal.campaign;
 
 import io.schism.core.internal.plugin.Plugins;
-import io.schism.results.internal.campaign.CampaignDirectory;
-import io.schism.results.internal.campaign.EarlierCampaigns;
-import io.schism.results.internal.campaign.Gate;
+import io.schism.nightly.internal.report.CampaignDirectory;
+import io.schism.nightly.internal.report.EarlierCampaigns;
+import io.schism.nightly.internal.report.Gate;
 import io.schism.results.internal.store.Json;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;

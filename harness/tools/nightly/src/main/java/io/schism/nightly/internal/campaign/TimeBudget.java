@@ -2,9 +2,9 @@ package io.schism.nightly.internal.campaign;
 
 import io.schism.api.environment.EnvironmentException;
 import io.schism.checkers.internal.Formats;
+import io.schism.nightly.internal.report.CampaignDirectory;
+import io.schism.nightly.internal.report.CampaignRun;
 import io.schism.platform.Polling;
-import io.schism.results.internal.campaign.CampaignDirectory;
-import io.schism.results.internal.campaign.CampaignRun;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.LongSupplier;

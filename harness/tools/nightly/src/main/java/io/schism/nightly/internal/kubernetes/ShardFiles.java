@@ -1,7 +1,7 @@
 package io.schism.nightly.internal.kubernetes;
 
-import io.schism.results.internal.campaign.CampaignDirectory;
-import io.schism.results.internal.campaign.CampaignRun;
+import io.schism.nightly.internal.report.CampaignDirectory;
+import io.schism.nightly.internal.report.CampaignRun;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.FileVisitResult;

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
 import io.schism.core.internal.plugin.Plugins;
-import io.schism.results.internal.campaign.Baseline;
+import io.schism.core.spi.verdict.Baseline;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

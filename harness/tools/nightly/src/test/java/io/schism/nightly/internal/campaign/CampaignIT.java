@@ -6,10 +6,10 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.schism.checkers.Verdict;
 import io.schism.core.internal.plugin.Plugins;
-import io.schism.results.internal.campaign.Baseline;
-import io.schism.results.internal.campaign.CampaignDirectory;
-import io.schism.results.internal.campaign.CampaignReport;
-import io.schism.results.internal.campaign.CampaignRun;
+import io.schism.core.spi.verdict.Baseline;
+import io.schism.nightly.internal.report.CampaignDirectory;
+import io.schism.nightly.internal.report.CampaignReport;
+import io.schism.nightly.internal.report.CampaignRun;
 import io.schism.results.internal.store.Json;
 import java.io.IOException;
 import java.io.UncheckedIOException;

@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.schism.checkers.Verdict;
 import io.schism.core.internal.plugin.Plugins;
-import io.schism.results.internal.campaign.CampaignDirectory;
-import io.schism.results.internal.campaign.CampaignReport;
-import io.schism.results.internal.campaign.CampaignRun;
+import io.schism.nightly.internal.report.CampaignDirectory;
+import io.schism.nightly.internal.report.CampaignReport;
+import io.schism.nightly.internal.report.CampaignRun;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -6,7 +6,7 @@ import io.schism.core.internal.plugin.Plugins;
 import io.schism.nemesis.catalog.FaultCatalog;
 import io.schism.nemesis.internal.crash.CrashPointSweep;
 import io.schism.nemesis.internal.run.Scenarios;
-import io.schism.results.internal.campaign.Scope;
+import io.schism.nightly.internal.report.Scope;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;

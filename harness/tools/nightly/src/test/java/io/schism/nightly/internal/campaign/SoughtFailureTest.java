@@ -6,6 +6,7 @@ import io.schism.checkers.CheckResult;
 import io.schism.checkers.Verdict;
 import io.schism.checkers.internal.IsolationDetails;
 import io.schism.checkers.internal.Records;
+import io.schism.results.Classification;
 import io.schism.results.Failure;
 import io.schism.results.internal.store.RunDirectory;
 import io.schism.results.internal.store.RunStore;
@@ -15,6 +16,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -66,7 +68,10 @@ class SoughtFailureTest {
                 : Records.toJson(new IsolationDetails(List.of(), List.of("read-committed"), List.of()));
         RunDirectory run = RunStore.open(path);
         run.writeVerdict(
-                CheckResult.invalid(checker, "", Map.copyOf(details), List.of()), List.of(), null, List.of(failures));
+                CheckResult.invalid(checker, "", Map.copyOf(details), List.of()),
+                List.of(),
+                new Classification(List.of(failures), Optional.empty(), Optional.empty()),
+                false);
         return run;
     }
 }

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.schism.core.internal.plugin.Plugins;
-import io.schism.results.internal.campaign.Baseline;
-import io.schism.results.internal.campaign.CampaignDirectory;
+import io.schism.core.spi.verdict.Baseline;
+import io.schism.nightly.internal.report.CampaignDirectory;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -7,6 +7,7 @@ import io.schism.api.bugs.KnownBug.Expected;
 import io.schism.api.bugs.KnownBug.Measured;
 import io.schism.api.bugs.Signature;
 import io.schism.checkers.CheckResult;
+import io.schism.results.Classification;
 import io.schism.results.Failure;
 import io.schism.results.RunInfo;
 import io.schism.results.internal.store.RunDirectory;
@@ -15,6 +16,7 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -88,8 +90,11 @@ class BugReportTest {
         run.writeVerdict(
                 CheckResult.invalid("run", "reason", Map.of(), List.of()),
                 List.of(),
-                null,
-                List.of(new Failure("checker", "anomaly", attributed, 1, "message")));
+                new Classification(
+                        List.of(new Failure("checker", "anomaly", attributed, 1, "message")),
+                        Optional.empty(),
+                        Optional.empty()),
+                false);
         KnownBug bug = KnownBug.entry("name", "software", "fault")
                 .recognizedBy(Signature.of(violation -> true, Map.of()))
                 .reproduced(1, 1, 1);

@@ -5,11 +5,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.schism.api.environment.EnvironmentException;
 import io.schism.core.internal.plugin.Plugins;
+import io.schism.core.spi.verdict.Baseline;
 import io.schism.nightly.internal.campaign.PlanOptions;
 import io.schism.nightly.internal.campaign.RemoteShards;
-import io.schism.results.internal.campaign.Baseline;
-import io.schism.results.internal.campaign.CampaignDirectory;
-import io.schism.results.internal.campaign.CampaignReport;
+import io.schism.nightly.internal.report.CampaignDirectory;
+import io.schism.nightly.internal.report.CampaignReport;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -5,13 +5,13 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.schism.checkers.Verdict;
 import io.schism.core.internal.plugin.Plugins;
+import io.schism.core.spi.verdict.Baseline;
 import io.schism.nightly.internal.campaign.PlanOptions;
 import io.schism.nightly.internal.campaign.RemoteShards;
+import io.schism.nightly.internal.report.CampaignDirectory;
+import io.schism.nightly.internal.report.CampaignReport;
+import io.schism.nightly.internal.report.CampaignRun;
 import io.schism.platform.internal.DaemonThread;
-import io.schism.results.internal.campaign.Baseline;
-import io.schism.results.internal.campaign.CampaignDirectory;
-import io.schism.results.internal.campaign.CampaignReport;
-import io.schism.results.internal.campaign.CampaignRun;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.channels.Channels;

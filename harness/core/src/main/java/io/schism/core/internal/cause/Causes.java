@@ -1,0 +1,46 @@
+package io.schism.core.internal.cause;
+
+import io.schism.api.bugs.KnownBugs;
+import io.schism.checkers.Evidence;
+import io.schism.results.Cause;
+import io.schism.results.RunRecord;
+import io.schism.results.internal.cluster.CauseContext;
+import io.schism.results.internal.cluster.LeaseRenewal;
+import io.schism.results.internal.cluster.ViolationCalls;
+import java.util.Optional;
+import java.util.Set;
+
+/** Finds the likely cause of a violation. Reporting no cause is preferable to guessing a wrong one. */
+public final class Causes {
+    private Causes() {}
+
+    /** Returns the cause of the violation that reports draw. */
+    public static Optional<Cause> ofFirst(RunRecord run, KnownBugs system) {
+        return ViolationCalls.of(run).flatMap(violation -> of(run, violation.evidence(), system));
+    }
+
+    /**
+     * Returns the cause from the first rule whose preconditions all hold. The system's own rule comes first. Takes time
+     * linear in the length of the history.
+     */
+    public static Optional<Cause> of(RunRecord run, Evidence evidence, KnownBugs system) {
+        return system.causeOf(run, evidence)
+                .or(() -> CauseContext.of(run, evidence).flatMap(Causes::inAnySystem));
+    }
+
+    private static Optional<Cause> inAnySystem(CauseContext context) {
+        if (LeaseRenewal.isEarlyExpiry(context.violation().title())) {
+            return Optional.empty(); // depends on how the system implements leases
+        }
+        if (!Set.of("", "pinned").contains(context.setting("client"))) {
+            return Optional.empty(); // responses cannot be attributed to nodes
+        }
+        PowerLossCause power = new PowerLossCause(context);
+        StaleReadCause read = new StaleReadCause(context);
+        return power.lostWrite()
+                .or(power::reusedRevision)
+                .or(read::localRead)
+                .or(read::staleLeader)
+                .or(() -> new LostLockCause(context).acquiredByAnother());
+    }
+}

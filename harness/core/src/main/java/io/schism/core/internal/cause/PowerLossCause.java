@@ -1,0 +1,99 @@
+package io.schism.core.internal.cause;
+
+import io.schism.checkers.history.FaultPeriod.Family;
+import io.schism.checkers.history.Operation;
+import io.schism.results.Cause;
+import io.schism.results.FaultWindow;
+import io.schism.results.RecordedCall;
+import io.schism.results.internal.cluster.CauseContext;
+import io.schism.results.internal.timeline.OperationText;
+import java.util.Collection;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/** Explains violations that a power failure caused. */
+final class PowerLossCause {
+    private final CauseContext context;
+    private final RecordedCall offending;
+
+    PowerLossCause(CauseContext context) {
+        this.context = context;
+        this.offending = context.violation().offending();
+    }
+
+    /** Detects an acknowledged write that was lost when a majority of nodes lost their unsynced data. */
+    Optional<Cause> lostWrite() {
+        Optional<RecordedCall> write = context.violation()
+                .newestWrite()
+                .filter(call ->
+                        Set.of("add", "write").contains(call.invocation().f()));
+        if (write.isEmpty()
+                || !(context.violation().title().equals("lost")
+                        || context.violation().isStaleRead())) {
+            return Optional.empty();
+        }
+        long acknowledged = write.get().end();
+        return powerFailures()
+                .filter(fault -> acknowledged <= fault.start() && offending.start() >= fault.start())
+                .filter(fault -> !observedAfter(fault.start(), write.get()))
+                .findFirst()
+                .map(fault -> new Cause(
+                        Cause.Rule.POWER_LOSS,
+                        lostPower(fault) + "; " + OperationText.withKey(write.get()) + ", acknowledged at "
+                                + CauseContext.formatTime(acknowledged) + ", was never seen again.",
+                        acknowledged));
+    }
+
+    /** Detects that the store restarted from an older state and reused revisions for different changes. */
+    Optional<Cause> reusedRevision() {
+        Long revision = context.violation().subject().revision().orElse(null);
+        if (!context.violation().title().equals("watches-diverged") || revision == null) {
+            return Optional.empty();
+        }
+        List<Long> responseTimes = context.violation().calls().stream()
+                .map(RecordedCall::end)
+                .sorted()
+                .toList();
+        long first = responseTimes.get(0);
+        long last = responseTimes.get(responseTimes.size() - 1);
+        return powerFailures()
+                .filter(fault -> first <= fault.start() && last >= fault.start())
+                .findFirst()
+                .map(fault -> new Cause(
+                        Cause.Rule.POWER_LOSS,
+                        lostPower(fault) + "; revision " + revision + ", observed at " + CauseContext.formatTime(first)
+                                + ", held a different change at " + CauseContext.formatTime(last) + ".",
+                        first));
+    }
+
+    /** Returns the power failures in which a majority of nodes lost unsynced data. */
+    private Stream<FaultWindow> powerFailures() {
+        return context.run().faults().stream()
+                .filter(fault -> fault.is(Family.POWER) && fault.verified() && fault.begun() != null)
+                .filter(fault -> fault.targets().stream()
+                                        .filter(node -> fault.measures().get(node) instanceof Number bytes
+                                                && bytes.longValue() > 0)
+                                        .count()
+                                * 2
+                        > context.run().info().nodes().size());
+    }
+
+    private static String lostPower(FaultWindow fault) {
+        return CauseContext.joinNames(fault.targets()) + " lost power at " + CauseContext.formatTime(fault.start())
+                + " and lost their unsynced writes";
+    }
+
+    private boolean observedAfter(long moment, RecordedCall write) {
+        Object value = write.invocation().value();
+        return context.calls("read")
+                .filter(call -> call.start() >= moment && call.outcome() == Operation.Type.OK)
+                .filter(call -> Objects.equals(
+                        call.invocation().key(), write.invocation().key()))
+                .map(call -> Objects.requireNonNull(call.completion()).value())
+                .anyMatch(read -> Objects.equals(read, value)
+                        || (read instanceof Collection<?> elements && elements.contains(value)));
+    }
+}

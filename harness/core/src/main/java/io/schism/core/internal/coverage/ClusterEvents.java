@@ -1,0 +1,44 @@
+package io.schism.core.internal.coverage;
+
+import io.schism.results.FaultWindow;
+import io.schism.results.RoleChange;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What happened to the nodes of a run, as recorded outside its history. Immutable.
+ *
+ * @param faults the faults, ordered by id
+ * @param roles the role changes in chronological order; empty if unknown
+ * @param snapshots the number of snapshots that nodes installed, or null if unknown
+ */
+public record ClusterEvents(
+        List<FaultWindow> faults,
+        List<RoleChange> roles,
+        @Nullable Long snapshots) {
+    public ClusterEvents {
+        faults = List.copyOf(faults);
+        roles = List.copyOf(roles);
+    }
+
+    /** Returns the events between two times in nanoseconds, and the role that each node had at the first. */
+    ClusterEvents between(long from, long to) {
+        Map<String, RoleChange> initial = new HashMap<>();
+        List<RoleChange> changes = new ArrayList<>();
+        for (RoleChange change : roles) {
+            if (change.time() < from) {
+                initial.put(change.node(), change);
+            } else if (change.time() <= to) {
+                changes.add(change);
+            }
+        }
+        changes.addAll(initial.values());
+        changes.sort(Comparator.comparingLong(RoleChange::time));
+        return new ClusterEvents(
+                faults.stream().filter(fault -> fault.overlaps(from, to)).toList(), changes, snapshots);
+    }
+}

@@ -1,0 +1,61 @@
+package io.schism.core.spi.jvm;
+
+import java.lang.management.ManagementFactory;
+import java.lang.management.MemoryPoolMXBean;
+import java.lang.management.MemoryType;
+import java.lang.management.MemoryUsage;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/** Detects heap exhaustion in the harness and describes it for the user. Thread-safe. */
+public final class Heap {
+    private static final long MEGABYTE = 1 << 20;
+    private static final int MAX_CAUSES = 10;
+
+    private Heap() {}
+
+    /** Returns a one-line message with a hint if a full heap caused {@code thrown}, and empty otherwise. */
+    public static Optional<String> exhaustion(Throwable thrown) {
+        @Nullable Throwable cause = thrown;
+        for (int depth = 0; cause != null && depth < MAX_CAUSES; depth++, cause = cause.getCause()) {
+            // OutOfMemoryError also reports a lack of threads or direct buffers, which a larger heap does not fix.
+            String message = cause instanceof OutOfMemoryError ? String.valueOf(cause.getMessage()) : "";
+            if (message.startsWith("Java heap space") || message.startsWith("GC overhead limit")) {
+                return Optional.of(describe("is full"));
+            }
+        }
+        return Optional.empty();
+    }
+
+    /**
+     * Returns a message with the size of the heap, the given state (such as "is full"), and how to enlarge the heap.
+     */
+    public static String describe(String state) {
+        long megabytes = Runtime.getRuntime().maxMemory() / MEGABYTE;
+        return "the Java heap of " + megabytes + " MB " + state
+                + "; raise the limit, for example with SCHISM_JAVA_OPTS=-Xmx" + (2 * megabytes / 1024 + 1) + "g";
+    }
+
+    /** Returns whether live objects fill two thirds of the old generation. The rest is needed to check the history. */
+    public static boolean nearlyFull() {
+        if (!nearlyFullAfterLastCollection()) {
+            return false;
+        }
+        // The last collection may have been partial, or may date from an earlier run in this JVM.
+        System.gc();
+        return nearlyFullAfterLastCollection();
+    }
+
+    private static boolean nearlyFullAfterLastCollection() {
+        for (MemoryPoolMXBean pool : ManagementFactory.getMemoryPoolMXBeans()) {
+            // Eden and survivor spaces do not support usage thresholds.
+            if (pool.getType() == MemoryType.HEAP && pool.isUsageThresholdSupported()) {
+                MemoryUsage usage = pool.getCollectionUsage();
+                if (usage != null && usage.getMax() > 0 && usage.getUsed() > usage.getMax() / 3 * 2) {
+                    return true;
+                }
+            }
+        }
+        return false;
+    }
+}

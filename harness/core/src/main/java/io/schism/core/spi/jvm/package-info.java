@@ -1,0 +1,5 @@
+/** The JVM in which the harness runs. */
+@NullMarked
+package io.schism.core.spi.jvm;
+
+import org.jspecify.annotations.NullMarked;

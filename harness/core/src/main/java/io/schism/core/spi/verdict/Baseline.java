@@ -1,0 +1,143 @@
+package io.schism.core.spi.verdict;
+
+import io.schism.checkers.internal.Formats;
+import io.schism.nemesis.schedule.FaultLabel;
+import io.schism.results.Failure;
+import io.schism.results.FaultWindow;
+import java.time.LocalDate;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/**
+ * The failures that do not fail a run or a campaign. Immutable.
+ *
+ * @param entries the accepted failures; of several entries with one id, the first counts
+ */
+public record Baseline(List<Entry> entries) {
+    public static final Baseline EMPTY = new Baseline(List.of());
+
+    public Baseline {
+        Set<String> ids = new HashSet<>();
+        entries = entries.stream().filter(entry -> ids.add(entry.id())).toList();
+    }
+
+    /**
+     * An accepted failure.
+     *
+     * @param id the failure's {@link Fingerprint}
+     * @param reason why it is accepted
+     * @param issue the URL of its bug report; may be empty
+     * @param until the last day on which the entry applies, as {@code 2027-01-31}; empty if it never expires
+     * @param faults the fault families or variants of which a run must have had at least one; empty for any run
+     * @param maxViolations the most violations that are accepted in one run; 0 for any number
+     * @param builtin whether the entry ships with Schism; such an entry is not reported if its failure does not occur
+     */
+    public record Entry(
+            String id,
+            String reason,
+            String issue,
+            String until,
+            List<String> faults,
+            long maxViolations,
+            boolean builtin) {
+        public Entry {
+            faults = List.copyOf(faults);
+        }
+
+        /** Creates an entry that accepts any number of violations, under any faults. */
+        public Entry(String id, String reason, String issue, String until, boolean builtin) {
+            this(id, reason, issue, until, List.of(), 0, builtin);
+        }
+
+        /**
+         * Returns the bound of this entry that a run is outside of, such as {@code until 2027-01-31}; empty if none.
+         *
+         * @param verifiedFaults the labels of the faults that took effect in the run
+         * @param violations the number of the run's violations that have this id
+         */
+        Optional<String> exceededBound(LocalDate today, List<String> verifiedFaults, long violations) {
+            if (expired(today)) {
+                return Optional.of("until " + until);
+            }
+            if (!faults.isEmpty()
+                    && verifiedFaults.stream()
+                            .noneMatch(fault -> faults.contains(fault)
+                                    || faults.contains(FaultLabel.parse(fault).fault()))) {
+                return Optional.of("in runs with " + String.join(" or ", faults));
+            }
+            if (maxViolations > 0 && violations > maxViolations) {
+                return Optional.of("up to " + Formats.count(maxViolations, "violation") + " per run");
+            }
+            return Optional.empty();
+        }
+
+        /** Returns whether the entry no longer applies on the given day. */
+        public boolean expired(LocalDate today) {
+            return !until.isEmpty() && today.isAfter(LocalDate.parse(until));
+        }
+
+        /** Returns the issue if it is safe to link to, and otherwise an empty string. */
+        public String link() {
+            return issue.matches("https?://\\S+") ? issue : "";
+        }
+    }
+
+    /**
+     * Whether the baseline accepts the violations of one run that have the same fingerprint.
+     *
+     * @param id the {@link Fingerprint}
+     * @param failure the first of these failures, with the number of violations in all of them
+     * @param reason the reason of the entry that accepts them, or else why none does
+     */
+    public record Decision(String id, Failure failure, boolean accepted, String reason) {}
+
+    /**
+     * Returns one decision for each fingerprint among the failures of a run, in order of first occurrence.
+     *
+     * @param target the {@linkplain Fingerprint#target name of the target}
+     * @param faults the {@linkplain #verifiedLabels labels of the verified faults}
+     * @param today the day with which the expiry dates are compared
+     */
+    public List<Decision> decide(String target, List<String> faults, List<Failure> failures, LocalDate today) {
+        Map<String, Failure> byId = new LinkedHashMap<>();
+        failures.forEach(failure -> byId.merge(Fingerprint.of(target, failure), failure, Failure::plus));
+        return byId.entrySet().stream()
+                .map(kind -> decision(kind.getKey(), kind.getValue(), faults, today))
+                .toList();
+    }
+
+    private Decision decision(String id, Failure failure, List<String> faults, LocalDate today) {
+        Optional<Entry> entry = find(id);
+        if (entry.isEmpty()) {
+            return new Decision(id, failure, false, "not in the baseline");
+        }
+        return entry.get()
+                .exceededBound(today, faults, failure.count())
+                .map(bound -> new Decision(id, failure, false, "the baseline accepts this only " + bound))
+                .orElseGet(() -> new Decision(id, failure, true, entry.get().reason()));
+    }
+
+    /** Returns the distinct labels, such as {@code kill@all}, of the faults that were verified to have taken effect. */
+    public static List<String> verifiedLabels(List<FaultWindow> faults) {
+        return faults.stream()
+                .filter(FaultWindow::verified)
+                .map(fault -> FaultLabel.of(fault.fault(), fault.variant()))
+                .distinct()
+                .toList();
+    }
+
+    /** Returns a baseline with further entries, which do not override the present ones. */
+    public Baseline plus(List<Entry> others) {
+        return new Baseline(Stream.concat(entries.stream(), others.stream()).toList());
+    }
+
+    /** Returns the entry for a fingerprint. */
+    public Optional<Entry> find(String id) {
+        return entries.stream().filter(entry -> entry.id().equals(id)).findFirst();
+    }
+}

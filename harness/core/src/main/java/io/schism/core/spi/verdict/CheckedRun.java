@@ -1,0 +1,119 @@
+package io.schism.core.spi.verdict;
+
+import io.schism.api.bugs.KnownBugs;
+import io.schism.api.system.DatabaseProvider;
+import io.schism.api.system.TestDefaults;
+import io.schism.checkers.Budget;
+import io.schism.checkers.CheckResult;
+import io.schism.checkers.Checker;
+import io.schism.checkers.Verdict;
+import io.schism.checkers.history.HistoryArchive;
+import io.schism.core.internal.recognition.Recognition;
+import io.schism.core.spi.jvm.Heap;
+import io.schism.results.BugLabel;
+import io.schism.results.Classification;
+import io.schism.results.Failure;
+import io.schism.results.RunRecord;
+import io.schism.results.internal.report.Report;
+import io.schism.results.internal.store.RunDirectory;
+import io.schism.results.logs.LogFormat;
+import java.time.LocalDate;
+import java.time.ZoneId;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.function.Consumer;
+
+/**
+ * A run whose checkers have a result: one that has just ended, one that is read from its directory, or the part so far
+ * of one that is still going. Nothing here depends on how the cluster was driven.
+ *
+ * @param record what was recorded, with the result
+ * @param archive the whole history, of which the record may have only an excerpt
+ * @param system the system under test; empty if it is not installed, in which case no bug is known
+ * @param checkers the checkers of the history, which run again to tell known bugs from new ones
+ * @param budget limits that search
+ * @param failedFast whether {@code --fail-fast} ended the run
+ */
+public record CheckedRun(
+        RunRecord record,
+        HistoryArchive archive,
+        Optional<DatabaseProvider> system,
+        List<Checker> checkers,
+        Budget budget,
+        boolean failedFast) {
+    /**
+     * Returns the verdict: attributes each violation to a known bug or to none, and applies the baseline.
+     *
+     * @param onProblem is told why the violations could not be attributed; they then count as new
+     */
+    public RunVerdict verdict(Baseline baseline, Consumer<String> onProblem) {
+        Classification classification;
+        try {
+            classification = Recognition.classify(
+                    record, archive, system.map(KnownBugs::of).orElse(List::of), checkers, budget);
+        } catch (RuntimeException | OutOfMemoryError e) {
+            onProblem.accept("the run could not be compared with the known bugs: " + describe(e));
+            classification = Classification.of(Failure.in(result()));
+        }
+        String target = Fingerprint.target(
+                record.info(),
+                system.map(provider -> TestDefaults.of(provider).selfCheckSettings())
+                        .orElse(Map.of()));
+        List<Baseline.Decision> decisions = baseline.decide(
+                target,
+                Baseline.verifiedLabels(record.faults()),
+                classification.failures(),
+                LocalDate.now(ZoneId.systemDefault()));
+        return new RunVerdict(result(), classification, decisions, failedFast);
+    }
+
+    /**
+     * Reaches the {@link #verdict}, and writes it and the report. What is stored does not depend on the baseline. The
+     * verdict remains even if the report cannot be written.
+     *
+     * @param progressLog receives one-line progress messages
+     */
+    public RunOutcome conclude(RunDirectory directory, Baseline baseline, Consumer<String> progressLog) {
+        // The comparison reads a long history again, which can take minutes. Let the user start without it.
+        if (record.isExcerpt()
+                && result().verdict() == Verdict.INVALID
+                && writeReport(record, directory).isEmpty()) {
+            progressLog.accept("invalid, see " + directory.reportFile() + "; comparing the violations with known bugs");
+        }
+        List<String> notes = new ArrayList<>(record.notes());
+        RunVerdict verdict = verdict(baseline, notes::add);
+        Classification classification = verdict.classification();
+        classification.label().map(BugLabel::describe).ifPresent(notes::add);
+        directory.writeVerdict(result(), notes, classification, failedFast);
+        RunRecord explained = record.withCause(classification.cause());
+        writeReport(explained.with(result(), notes), directory).ifPresent(problem -> {
+            notes.add("the report could not be written: " + problem);
+            directory.writeVerdict(result(), notes, classification, failedFast);
+        });
+        return new RunOutcome(directory.path(), verdict, explained.with(result(), notes));
+    }
+
+    /** Writes the report, and returns the reason if that failed. */
+    private Optional<String> writeReport(RunRecord run, RunDirectory directory) {
+        try {
+            directory.writeReport(
+                    Report.html(run, directory, system.map(LogFormat::of).orElse(LogFormat.TEXT)));
+            Report.picture(run).ifPresent(directory::writePicture);
+            return Optional.empty();
+        } catch (RuntimeException | OutOfMemoryError | StackOverflowError e) {
+            // The report contains arbitrary responses of the system; a rendering error must not lose the verdict.
+            return Optional.of(describe(e));
+        }
+    }
+
+    private CheckResult result() {
+        return Objects.requireNonNull(record.result(), "the run has not been checked");
+    }
+
+    private static String describe(Throwable failure) {
+        return Heap.exhaustion(failure).orElseGet(failure::toString);
+    }
+}

@@ -1,0 +1,150 @@
+package io.schism.core.spi.verdict;
+
+import io.schism.checkers.CheckResult;
+import io.schism.checkers.Verdict;
+import io.schism.checkers.internal.Formats;
+import io.schism.checkers.internal.availability.AvailabilityMetrics;
+import io.schism.checkers.internal.stats.StatisticsMetrics;
+import io.schism.nemesis.schedule.Durations;
+import io.schism.results.Assessment;
+import io.schism.results.Failure;
+import java.math.BigDecimal;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+
+/**
+ * Limits on the quality of service. A run that exceeds one is invalid even without a violation. Immutable.
+ *
+ * @param p99 the maximum p99 latency of successful operations
+ * @param outage the maximum unavailability of reads or writes while a majority of the nodes is up
+ * @param errors the maximum percentage of operations that no node served although no fault affected them
+ */
+public record Limits(Optional<Duration> p99, Optional<Duration> outage, Optional<Double> errors) {
+    public static final Limits NONE = new Limits(Optional.empty(), Optional.empty(), Optional.empty());
+
+    /** The options of {@code schism test} that set limits, without dashes. */
+    public static final List<String> OPTIONS = List.of("max-p99", "max-outage", "max-errors");
+
+    private static final Pattern PERCENTAGE = Pattern.compile("(\\d+(?:\\.\\d+)?) ?%");
+
+    /** The findings after which a measurement may reflect the harness rather than the system. */
+    private static final Set<String> HARNESS_FAILURES = Set.of("harness", "environment", "engine");
+
+    /** Parses a percentage from 0 to 100, such as {@code 0.5%}; empty if the text is not one. */
+    public static Optional<Double> percentage(String text) {
+        Matcher matcher = PERCENTAGE.matcher(text);
+        return matcher.matches()
+                ? Optional.of(Double.valueOf(matcher.group(1))).filter(percent -> percent <= 100)
+                : Optional.empty();
+    }
+
+    /** Formats a percentage without the sign, an exponent or trailing zeros. */
+    public static String plain(double percent) {
+        return BigDecimal.valueOf(percent).stripTrailingZeros().toPlainString();
+    }
+
+    /** Returns the limits that are set, as values of the {@link #OPTIONS}. */
+    public Map<String, String> options() {
+        Map<String, String> options = new LinkedHashMap<>();
+        p99.ifPresent(limit -> options.put(OPTIONS.get(0), Durations.format(limit)));
+        outage.ifPresent(limit -> options.put(OPTIONS.get(1), Durations.format(limit)));
+        errors.ifPresent(limit -> options.put(OPTIONS.get(2), plain(limit) + "%"));
+        return options;
+    }
+
+    /** Returns a command line with these limits in place of any that it has. */
+    public List<String> applyTo(List<String> arguments) {
+        List<String> result = new ArrayList<>(arguments);
+        for (String option : OPTIONS) {
+            int index = result.indexOf("--" + option);
+            if (index >= 0 && index + 1 < result.size()) {
+                result.subList(index, index + 2).clear();
+            }
+        }
+        options().forEach((option, value) -> result.addAll(List.of("--" + option, value)));
+        return result;
+    }
+
+    /**
+     * Adds the result of these limits to the combined result of a run. The run's reason is never replaced: an exceeded
+     * limit is appended to the reason of a run that is otherwise unknown.
+     */
+    public CheckResult addTo(CheckResult run) {
+        if (equals(NONE)) {
+            return run;
+        }
+        CheckResult limits = check(run);
+        List<CheckResult> parts = new ArrayList<>(run.parts().isEmpty() ? List.of(run) : run.parts());
+        parts.add(limits);
+        String reason = run.reason();
+        if (limits.verdict() == Verdict.INVALID && run.verdict() != Verdict.INVALID) {
+            reason = run.verdict() == Verdict.VALID ? limits.reason() : reason + "; " + limits.reason();
+        }
+        return CheckResult.of(run.checker(), run.verdict().and(limits.verdict()), reason, Map.of())
+                .withParts(parts);
+    }
+
+    private CheckResult check(CheckResult run) {
+        if (run.parts().stream()
+                .anyMatch(part -> part.verdict() == Verdict.UNKNOWN && HARNESS_FAILURES.contains(part.checker()))) {
+            return CheckResult.unknown(Assessment.LIMITS, "not checked, because the harness failed");
+        }
+        AvailabilityMetrics availability = AvailabilityMetrics.in(run);
+        List<Measurement> measurements = new ArrayList<>();
+        p99.ifPresent(limit -> measurements.add(
+                time("p99", "p99 latency", limit, StatisticsMetrics.in(run).map(StatisticsMetrics::p99))));
+        outage.ifPresent(limit -> measurements.add(time(
+                "outage", "the longest outage", limit, Optional.ofNullable(availability.longestGapWithMajorityMs()))));
+        errors.ifPresent(limit -> measurements.add(new Measurement(
+                "errors",
+                "the error rate outside faults",
+                plain(limit) + " %",
+                Optional.ofNullable(availability.errorsWithoutFault())
+                        .map(share ->
+                                new Value(String.format(Locale.ROOT, "%.2f %%", share * 100), share > limit / 100)))));
+        Map<String, String> exceeded = new LinkedHashMap<>();
+        measurements.stream().filter(Measurement::exceeded).forEach(limit -> exceeded.put(limit.id, limit.describe()));
+        if (exceeded.isEmpty()) {
+            return CheckResult.valid(
+                    Assessment.LIMITS,
+                    measurements.stream().map(Measurement::describe).collect(Collectors.joining("; ")));
+        }
+        return CheckResult.of(
+                Assessment.LIMITS,
+                Verdict.INVALID,
+                String.join("; ", exceeded.values()),
+                new Failure.ExceededLimits(exceeded));
+    }
+
+    private static Measurement time(String id, String label, Duration limit, Optional<Double> millis) {
+        return new Measurement(
+                id,
+                label,
+                Formats.duration(limit.toNanos()),
+                millis.map(value -> new Value(Formats.millis(value), value > limit.toNanos() / 1e6)));
+    }
+
+    private record Value(String text, boolean exceeded) {}
+
+    /** A limit and the measured value, which is empty if the run had too few operations to measure it. */
+    private record Measurement(String id, String label, String limit, Optional<Value> value) {
+        boolean exceeded() {
+            return value.filter(Value::exceeded).isPresent();
+        }
+
+        String describe() {
+            return value.map(measured -> label + " was " + measured.text + (measured.exceeded ? ", over" : ", within")
+                            + " the limit of " + limit)
+                    .orElse(label + " was not measured (too few operations)");
+        }
+    }
+}

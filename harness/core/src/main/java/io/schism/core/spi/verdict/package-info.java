@@ -1,0 +1,5 @@
+/** The verdict of a run under a baseline. Start at {@link io.schism.core.spi.verdict.CheckedRun#verdict}. */
+@NullMarked
+package io.schism.core.spi.verdict;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,64 @@
+package io.schism.core.spi.verdict;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.schism.core.spi.verdict.Baseline.Entry;
+import java.time.LocalDate;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+class BaselineTest {
+    private static final LocalDate DAY = LocalDate.of(2027, 1, 31);
+
+    @Test
+    void firstEntryWithAnIdWins() {
+        Entry first = new Entry("a", "first", "", "", false);
+        Entry other = new Entry("b", "other", "", "", false);
+
+        Baseline baseline = new Baseline(List.of(first)).plus(List.of(new Entry("a", "later", "", "", true), other));
+
+        assertThat(baseline.entries()).containsExactly(first, other);
+        assertThat(baseline.find("b")).contains(other);
+        assertThat(baseline.find("c")).isEmpty();
+    }
+
+    @Test
+    void entryWithoutBoundsAlwaysApplies() {
+        assertThat(new Entry("a", "", "", "", false).exceededBound(LocalDate.MAX, List.of(), Long.MAX_VALUE))
+                .isEmpty();
+    }
+
+    @Test
+    void entryExpiresAfterItsLastDay() {
+        Entry entry = new Entry("a", "", "", "2027-01-31", false);
+
+        assertThat(entry.exceededBound(DAY, List.of(), 1)).isEmpty();
+        assertThat(entry.exceededBound(DAY.plusDays(1), List.of(), 1)).contains("until 2027-01-31");
+    }
+
+    @Test
+    void entryNeedsOneOfItsFaults() {
+        Entry entry = new Entry("a", "", "", "", List.of("power", "kill@all"), 0, false);
+
+        assertThat(entry.exceededBound(DAY, List.of("pause@one", "power@one"), 1))
+                .isEmpty();
+        assertThat(entry.exceededBound(DAY, List.of("kill@all"), 1)).isEmpty();
+        assertThat(entry.exceededBound(DAY, List.of("kill@one"), 1)).contains("in runs with power or kill@all");
+        assertThat(entry.exceededBound(DAY, List.of(), 1)).isPresent();
+    }
+
+    @Test
+    void entryAcceptsUpToItsMaximum() {
+        Entry entry = new Entry("a", "", "", "", List.of(), 3, false);
+
+        assertThat(entry.exceededBound(DAY, List.of(), 3)).isEmpty();
+        assertThat(entry.exceededBound(DAY, List.of(), 4)).contains("up to 3 violations per run");
+    }
+
+    @Test
+    void linksOnlyToWebPages() {
+        assertThat(new Entry("a", "", "https://example.com/7", "", false).link())
+                .isEqualTo("https://example.com/7");
+        assertThat(new Entry("a", "", "javascript:x", "", false).link()).isEmpty();
+    }
+}

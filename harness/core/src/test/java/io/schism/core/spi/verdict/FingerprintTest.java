@@ -1,0 +1,67 @@
+package io.schism.core.spi.verdict;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.schism.results.Failure;
+import io.schism.results.RunInfo;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+
+class FingerprintTest {
+    private static final String ETCD = "etcd 3.7.5, local";
+    private static final Failure LEASE = new Failure("replay", "lease-expired-early", "lease-bug", 3, "Lease expired.");
+    private static final Failure LOST = new Failure("replay", "lost-write", "", 1, "Lost write.");
+
+    @Test
+    void knownBugIsItsOwnFingerprint() {
+        assertThat(Fingerprint.of(ETCD, LEASE)).isEqualTo("lease-bug");
+    }
+
+    @Test
+    void distinguishesCheckersAnomaliesAndEnvironments() {
+        assertThat(List.of(
+                        Fingerprint.of(ETCD, LOST),
+                        Fingerprint.of("etcd 3.7.5, docker", LOST),
+                        Fingerprint.of(ETCD, new Failure("set", "lost-write", "", 1, "")),
+                        Fingerprint.of(ETCD, new Failure("replay", "stale-read", "", 1, ""))))
+                .startsWith("78cd5661")
+                .doesNotHaveDuplicates();
+    }
+
+    @Test
+    void dropsOnlyThePatchVersionOfTheSystem() {
+        assertThat(Fingerprint.describe("etcd 3.7.0-rc.1 upgrade-to=3.8.1, local", LOST))
+                .isEqualTo("replay: lost-write on etcd 3.7 upgrade-to=3.8.1, local");
+        assertThat(Fingerprint.series("mine, local")).isEqualTo("mine, local");
+    }
+
+    @Test
+    void namesABinaryOnlyIfItIsAPath() {
+        assertThat(Fingerprint.target("etcd", "3.7.5", Optional.of("3.7"), Map.of(), "local"))
+                .isEqualTo(ETCD);
+        assertThat(Fingerprint.target("mine", "", Optional.of("bin/mine"), Map.of("b", "2", "a", "1"), "ssh"))
+                .isEqualTo("mine bin/mine a=1 b=2, ssh");
+    }
+
+    @Test
+    void singleRunHasTheTargetOfTheCampaignThatItRepeats() {
+        RunInfo info = new RunInfo(
+                "store",
+                "etcd",
+                "local",
+                List.of(),
+                0,
+                1,
+                Instant.EPOCH,
+                null,
+                List.of(),
+                Map.of("binary", "bin/etcd", "set", Map.of("read", "serializable", "verify", "on")),
+                Map.of("version", "3.7.5"));
+
+        assertThat(Fingerprint.target(info, Map.of("verify", "on")))
+                .isEqualTo("etcd 3.7.5 bin/etcd read=serializable, local");
+    }
+}

@@ -1,0 +1,259 @@
+package io.schism.nightly.internal.report;
+
+import io.schism.platform.internal.DirectoryTree;
+import io.schism.results.internal.store.AtomicFile;
+import io.schism.results.internal.store.JsonLines;
+import io.schism.results.internal.store.RunStoreException;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.channels.FileChannel;
+import java.nio.channels.OverlappingFileLockException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.time.Instant;
+import java.time.LocalDate;
+import java.time.LocalDateTime;
+import java.time.ZoneId;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+
+/**
+ * The directory of one campaign (the series of runs made by the {@code nightly} command), such as
+ * {@code RUNS/campaigns/2026-12-17/}. It holds {@code campaign.jsonl} (one line per run), the runs and the reports. All paths
+ * in it are relative, so it can be moved or archived. Only one process may use it at a time.
+ */
+public final class CampaignDirectory {
+    private static final String CAMPAIGNS_DIRECTORY = "campaigns";
+    private static final String RUNS_FILE = "campaign.jsonl";
+    static final String PAGE = "campaign.html";
+
+    /** A campaign that starts before this hour is filed under the previous day. */
+    private static final int NOON = 12;
+
+    private static final Pattern NAME = Pattern.compile("[A-Za-z0-9][A-Za-z0-9._-]{0,99}");
+    private static final Pattern DATE_NAME = Pattern.compile("(\\d{4}-\\d\\d-\\d\\d)(-\\d+)?");
+
+    private final Path path;
+
+    private CampaignDirectory(Path path) {
+        this.path = path;
+    }
+
+    /** Returns the directory of the campaign that began on this day. The directory is created on the first write. */
+    public static CampaignDirectory of(Path runs, LocalDate day) {
+        return named(runs, day.toString());
+    }
+
+    /**
+     * Returns the directory of the campaign with this name. The directory is created on the first write.
+     *
+     * @throws IllegalArgumentException if the name is not suitable as a file name
+     */
+    public static CampaignDirectory named(Path runs, String name) {
+        if (!NAME.matcher(name).matches()) {
+            throw new IllegalArgumentException("--name (" + name + ") must be up to 100 letters, digits, dots, dashes"
+                    + " and underscores, starting with a letter or digit, such as release-1.4");
+        }
+        return new CampaignDirectory(
+                runs.toAbsolutePath().normalize().resolve(CAMPAIGNS_DIRECTORY).resolve(name));
+    }
+
+    /** Returns the directory of a further campaign on the same day: {@code 2026-12-17-2}. */
+    public CampaignDirectory another(int number) {
+        return new CampaignDirectory(path.resolveSibling(path.getFileName() + "-" + number));
+    }
+
+    /** Opens a directory of any name that holds a campaign, or one part of a campaign that was split up. */
+    public static CampaignDirectory at(Path directory) {
+        return new CampaignDirectory(directory.toAbsolutePath().normalize());
+    }
+
+    /**
+     * Returns the date under which a campaign that starts at this instant is filed. Times before noon belong to the
+     * previous day.
+     */
+    public static LocalDate dayOf(Instant moment) {
+        return LocalDateTime.ofInstant(moment, ZoneId.systemDefault())
+                .minusHours(NOON)
+                .toLocalDate();
+    }
+
+    /**
+     * Returns the day of a campaign that was split into parts, given the directory of each part.
+     *
+     * @throws IllegalArgumentException if a part has no runs, or the parts belong to different campaigns
+     */
+    public static LocalDate dayOf(List<Path> parts) {
+        Map<LocalDate, Path> days = new LinkedHashMap<>();
+        for (Path part : parts) {
+            Instant began = at(part).runs().stream()
+                    .map(CampaignRun::started)
+                    .min(Comparator.naturalOrder())
+                    .orElseThrow(() -> new IllegalArgumentException(
+                            part + " contains no campaign runs; pass the directory that contains campaign.jsonl"));
+            days.putIfAbsent(dayOf(began), part);
+        }
+        if (days.size() > 1) {
+            throw new IllegalArgumentException("cannot merge parts of different campaigns: "
+                    + days.entrySet().stream()
+                            .map(campaign -> campaign.getValue() + " of " + campaign.getKey())
+                            .collect(Collectors.joining(", ")));
+        }
+        return days.keySet().iterator().next();
+    }
+
+    /** Returns all campaigns before this one, newest first. */
+    public List<CampaignDirectory> earlier() {
+        Path parent = Objects.requireNonNull(path.getParent());
+        Position own = position();
+        return (parent.endsWith(CAMPAIGNS_DIRECTORY) ? all(Objects.requireNonNull(parent.getParent())) : in(parent))
+                .stream()
+                        .filter(campaign -> Position.ORDER.compare(campaign.position(), own) < 0)
+                        .toList();
+    }
+
+    /** Returns all campaigns in a runs directory, newest first. */
+    public static List<CampaignDirectory> all(Path runs) {
+        return in(runs.resolve(CAMPAIGNS_DIRECTORY)).stream()
+                .map(CampaignDirectory::position)
+                .sorted(Position.ORDER.reversed())
+                .map(Position::campaign)
+                .toList();
+    }
+
+    /** The place of a campaign in time. A campaign without runs follows all others of its day. */
+    private record Position(String day, Instant began, CampaignDirectory campaign) {
+        static final Comparator<Position> ORDER = Comparator.comparing(Position::day)
+                .thenComparing(Position::began)
+                .thenComparing(position -> position.campaign().name());
+    }
+
+    /** Takes the day from the name if that is a date, and otherwise from the first run. */
+    private Position position() {
+        Optional<Instant> began =
+                JsonLines.readFirst(runsFile(), CampaignRun.class).map(CampaignRun::started);
+        Matcher date = DATE_NAME.matcher(name());
+        return new Position(
+                date.matches()
+                        ? date.group(1)
+                        : began.map(moment -> dayOf(moment).toString()).orElse("9999"),
+                began.orElse(Instant.MAX),
+                this);
+    }
+
+    private static List<CampaignDirectory> in(Path campaigns) {
+        try {
+            return DirectoryTree.entries(campaigns).stream()
+                    .sorted(Comparator.reverseOrder())
+                    .map(CampaignDirectory::new)
+                    .filter(campaign -> Files.isRegularFile(campaign.runsFile()))
+                    .toList();
+        } catch (IOException e) {
+            throw new RunStoreException("cannot list the campaigns in", campaigns, e);
+        }
+    }
+
+    /** Returns the directory's path. */
+    public Path path() {
+        return path;
+    }
+
+    /** Returns the path of the HTML report. */
+    public Path page() {
+        return path.resolve(PAGE);
+    }
+
+    /** Returns the path of the file that has one line per run. */
+    public Path runsFile() {
+        return path.resolve(RUNS_FILE);
+    }
+
+    /** Returns the campaign's name, which by default is the day on which it began. */
+    public String name() {
+        return String.valueOf(path.getFileName());
+    }
+
+    /** An exclusive lock on the campaign. It is released on close or when the process exits. */
+    public static final class Lock implements AutoCloseable {
+        private final FileChannel file;
+
+        private Lock(FileChannel file) {
+            this.file = file;
+        }
+
+        @Override
+        public void close() {
+            try {
+                file.close();
+            } catch (IOException e) {
+                throw new UncheckedIOException(e);
+            }
+        }
+    }
+
+    /**
+     * Locks the directory for this process.
+     *
+     * @throws RunStoreException if it is already locked
+     */
+    public Lock lock() {
+        Path file = path.resolve(".lock");
+        try {
+            Files.createDirectories(path);
+            FileChannel channel = FileChannel.open(file, StandardOpenOption.CREATE, StandardOpenOption.WRITE);
+            if (tryLock(channel)) {
+                return new Lock(channel);
+            }
+            channel.close();
+        } catch (IOException e) {
+            throw new RunStoreException("cannot lock", file, e);
+        }
+        throw new RunStoreException("another campaign is running in " + path
+                + "; wait for it to finish, or choose another directory with --runs");
+    }
+
+    private static boolean tryLock(FileChannel channel) throws IOException {
+        try {
+            return channel.tryLock() != null;
+        } catch (OverlappingFileLockException here) {
+            return false; // another thread of this process holds the lock
+        }
+    }
+
+    /** Returns the runs so far, oldest first. Skips lines that a crash has truncated. */
+    public List<CampaignRun> runs() {
+        return JsonLines.read(runsFile(), CampaignRun.class);
+    }
+
+    /** Appends a run to {@code campaign.jsonl}. */
+    public void add(CampaignRun run) {
+        JsonLines.add(runsFile(), run);
+    }
+
+    /** Writes a file in this directory atomically. */
+    public void write(String name, String content) {
+        try {
+            Files.createDirectories(path);
+        } catch (IOException e) {
+            throw new RunStoreException("cannot create", path, e);
+        }
+        AtomicFile.write(path.resolve(name), content);
+    }
+
+    /** Writes the HTML report and the files for CI and monitoring. */
+    public void write(CampaignReport report) {
+        write(PAGE, report.html());
+        write("summary.md", CampaignExports.markdown(report));
+        write("junit.xml", CampaignJunit.of(report));
+        write("summary.json", CampaignExports.json(report));
+        write("metrics.prom", CampaignExports.prometheus(report));
+    }
+}

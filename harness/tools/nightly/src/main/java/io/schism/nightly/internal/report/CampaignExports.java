@@ -1,0 +1,199 @@
+package io.schism.nightly.internal.report;
+
+import io.schism.checkers.Verdict;
+import io.schism.checkers.internal.Formats;
+import io.schism.results.Assessment;
+import io.schism.results.internal.report.Headline;
+import io.schism.results.internal.store.Json;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+
+/** Exports a campaign as console text, a Markdown build summary, JSON and Prometheus metrics. */
+final class CampaignExports {
+    /** The verdicts in the order of their exit codes. */
+    private static final List<String> VERDICT_VALUES = List.of("valid", "invalid", "unknown");
+
+    private CampaignExports() {}
+
+    /** Returns a summary in GitHub-flavoured Markdown. */
+    static String markdown(CampaignReport campaign) {
+        StringBuilder text =
+                new StringBuilder("## " + Headline.glyph(campaign.verdict()) + " Nightly campaign " + campaign.name()
+                        + ": " + campaign.verdict().id() + "\n\n" + escapeMarkdown(campaign.reason()) + ".\n");
+        text.append("\n| result | verdict | reason |\n| --- | --- | --- |\n");
+        campaign.results()
+                .forEach(row -> text.append(
+                        "| %s | %s | %s |\n".formatted(row.name(), row.verdict(), escapeMarkdown(row.reason()))));
+        if (!campaign.kinds().isEmpty()) {
+            text.append("\n| status | id | failure | frequency | repeat |\n| --- | --- | --- | --- | --- |\n");
+            campaign.kinds()
+                    .forEach(kind -> text.append("| %s | %s | %s | %s | `%s` |\n"
+                            .formatted(
+                                    kind.status(),
+                                    escapeMarkdown(kind.id()),
+                                    escapeMarkdown(kind.heading()),
+                                    escapeMarkdown(kind.frequency()),
+                                    kind.command().replaceAll("[`\\r\\n]", " ").replace("|", "\\|"))));
+        }
+        campaign.staleEntries()
+                .forEach(entry -> text.append(
+                        "\n" + escapeMarkdown("Baseline entry " + entry.id() + " " + entry.note()) + ".\n"));
+        campaign.completeness()
+                .groups()
+                .forEach(group -> text.append("\nInconclusive: " + escapeMarkdown(group.describe()) + "\n"));
+        if (!campaign.passing().isEmpty()) {
+            text.append("\n| passed | runs |\n| --- | --: |\n");
+            campaign.passing()
+                    .forEach(line -> text.append("| %s on %s | %s |\n"
+                            .formatted(line.workload(), escapeMarkdown(line.target()), line.passed())));
+        }
+        campaign.notTested().forEach(line -> text.append("\n" + escapeMarkdown(line) + ".\n"));
+        return text.toString();
+    }
+
+    /** Returns the failures, the notes on the baseline, the verdict and the three results, as plain text. */
+    static List<String> console(CampaignReport campaign) {
+        List<String> lines = new ArrayList<>();
+        for (FailureKind kind : campaign.rejected()) {
+            lines.add(kind.status().toUpperCase(Locale.ROOT) + "  " + kind.id() + "  " + kind.heading());
+            lines.add("        " + kind.reason());
+            lines.add("        " + kind.frequency());
+            if (kind.entry() != null) {
+                lines.add("        " + kind.decision().reason());
+            }
+            lines.add("repeat  " + kind.command());
+            lines.add("accept  " + kind.acceptCommand());
+            lines.add("");
+        }
+        int notesFrom = lines.size();
+        campaign.accepted()
+                .forEach(kind -> lines.add("accepted  " + kind.id() + "  " + kind.heading() + ", "
+                        + Formats.count(kind.violations(), "violation") + " in " + Formats.count(kind.times(), "run")));
+        campaign.staleEntries().forEach(entry -> lines.add("baseline  " + entry.id() + " " + entry.note()));
+        lines.addAll(campaign.notTested());
+        campaign.completeness().groups().forEach(group -> lines.add("inconclusive  " + group.describe()));
+        if (lines.size() > notesFrom) {
+            lines.add("");
+        }
+        lines.add(campaign.verdict().id().toUpperCase(Locale.ROOT) + "  " + campaign.reason());
+        campaign.results()
+                .forEach(
+                        row -> lines.add("        %-12s  %-7s  %s".formatted(row.name(), row.verdict(), row.reason())));
+        return lines;
+    }
+
+    /** Returns {@code summary.json}. */
+    static String json(CampaignReport campaign) {
+        List<FailureSummary> failures = campaign.kinds().stream()
+                .map(kind -> new FailureSummary(
+                        kind.id(),
+                        kind.status(),
+                        kind.representative().target(),
+                        kind.failure().checker(),
+                        kind.failure().anomaly(),
+                        kind.bug(),
+                        kind.times(),
+                        kind.violations(),
+                        kind.reason(),
+                        kind.report(),
+                        kind.command()))
+                .toList();
+        return Json.indented(new Summary(
+                        campaign.verdict(),
+                        campaign.reason(),
+                        campaign.name(),
+                        campaign.assessment(),
+                        failures,
+                        campaign.completeness().groups(),
+                        campaign.staleEntries(),
+                        campaign.scope().leftOut()))
+                + "\n";
+    }
+
+    private record Summary(
+            Verdict verdict,
+            String reason,
+            String name,
+            Assessment results,
+            List<FailureSummary> failures,
+            List<Completeness.Group> inconclusive,
+            List<CampaignReport.StaleEntry> staleEntries,
+            List<Scope.LeftOut> leftOut) {}
+
+    private record FailureSummary(
+            String id,
+            String status,
+            String target,
+            String checker,
+            String anomaly,
+            String bug,
+            long runs,
+            long violations,
+            String message,
+            String report,
+            String repeat) {}
+
+    /**
+     * Returns metrics in the Prometheus text format, for the node exporter's textfile collector.
+     *
+     * @see <a href="https://prometheus.io/docs/instrumenting/exposition_formats/">Exposition formats</a>
+     */
+    static String prometheus(CampaignReport campaign) {
+        StringBuilder text = new StringBuilder();
+        metric(text, "verdict", "Verdict of the campaign: 0 valid, 1 invalid, 2 unknown.");
+        int verdict = VERDICT_VALUES.indexOf(campaign.verdict().id());
+        text.append("schism_campaign_verdict ").append(verdict).append('\n');
+        metric(text, "runs", "Runs by verdict; failed means that the run ended without a verdict.");
+        Map<String, Long> runsByVerdict = campaign.runs().stream()
+                .collect(Collectors.groupingBy(CampaignRun::status, TreeMap::new, Collectors.counting()));
+        runsByVerdict.forEach(
+                (word, runs) -> text.append("schism_campaign_runs{verdict=\"%s\"} %d\n".formatted(word, runs)));
+        metric(text, "result", "Verdict of each separate result: 0 valid, 1 invalid, 2 unknown.");
+        campaign.assessment()
+                .rows()
+                .forEach(row -> text.append("schism_campaign_result{result=\"%s\"} %d\n"
+                        .formatted(row.name(), VERDICT_VALUES.indexOf(row.verdict()))));
+        metric(text, "failure_kinds", "Kinds of failure by status; all but the accepted ones fail the campaign.");
+        for (String status : List.of("new", "recurring", "expired", "accepted")) {
+            long kinds = campaign.kinds().stream()
+                    .filter(kind -> kind.status().equals(status))
+                    .count();
+            text.append("schism_campaign_failure_kinds{status=\"%s\"} %d\n".formatted(status, kinds));
+        }
+        metric(text, "retries", "Attempts that repeated an inconclusive one.");
+        text.append(
+                "schism_campaign_retries %d\n".formatted(campaign.completeness().retries()));
+        metric(text, "inconclusive_attempts", "Inconclusive attempts by reason, whether or not they were retried.");
+        campaign.completeness()
+                .groups()
+                .forEach(group -> text.append("schism_campaign_inconclusive_attempts{reason=\"%s\"} %d\n"
+                        .formatted(label(group.reason()), group.count())));
+        metric(text, "canary_detected", "1 if the canary's seeded bug was detected, otherwise 0.");
+        text.append("schism_campaign_canary_detected ")
+                .append(campaign.completeness().canaryDetected() ? 1 : 0)
+                .append('\n');
+        return text.toString();
+    }
+
+    /** Escapes Markdown and HTML, and defuses {@code @name} mentions, which would notify GitHub users. */
+    static String escapeMarkdown(String text) {
+        return text.replaceAll("\\s+", " ")
+                .replaceAll("[\\\\`*_{}\\[\\]#|~!]", "\\\\$0")
+                .replace("&", "&amp;")
+                .replace("<", "&lt;")
+                .replace(">", "&gt;")
+                .replace("@", "@\u200b");
+    }
+
+    private static void metric(StringBuilder text, String name, String help) {
+        text.append("# HELP schism_campaign_%s %s\n# TYPE schism_campaign_%s gauge\n".formatted(name, help, name));
+    }
+
+    private static String label(String value) {
+        return value.replace("\\", "\\\\").replace("\"", "\\\"").replace("\n", "\\n");
+    }
+}

@@ -1,0 +1,175 @@
+package io.schism.nightly.internal.report;
+
+import io.schism.checkers.internal.Formats;
+import io.schism.core.spi.verdict.Baseline;
+import io.schism.core.spi.verdict.Fingerprint;
+import io.schism.results.Failure;
+import io.schism.results.internal.report.JunitXml;
+import io.schism.results.internal.report.JunitXml.Case;
+import io.schism.results.internal.report.JunitXml.Outcome;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * Exports a campaign as JUnit XML. Seeds and faults change every night, so a test case is one result of one workload on
+ * one target, such as {@code store: safety}. There is a failure if and only if the campaign is invalid, and an error if
+ * and only if it is incomplete.
+ */
+final class CampaignJunit {
+    private static final int MAX_LISTED_RUNS = 20;
+
+    private final CampaignReport campaign;
+
+    private CampaignJunit(CampaignReport campaign) {
+        this.campaign = campaign;
+    }
+
+    static String of(CampaignReport campaign) {
+        return JunitXml.of("schism nightly", new CampaignJunit(campaign).cases());
+    }
+
+    private List<Case> cases() {
+        List<Case> cases = new ArrayList<>();
+        Map<String, List<CampaignRun>> groups = campaign.runs().stream()
+                .collect(Collectors.groupingBy(
+                        run -> group(run) + " " + run.workload(), TreeMap::new, Collectors.toList()));
+        for (List<CampaignRun> runs : groups.values()) {
+            Duration time = runs.stream().map(CampaignRun::duration).reduce(Duration.ZERO, Duration::plus);
+            cases.add(failures("safety", runs, time, failure -> !failure.exceedsLimit()));
+            if (runs.stream().anyMatch(CampaignReport::hasLimits)) {
+                cases.add(failures("limits", runs, Duration.ZERO, Failure::exceedsLimit));
+            }
+            cases.add(completeness(runs));
+        }
+        cases.add(whole("campaign completed", campaign.completeness().shortfall()));
+        cases.add(whole("canary", campaign.completeness().canaryProblem()));
+        List<CampaignRun> failedCanaries = campaign.kinds().stream()
+                .map(FailureKind::representative)
+                .filter(CampaignRun::canary)
+                .distinct()
+                .toList();
+        if (!failedCanaries.isEmpty()) {
+            cases.add(failures("safety", failedCanaries, Duration.ZERO, failure -> true));
+        }
+        return cases;
+    }
+
+    private Case failures(String result, List<CampaignRun> runs, Duration time, Predicate<Failure> selected) {
+        Gate gate = campaign.gate();
+        List<String> rejected = new ArrayList<>();
+        List<CampaignRun> failing = new ArrayList<>();
+        StringBuilder text = new StringBuilder();
+        // Runs that fail the campaign come first, because the list is cut off.
+        for (CampaignRun run : runs.stream()
+                .sorted(Comparator.comparing(candidate -> !gate.rejects(candidate)))
+                .toList()) {
+            List<Baseline.Decision> failures = gate.decide(run).stream()
+                    .filter(decision -> selected.test(decision.failure()))
+                    .toList();
+            StringBuilder lines = new StringBuilder();
+            for (Baseline.Decision decision : failures) {
+                String line = decision.id() + ": " + decision.failure().message();
+                if (!decision.accepted()) {
+                    rejected.add(line);
+                }
+                lines.append(decision.accepted() ? "accepted " : "")
+                        .append(line)
+                        .append('\n');
+            }
+            if (!failures.isEmpty() && failing.size() < MAX_LISTED_RUNS) {
+                failing.add(run);
+                text.append(lines).append(links(run));
+            }
+        }
+        Outcome outcome = Outcome.PASSED;
+        String reason = "";
+        if (!rejected.isEmpty()) {
+            outcome = Outcome.FAILURE;
+            reason = rejected.get(0);
+        } else if (runs.stream().allMatch(CampaignRun::inconclusive)) {
+            outcome = Outcome.SKIPPED;
+            reason = "no run was conclusive";
+        }
+        return testCase(result, runs, time, outcome, reason, text.toString(), failing);
+    }
+
+    private Case completeness(List<CampaignRun> runs) {
+        Completeness completeness = campaign.completeness();
+        List<CampaignRun> unknown =
+                completeness.unknown().stream().filter(runs::contains).toList();
+        List<CampaignRun> attempts = runs.stream()
+                .filter(CampaignRun::inconclusive)
+                .limit(MAX_LISTED_RUNS)
+                .toList();
+        String text = attempts.stream()
+                .map(run -> run.incomplete() + "\n" + links(run))
+                .collect(Collectors.joining());
+        Outcome outcome = Outcome.PASSED;
+        String reason = "";
+        if (!unknown.isEmpty()) {
+            outcome = completeness.tolerated() ? Outcome.SKIPPED : Outcome.ERROR;
+            reason = unknown.get(0).incomplete();
+        } else if (!attempts.isEmpty()) {
+            outcome = Outcome.SKIPPED; // CI servers hide the output of a case that passed
+            reason = "conclusive only on retry: " + attempts.get(0).incomplete();
+        }
+        return testCase("completeness", runs, Duration.ZERO, outcome, reason, text, attempts);
+    }
+
+    /** Creates a case that links to the reports of the {@code shown} runs, or to that of its last run. */
+    private static Case testCase(
+            String result,
+            List<CampaignRun> runs,
+            Duration time,
+            Outcome outcome,
+            String reason,
+            String text,
+            List<CampaignRun> shown) {
+        CampaignRun last = runs.get(runs.size() - 1);
+        return new Case(
+                group(last),
+                last.workload() + ": " + result,
+                runs.get(0).started(),
+                time,
+                outcome,
+                reason,
+                shown.isEmpty() ? Formats.count(runs.size(), "run") + "; the last one:\n" + links(last) : text,
+                (shown.isEmpty() ? Stream.of(last) : shown.stream())
+                        .map(CampaignReport::report)
+                        .filter(report -> !report.isEmpty())
+                        .toList());
+    }
+
+    private Case whole(String name, Optional<String> problem) {
+        return new Case(
+                "schism",
+                name,
+                campaign.started(),
+                Duration.ZERO,
+                problem.isPresent() ? Outcome.ERROR : Outcome.PASSED,
+                problem.orElse(""),
+                problem.orElse(""),
+                List.of(CampaignDirectory.PAGE));
+    }
+
+    private static String group(CampaignRun run) {
+        return "schism."
+                + Fingerprint.series(run.target())
+                        .replace('.', '_')
+                        .replace(", ", ".")
+                        .replace(' ', '_');
+    }
+
+    private static String links(CampaignRun run) {
+        String report = CampaignReport.report(run);
+        return (report.isEmpty() ? "" : "report: " + report + "\n") + "repeat: " + CampaignReport.command(run) + "\n\n";
+    }
+}

@@ -1,0 +1,344 @@
+package io.schism.nightly.internal.report;
+
+import io.schism.checkers.Guarantee;
+import io.schism.checkers.Verdict;
+import io.schism.checkers.internal.Formats;
+import io.schism.core.spi.verdict.Baseline;
+import io.schism.core.spi.verdict.Limits;
+import io.schism.results.Assessment;
+import io.schism.results.Assessment.Result;
+import io.schism.results.Failure;
+import io.schism.results.internal.page.Page;
+import io.schism.results.internal.report.CommandLine;
+import io.schism.results.internal.report.GuaranteeSummary;
+import io.schism.results.internal.report.Headline;
+import java.time.Instant;
+import java.time.ZoneOffset;
+import java.time.format.DateTimeFormatter;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * The verdict of a campaign (the runs made by {@code nightly}), with its failures grouped and compared with the
+ * baseline. Immutable.
+ */
+public final class CampaignReport {
+    private static final DateTimeFormatter CLOCK =
+            DateTimeFormatter.ofPattern("HH:mm:ss", Locale.ROOT).withZone(ZoneOffset.UTC);
+
+    private final String name;
+    private final List<CampaignRun> all;
+    private final List<CampaignRun> runs;
+    private final Gate gate;
+    private final Map<String, List<String>> sightings;
+    private final List<FailureKind> kinds;
+    private final Scope scope;
+    private final Completeness completeness;
+
+    /** Creates the report of the runs that are now in the campaign's directory. */
+    public CampaignReport(CampaignDirectory campaign, EarlierCampaigns earlier, Scope scope, Gate gate) {
+        this.name = campaign.name();
+        this.all = campaign.runs().stream().map(gate::assess).toList();
+        this.runs = all.stream().filter(run -> !run.canary()).toList();
+        this.gate = gate;
+        this.sightings = earlier.sightings();
+        this.scope = scope;
+        this.completeness = new Completeness(all, scope.missing(), gate.maxUnknown());
+        this.kinds = FailureKind.of(campaign.path(), all, sightings, gate);
+    }
+
+    /**
+     * Returns, by fingerprint, one run to shrink for each violation that is new in this campaign, is neither accepted
+     * nor a known bug, and has not been shrunk yet.
+     */
+    public Map<String, CampaignRun> toShrink() {
+        Map<String, CampaignRun> selected = new LinkedHashMap<>();
+        for (FailureKind kind : rejected()) {
+            if (kind.isNew()
+                    && kind.bug().isEmpty()
+                    && kind.steps().isEmpty()
+                    && !kind.failure().exceedsLimit()) {
+                Stream.concat(Stream.of(kind.representative()), runs.stream())
+                        .filter(run -> !run.canary() && run.hasFailure() && FailureKind.isShrunkFor(run, kind.id()))
+                        .findFirst()
+                        .ifPresent(run -> selected.put(kind.id(), run));
+            }
+        }
+        return selected;
+    }
+
+    static String command(CampaignRun run) {
+        return CommandLine.schism(run.arguments());
+    }
+
+    static String report(CampaignRun run) {
+        return run.directory().isEmpty() ? "" : run.directory() + "/report.html";
+    }
+
+    /**
+     * Returns invalid if a failure is not accepted by the baseline, or else unknown if the campaign is incomplete, or
+     * else valid.
+     */
+    public Verdict verdict() {
+        return assessment().verdict();
+    }
+
+    /** Returns the three separate results. */
+    public Assessment assessment() {
+        List<FailureKind> violations =
+                kinds.stream().filter(kind -> !kind.failure().exceedsLimit()).toList();
+        List<FailureKind> exceeded =
+                kinds.stream().filter(kind -> kind.failure().exceedsLimit()).toList();
+        Result complete = completeness.result();
+        Result safety = result(violations, "violation", "no violations");
+        if (safety.verdict() == Verdict.VALID && complete.verdict() != Verdict.VALID) {
+            safety = new Result(Verdict.UNKNOWN, safety.reason() + " in what was tested");
+        }
+        boolean limited = runs.stream().anyMatch(CampaignReport::hasLimits);
+        return new Assessment(
+                safety,
+                result(exceeded, "exceeded limit", limited ? "no limit was exceeded" : "no limits were set"),
+                complete);
+    }
+
+    /** Returns the results to show to people, which omit the limits if there were none. */
+    List<Assessment.Row> results() {
+        boolean limited = runs.stream().anyMatch(CampaignReport::hasLimits);
+        return assessment().rows().stream()
+                .filter(row -> limited || !row.name().equals(Assessment.LIMITS))
+                .toList();
+    }
+
+    static boolean hasLimits(CampaignRun run) {
+        return Limits.OPTIONS.stream().anyMatch(option -> run.arguments().contains("--" + option))
+                || run.failures().stream().anyMatch(Failure::exceedsLimit);
+    }
+
+    private static Result result(List<FailureKind> found, String noun, String none) {
+        long accepted = found.stream().filter(FailureKind::accepted).count();
+        long rejected = found.size() - accepted;
+        if (rejected > 0) {
+            return new Result(
+                    Verdict.INVALID,
+                    Formats.count(rejected, "kind") + " of " + noun + " not in the baseline"
+                            + (accepted == 0 ? "" : ", " + accepted + " accepted"));
+        }
+        return new Result(
+                Verdict.VALID,
+                accepted == 0 ? none : "only " + Formats.count(accepted, "accepted kind") + " of " + noun);
+    }
+
+    /** Returns the failures that the baseline does not accept, most urgent first. */
+    List<FailureKind> rejected() {
+        return kinds.stream().filter(kind -> !kind.accepted()).toList();
+    }
+
+    List<FailureKind> accepted() {
+        return kinds.stream().filter(FailureKind::accepted).toList();
+    }
+
+    /**
+     * An entry of the baseline that needs attention.
+     *
+     * @param status {@code expired} or {@code unused}
+     */
+    record StaleEntry(String id, String status, String note, String reason) {}
+
+    /** Returns the user's entries whose failure did not occur, and all entries that have expired. */
+    List<StaleEntry> staleEntries() {
+        List<StaleEntry> stale = new ArrayList<>();
+        for (Baseline.Entry entry : gate.baseline().entries()) {
+            boolean occurred = kinds.stream().anyMatch(kind -> kind.id().equals(entry.id()));
+            List<String> seen = sightings.getOrDefault(entry.id(), List.of());
+            String absence = "did not occur"
+                    + (seen.isEmpty()
+                            ? ", here or in an earlier campaign"
+                            : "; last seen in campaign " + seen.get(seen.size() - 1));
+            if (entry.expired(gate.today())) {
+                String note = "expired on " + entry.until() + " and " + (occurred ? "still occurs" : absence);
+                stale.add(new StaleEntry(entry.id(), "expired", note, entry.reason()));
+            } else if (!occurred && !entry.builtin()) {
+                stale.add(new StaleEntry(entry.id(), "unused", absence, entry.reason()));
+            }
+        }
+        return stale;
+    }
+
+    /** Returns when the first run started, or the current time if there is none. */
+    Instant started() {
+        return all.stream()
+                .map(CampaignRun::started)
+                .min(Comparator.naturalOrder())
+                .orElseGet(Instant::now);
+    }
+
+    Gate gate() {
+        return gate;
+    }
+
+    Scope scope() {
+        return scope;
+    }
+
+    Completeness completeness() {
+        return completeness;
+    }
+
+    String name() {
+        return name;
+    }
+
+    /** Returns all runs except the canaries (the runs with a seeded bug). */
+    List<CampaignRun> runs() {
+        return runs;
+    }
+
+    List<FailureKind> kinds() {
+        return kinds;
+    }
+
+    /** Returns the reason for the verdict, in one line. */
+    public String reason() {
+        List<String> clauses = new ArrayList<>();
+        List<FailureKind> rejected = rejected();
+        String all = Formats.count(runs.size(), "run");
+        if (!rejected.isEmpty()) {
+            clauses.add(Formats.count(rejected.size(), "kind") + " of failure in " + all
+                    + (rejected.size() == 1 ? " is" : " are") + " not in the baseline");
+        }
+        Result complete = completeness.result();
+        if (complete.verdict() != Verdict.VALID) {
+            clauses.add(complete.reason());
+        }
+        if (rejected.isEmpty() && !runs.isEmpty()) {
+            clauses.add((kinds.isEmpty() ? "no failures in " : "only accepted failures in ") + all);
+        }
+        if (complete.verdict() == Verdict.VALID && !completeness.groups().isEmpty()) {
+            clauses.add(complete.reason());
+        }
+        return String.join("; ", clauses);
+    }
+
+    /** Returns the lines that end the console output: the failures, the verdict and the three results. */
+    public List<String> consoleLines() {
+        return CampaignExports.console(this);
+    }
+
+    /** Returns one row for each combination of workload and target that had no failures. */
+    List<PassingGroup> passing() {
+        Map<String, List<CampaignRun>> groups = runs.stream()
+                .collect(Collectors.groupingBy(
+                        run -> run.target() + "\n" + run.workload(), LinkedHashMap::new, Collectors.toList()));
+        return groups.values().stream()
+                .filter(group -> group.stream().noneMatch(CampaignRun::hasFailure))
+                .map(group -> new PassingGroup(
+                        group.get(0).target(),
+                        group.get(0).workload(),
+                        group.stream()
+                                .filter(run -> run.verdict() == Verdict.VALID)
+                                .count(),
+                        group.size()))
+                .filter(line -> line.valid() > 0)
+                .sorted(Comparator.comparing(PassingGroup::target).thenComparing(PassingGroup::workload))
+                .toList();
+    }
+
+    /** The runs of one workload and target, none of which failed. */
+    record PassingGroup(String target, String workload, long valid, long all) {
+        /**
+         * Formats the number of valid runs: {@code 12} if all were valid, or {@code 12 of 14} if two were inconclusive.
+         */
+        String passed() {
+            return valid == all ? Long.toString(valid) : valid + " of " + all;
+        }
+    }
+
+    /** Names the guarantees that no run of a target tested, one line per target. */
+    List<String> notTested() {
+        Map<String, List<Guarantee>> byTarget = runs.stream()
+                .filter(run -> !run.canary())
+                .collect(Collectors.groupingBy(
+                        CampaignRun::target,
+                        TreeMap::new,
+                        Collectors.flatMapping(CampaignRun::guarantees, Collectors.toCollection(ArrayList::new))));
+        List<String> lines = new ArrayList<>();
+        byTarget.forEach((target, guarantees) -> {
+            guarantees.sort(Comparator.comparing(Guarantee::id));
+            new GuaranteeSummary(Guarantee.merge(guarantees))
+                    .notTested()
+                    .ifPresent(names -> lines.add("Not tested in any run on " + target + ": " + names));
+        });
+        return lines;
+    }
+
+    /** A coverage condition, with its total count and the number of runs in which it occurred. */
+    record CoverageRow(String item, long count, long runs) {}
+
+    /** Returns the coverage summed over all runs, most frequent condition first. */
+    List<CoverageRow> coverageRows() {
+        Map<String, List<Double>> counted = new TreeMap<>();
+        runs.forEach(run -> run.metrics()
+                .forEach((name, count) -> CampaignRun.coverage(name)
+                        .ifPresent(item -> counted.computeIfAbsent(item.label(), key -> new ArrayList<>())
+                                .add(count))));
+        return counted.entrySet().stream()
+                .map(entry -> new CoverageRow(
+                        entry.getKey(),
+                        entry.getValue().stream().mapToLong(Double::longValue).sum(),
+                        entry.getValue().stream().filter(count -> count > 0).count()))
+                .sorted(Comparator.comparingLong(CoverageRow::count).reversed())
+                .toList();
+    }
+
+    /** A row in the table of all runs. */
+    record Line(
+            String started,
+            String verdict,
+            String chip,
+            String description,
+            String faults,
+            String duration,
+            String reason,
+            String report) {
+        static Line of(CampaignRun run, Gate gate) {
+            String status = gate.status(run);
+            return new Line(
+                    CLOCK.format(run.started()),
+                    status,
+                    switch (status) {
+                        case "valid", "found", "accepted" -> "valid";
+                        case "invalid" -> "invalid";
+                        default -> "unknown";
+                    },
+                    run.canary() ? run.target() : run.workload() + " on " + run.target(),
+                    String.join(", ", run.faults()),
+                    Formats.duration(run.duration().toNanos()),
+                    run.outcome(),
+                    CampaignReport.report(run));
+        }
+    }
+
+    /** Returns {@code campaign.html}, a self-contained page. */
+    public String html() {
+        return Page.plain("Nightly campaign " + name + ": " + verdict().id(), "campaign", this);
+    }
+
+    String verdictId() {
+        return verdict().id();
+    }
+
+    String glyph() {
+        return Headline.glyph(verdict());
+    }
+
+    List<Line> lines() {
+        return all.stream().map(run -> Line.of(run, gate)).toList();
+    }
+}

@@ -1,0 +1,315 @@
+package io.schism.nightly.internal.report;
+
+import com.fasterxml.jackson.annotation.JsonProperty;
+import com.fasterxml.jackson.core.JsonGenerator;
+import com.fasterxml.jackson.databind.JsonSerializer;
+import com.fasterxml.jackson.databind.SerializerProvider;
+import com.fasterxml.jackson.databind.annotation.JsonDeserialize;
+import com.fasterxml.jackson.databind.annotation.JsonSerialize;
+import com.fasterxml.jackson.databind.util.StdConverter;
+import io.schism.checkers.CheckResult;
+import io.schism.checkers.Guarantee;
+import io.schism.checkers.Verdict;
+import io.schism.checkers.internal.availability.AvailabilityMetrics;
+import io.schism.checkers.internal.stats.StatisticsMetrics;
+import io.schism.core.spi.verdict.Fingerprint;
+import io.schism.nemesis.Coverage;
+import io.schism.results.Failure;
+import io.schism.results.internal.store.RunDirectory;
+import io.schism.results.spi.CoverageSummary;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One run of a campaign: a line of {@code campaign.jsonl}. Immutable.
+ *
+ * @param number its 1-based number in the campaign's plan; 0 for a canary
+ * @param target the system and environment under test: {@code etcd 3.4.23, local}
+ * @param workload the workload name
+ * @param faults the requested faults, in {@code --faults} syntax
+ * @param arguments the command line that repeats the run, starting at the subcommand; untrusted, so never execute it
+ * @param started the start time
+ * @param milliseconds the duration, including setup and checking
+ * @param verdict the verdict, or null if the run ended without one
+ * @param reason the reason for the verdict, or the error
+ * @param failures the violations and exceeded limits, by kind; never empty if the run is invalid
+ * @param incomplete why the run is inconclusive; empty if it is not. An invalid run can also be inconclusive.
+ * @param failedFast whether {@code --fail-fast} ended the run at its first violation
+ * @param directory the run directory, relative to the campaign's; empty if there is none
+ * @param metrics the metrics to compare across campaigns; see {@link #metrics(CheckResult)}
+ * @param verifiedFaults the labels of the faults that were verified
+ * @param explanation the cause of the violation, as far as it is known
+ */
+public record CampaignRun(
+        int number,
+        @JsonProperty("target") String target,
+        String workload,
+        List<String> faults,
+        List<String> arguments,
+        Instant started,
+        @JsonProperty("durationMs") long milliseconds,
+
+        @JsonSerialize(nullsUsing = MissingVerdictSerializer.class)
+        @JsonDeserialize(converter = VerdictConverter.class)
+        @Nullable
+        Verdict verdict,
+
+        String reason,
+        List<Failure> failures,
+        String incomplete,
+        boolean failedFast,
+        String directory,
+        @JsonProperty("metrics") Map<String, Double> metrics,
+        @JsonProperty("verifiedFaults") List<String> verifiedFaults,
+        Explanation explanation) {
+    /**
+     * The explanation of a violation.
+     *
+     * @param cause a description of the cause; empty if unknown
+     * @param bug the id of the matching known bug, as in {@code ./schism bugs}; otherwise empty
+     * @param reason the reason that the failure matches this bug
+     * @param workaround the workaround for the bug
+     */
+    public record Explanation(
+            String cause,
+            String bug,
+            @JsonProperty("reason") String reason,
+            @JsonProperty("workaround") String workaround) {
+        public static final Explanation NONE = new Explanation("", "", "", "");
+
+        /** Returns what a run has stored about its failure. Only a confirmed label names a bug. */
+        public static Explanation of(RunDirectory run) {
+            String cause = run.readCause();
+            return run.readBugLabel()
+                    .map(label -> label.confirmed()
+                            ? new Explanation(cause, label.id(), label.reason(), label.workaround())
+                            : new Explanation((cause + " " + label.describe()).strip(), "", "", ""))
+                    .orElseGet(() -> new Explanation(cause, "", "", ""));
+        }
+    }
+
+    /** The value stored in {@code campaign.jsonl} in place of the verdict if the run ended without one. */
+    private static final String FAILED = "failed";
+
+    /** Successful operations per second. */
+    static final String RATE = "okPerSecond";
+    /** The median latency, in milliseconds. */
+    public static final String P50 = "p50Ms";
+    /** The p99 latency, in milliseconds. */
+    public static final String P99 = "p99Ms";
+    /** The longest unavailability of reads or writes while a majority of the nodes was up, in milliseconds. */
+    public static final String OUTAGE = "outageMs";
+    /**
+     * The fraction of calls that no node served, among the calls that no fault affected. Absent if too few calls were
+     * unaffected.
+     */
+    public static final String ERRORS = "errorsWithoutFault";
+    /** The prefix of the metrics that count a {@link Coverage} condition. The condition's id follows it. */
+    private static final String COVERAGE = "coverage.";
+
+    /** The prefix of the metrics that count the checked cases of a guarantee. The guarantee's id follows it. */
+    private static final String CHECKED = "checked.";
+
+    public CampaignRun {
+        faults = List.copyOf(faults);
+        arguments = List.copyOf(arguments);
+        Objects.requireNonNull(started, "started");
+        failures = verdict == Verdict.INVALID && failures.isEmpty()
+                ? List.of(new Failure("run", "", "", 1, reason))
+                : List.copyOf(failures);
+        if (incomplete.isEmpty() && (verdict == null || verdict == Verdict.UNKNOWN)) {
+            incomplete = reason.isEmpty() ? "no reason was recorded" : reason;
+        }
+        metrics = Map.copyOf(metrics);
+        verifiedFaults = List.copyOf(verifiedFaults);
+        Objects.requireNonNull(explanation, "explanation");
+    }
+
+    /** Returns a copy with another target and directory, for merging campaigns. */
+    public CampaignRun at(String otherTarget, String otherDirectory) {
+        return copy(otherTarget, otherDirectory, incomplete);
+    }
+
+    /** Returns a copy that is inconclusive for the given reason. */
+    CampaignRun inconclusiveBecause(String why) {
+        return copy(target, directory, why);
+    }
+
+    private CampaignRun copy(String otherTarget, String otherDirectory, String otherIncomplete) {
+        return new CampaignRun(
+                number,
+                otherTarget,
+                workload,
+                faults,
+                arguments,
+                started,
+                milliseconds,
+                verdict,
+                reason,
+                failures,
+                otherIncomplete,
+                failedFast,
+                otherDirectory,
+                metrics,
+                verifiedFaults,
+                explanation);
+    }
+
+    /**
+     * Returns the run's directory relative to the campaign's, or empty if it is not below {@code runs}. The list of
+     * runs may come from another machine, so its paths cannot be trusted.
+     */
+    public Optional<Path> trustedDirectory() {
+        return Optional.of(Path.of(directory).normalize())
+                .filter(path -> path.startsWith("runs") && path.getNameCount() > 1);
+    }
+
+    /** Returns the value of {@code --seed}; empty if it is missing or not a number. */
+    public Optional<Long> seed() {
+        int value = arguments.lastIndexOf("--seed") + 1;
+        return value > 0 && value < arguments.size() && arguments.get(value).matches("\\d{1,18}")
+                ? Optional.of(Long.parseLong(arguments.get(value)))
+                : Optional.empty();
+    }
+
+    public Duration duration() {
+        return Duration.ofMillis(milliseconds);
+    }
+
+    /** Returns whether this is a canary: a run with a seeded bug, which verifies that the campaign can detect bugs. */
+    public boolean canary() {
+        return number == 0;
+    }
+
+    /** Returns whether this is a canary with a consistency anomaly. A crash or a stall says nothing about the checkers. */
+    public boolean detectedCanary() {
+        return canary()
+                && verdict == Verdict.INVALID
+                && failures.stream().anyMatch(failure -> failure.systemFailure().isEmpty());
+    }
+
+    /** Returns the failures that count against the campaign. Of a canary, only system failures do. */
+    List<Failure> unexpectedFailures() {
+        return failures.stream()
+                .filter(failure -> !canary() || failure.systemFailure().isPresent())
+                .toList();
+    }
+
+    /** Returns as much of the checkers' result as the campaign has kept: the failures, and what was left undecided. */
+    CheckResult result() {
+        List<CheckResult> parts = new ArrayList<>();
+        parts.add(inconclusive() ? CheckResult.unknown("run", incomplete) : CheckResult.valid("run", reason));
+        unexpectedFailures()
+                .forEach(failure ->
+                        parts.add(CheckResult.of(failure.checker(), Verdict.INVALID, failure.message(), Map.of())));
+        return CheckResult.compose("run", parts);
+    }
+
+    /** Returns whether the run has a failure or exceeded a limit, apart from the expected anomalies of a canary. */
+    public boolean hasFailure() {
+        return !unexpectedFailures().isEmpty();
+    }
+
+    /** Returns whether part of the run was not tested or could not be decided, whatever its other results. */
+    public boolean inconclusive() {
+        return !incomplete.isEmpty();
+    }
+
+    /** Returns the {@link Fingerprint}s of the run's failures, without the expected anomalies of a canary. */
+    public List<String> fingerprints() {
+        return unexpectedFailures().stream()
+                .map(failure -> Fingerprint.of(target, failure))
+                .distinct()
+                .toList();
+    }
+
+    /** Extracts the metrics to compare across campaigns from a run's result. */
+    public static Map<String, Double> metrics(@Nullable CheckResult result) {
+        Map<String, Double> metrics = new HashMap<>();
+        StatisticsMetrics.in(result).ifPresent(counted -> {
+            put(metrics, RATE, counted.okPerSecond());
+            put(metrics, P50, counted.p50());
+            put(metrics, P99, counted.p99());
+        });
+        AvailabilityMetrics measured = AvailabilityMetrics.in(result);
+        put(metrics, OUTAGE, measured.longestGapWithMajorityMs());
+        put(metrics, ERRORS, measured.errorsWithoutFault());
+
+        CoverageSummary.counts(result)
+                .forEach((item, times) ->
+                        put(metrics, COVERAGE + item.id(), times == null ? null : (Double) times.doubleValue()));
+        if (result != null) {
+            result.allGuarantees()
+                    .forEach(guarantee -> metrics.put(CHECKED + guarantee.id(), (double) guarantee.checked()));
+        }
+        return metrics;
+    }
+
+    /** Returns the guarantees of this run with their checked cases. */
+    Stream<Guarantee> guarantees() {
+        return metrics.entrySet().stream()
+                .filter(metric -> metric.getKey().startsWith(CHECKED))
+                .map(metric -> Guarantee.of(
+                        metric.getKey().substring(CHECKED.length()),
+                        metric.getValue().longValue()));
+    }
+
+    /** Returns the coverage condition that a metric counts, or empty if it is another kind of metric. */
+    static Optional<Coverage> coverage(String metric) {
+        return metric.startsWith(COVERAGE) ? Coverage.fromKey(metric.substring(COVERAGE.length())) : Optional.empty();
+    }
+
+    private static void put(Map<String, Double> metrics, String name, @Nullable Double value) {
+        if (value != null) {
+            metrics.put(name, value);
+        }
+    }
+
+    /**
+     * Returns the verdict's id, or {@code failed} if there is none. A canary is expected to be invalid, so it reports
+     * {@code found} or {@code missed}.
+     */
+    public String status() {
+        if (detectedCanary() && !hasFailure()) {
+            return "found";
+        }
+        if (canary() && verdict == Verdict.VALID) {
+            return "missed";
+        }
+        return verdict == null ? FAILED : verdict.id();
+    }
+
+    /** Returns the reason for the verdict or, for a canary, what its result means for the campaign. */
+    public String outcome() {
+        return switch (status()) {
+            case "found" -> "its stale reads were detected, as expected, so this campaign can find bugs";
+            case "missed" -> "no stale read was detected; the canary runs up to four times";
+            default -> reason;
+        };
+    }
+
+    private static final class MissingVerdictSerializer extends JsonSerializer<Object> {
+        @Override
+        public void serialize(Object none, JsonGenerator generator, SerializerProvider provider) throws IOException {
+            generator.writeString(FAILED);
+        }
+    }
+
+    private static final class VerdictConverter extends StdConverter<String, @Nullable Verdict> {
+        @Override
+        public @Nullable Verdict convert(String status) {
+            return status.equals(FAILED) ? null : Verdict.valueOf(status.toUpperCase(Locale.ROOT));
+        }
+    }
+}

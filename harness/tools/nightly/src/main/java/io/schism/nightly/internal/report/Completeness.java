@@ -1,0 +1,152 @@
+package io.schism.nightly.internal.report;
+
+import io.schism.checkers.Verdict;
+import io.schism.checkers.internal.Formats;
+import io.schism.core.spi.verdict.Limits;
+import io.schism.results.Assessment.Result;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+
+/** Decides whether a campaign tested enough for the absence of failures to count. Immutable. */
+final class Completeness {
+    private final List<CampaignRun> runs;
+    private final List<CampaignRun> canaries;
+    /** The last attempt of each planned run. */
+    private final List<CampaignRun> lastAttempts;
+
+    private final Optional<String> missing;
+    private final double maxUnknown;
+
+    /**
+     * Assesses the runs of a campaign.
+     *
+     * @param all the runs including canaries, oldest first; a retry has the number of the run that it repeats
+     */
+    Completeness(List<CampaignRun> all, Optional<String> missing, double maxUnknown) {
+        this.runs = all.stream().filter(run -> !run.canary()).toList();
+        this.canaries = all.stream().filter(CampaignRun::canary).toList();
+        Map<Integer, CampaignRun> last = new LinkedHashMap<>();
+        runs.forEach(run -> last.put(run.number(), run));
+        this.lastAttempts = List.copyOf(last.values());
+        this.missing = missing;
+        this.maxUnknown = maxUnknown;
+    }
+
+    Result result() {
+        List<String> clauses = new ArrayList<>();
+        shortfall().ifPresent(clauses::add);
+        canaryProblem().ifPresent(clauses::add);
+        boolean complete = clauses.isEmpty() && tolerated();
+        if (complete || !groups().isEmpty()) {
+            clauses.add(describeRuns());
+        }
+        return new Result(complete ? Verdict.VALID : Verdict.UNKNOWN, String.join("; ", clauses));
+    }
+
+    /** Describes the requested work that was not done. */
+    Optional<String> shortfall() {
+        return missing.or(() -> runs.isEmpty() ? Optional.of("nothing was tested") : Optional.empty());
+    }
+
+    Optional<String> canaryProblem() {
+        if (canaryDetected()) {
+            return Optional.empty();
+        }
+        return Optional.of("the canary's stale reads were not detected, so this campaign may miss bugs"
+                + canaries.stream()
+                        .filter(CampaignRun::inconclusive)
+                        .findFirst()
+                        .map(run -> " (it was " + run.status() + ": " + run.reason() + ")")
+                        .orElse(""));
+    }
+
+    /** Returns whether the canary's seeded bug was detected on every machine that took part in the campaign. */
+    boolean canaryDetected() {
+        Map<String, List<CampaignRun>> machines = canaries.stream().collect(Collectors.groupingBy(CampaignRun::target));
+        return !machines.isEmpty()
+                && machines.values().stream().allMatch(group -> group.stream().anyMatch(CampaignRun::detectedCanary));
+    }
+
+    /** Returns the planned runs whose last attempt was inconclusive. */
+    List<CampaignRun> unknown() {
+        return lastAttempts.stream().filter(CampaignRun::inconclusive).toList();
+    }
+
+    /** Returns the number of attempts that repeated an inconclusive one. */
+    int retries() {
+        return runs.size() - lastAttempts.size();
+    }
+
+    /** Returns whether few enough runs are unknown, and every target had a conclusive run. */
+    boolean tolerated() {
+        return unknown().size() * 100.0 <= maxUnknown * lastAttempts.size()
+                && undecidedTargets().isEmpty();
+    }
+
+    private List<String> undecidedTargets() {
+        return unknown().stream()
+                .map(CampaignRun::target)
+                .distinct()
+                .filter(target -> runs.stream().noneMatch(run -> run.target().equals(target) && !run.inconclusive()))
+                .toList();
+    }
+
+    private String describeRuns() {
+        int unknown = unknown().size();
+        int retries = retries();
+        return unknown + " of " + Formats.count(lastAttempts.size(), "run") + " inconclusive"
+                + (retries == 0 ? "" : " after " + retries + (retries == 1 ? " retry" : " retries"))
+                + " (" + Limits.plain(maxUnknown) + " % tolerated)"
+                + (undecidedTargets().isEmpty()
+                        ? ""
+                        : "; no conclusive run on " + String.join("; ", undecidedTargets()));
+    }
+
+    /**
+     * Inconclusive attempts with the same reason.
+     *
+     * @param resolved how many of them were followed by a conclusive retry
+     */
+    record Group(String reason, long count, long resolved, String target, String report) {
+        String describe() {
+            return Formats.count(count, "attempt") + ", " + resolved + " conclusive on retry: " + reason;
+        }
+    }
+
+    List<Group> groups() {
+        Set<Integer> unknown = unknown().stream().map(CampaignRun::number).collect(Collectors.toSet());
+        // Ignore the numbers in a reason, so that reasons that differ only in those fall into one group.
+        Function<CampaignRun, String> groupKey = run -> run.incomplete().replaceAll("\\d[\\d.,]*", "#");
+        Map<String, List<CampaignRun>> groups = runs.stream()
+                .filter(CampaignRun::inconclusive)
+                .collect(Collectors.groupingBy(groupKey, LinkedHashMap::new, Collectors.toList()));
+        return groups.values().stream()
+                .map(group -> new Group(
+                        group.get(0).incomplete(),
+                        group.size(),
+                        group.stream()
+                                .filter(run -> !unknown.contains(run.number()))
+                                .count(),
+                        group.get(0).workload() + " on " + group.get(0).target(),
+                        CampaignReport.report(group.get(0))))
+                .sorted(Comparator.comparingLong(Group::count).reversed())
+                .toList();
+    }
+
+    String canary() {
+        if (canaries.isEmpty()) {
+            return "No canary has run yet.";
+        }
+        return "The canary run lets nodes serve reads from local state, to verify that the campaign can detect bugs."
+                + (canaryDetected()
+                        ? " Its stale reads were detected, as expected."
+                        : " Its stale reads were not detected in " + Formats.count(canaries.size(), "attempt") + ".");
+    }
+}

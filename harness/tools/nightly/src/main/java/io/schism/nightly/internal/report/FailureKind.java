@@ -1,0 +1,243 @@
+package io.schism.nightly.internal.report;
+
+import io.schism.checkers.internal.Formats;
+import io.schism.core.spi.verdict.Baseline;
+import io.schism.core.spi.verdict.Fingerprint;
+import io.schism.results.Failure;
+import io.schism.results.internal.report.CommandLine;
+import io.schism.results.internal.report.SvgImage;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The failures of a campaign that have the same fingerprint and target, and that the baseline treats alike.
+ *
+ * @param id the {@link Fingerprint}
+ * @param failure the failure in the representative run
+ * @param representative the representative run: preferably one whose report is about this failure, with a known cause
+ *     and few faults
+ * @param workloads the workloads of the failing runs
+ * @param times the number of failing runs
+ * @param violations the number of violations in these runs
+ * @param totalRuns the number of all runs of these workloads on this target
+ * @param before the first campaign that found this failure, or empty if it is new in this campaign
+ * @param steps the steps to reproduce the failure manually, or empty
+ * @param picture the diagram of the violation as a data URI, or empty
+ * @param entry the entry in the baseline; null if there is none
+ * @param decision the decision on the representative run
+ * @param expired whether the entry has expired
+ */
+record FailureKind(
+        String id,
+        Failure failure,
+        CampaignRun representative,
+        List<String> workloads,
+        long times,
+        long violations,
+        long totalRuns,
+        String before,
+        String steps,
+        String picture,
+        Baseline.@Nullable Entry entry,
+        Baseline.Decision decision,
+        boolean expired) {
+    /** The file with reproduction steps that {@code schism shrink} writes, relative to a run directory. */
+    private static final String STEPS = "shrunk/steps.md";
+
+    private static final String PICTURE = "picture.svg";
+
+    /** Puts violations before exceeded limits, unexplained before known bugs, new before old, and accepted last. */
+    private static final Comparator<FailureKind> URGENCY = Comparator.comparing(FailureKind::accepted)
+            .thenComparing(kind -> kind.failure.exceedsLimit())
+            .thenComparing(kind -> !kind.bug().isEmpty())
+            .thenComparing(kind -> !kind.isNew())
+            .thenComparing(Comparator.comparingLong(FailureKind::times).reversed());
+
+    /**
+     * Groups the failures of the runs, most urgent first.
+     *
+     * @param sightings the earlier campaigns that found each fingerprint
+     */
+    static List<FailureKind> of(
+            Path directory, List<CampaignRun> runs, Map<String, List<String>> sightings, Gate gate) {
+        record Key(String id, String target, boolean accepted) {}
+        Map<Key, List<CampaignRun>> groups = new LinkedHashMap<>();
+        runs.forEach(run -> gate.decide(run)
+                .forEach(decision -> groups.computeIfAbsent(
+                                new Key(decision.id(), run.target(), decision.accepted()), key -> new ArrayList<>())
+                        .add(run)));
+        List<FailureKind> kinds = new ArrayList<>();
+        groups.forEach((key, group) -> {
+            String id = key.id();
+            CampaignRun representative = group.stream()
+                    .min(Comparator.comparing((CampaignRun run) -> !leads(run, id))
+                            .thenComparing(run -> run.explanation().cause().isEmpty())
+                            .thenComparing(run -> run.faults().size())
+                            .thenComparing(CampaignRun::duration))
+                    .orElseThrow();
+            List<String> workloads = group.stream()
+                    .map(CampaignRun::workload)
+                    .distinct()
+                    .sorted()
+                    .toList();
+            long totalRuns = runs.stream()
+                    .filter(run -> run.canary() == representative.canary())
+                    .filter(run -> run.target().equals(representative.target()) && workloads.contains(run.workload()))
+                    .count();
+            Baseline.Decision decision = decisionOn(representative, id, gate);
+            Baseline.Entry entry = gate.baseline().find(id).orElse(null);
+            kinds.add(new FailureKind(
+                    id,
+                    decision.failure(),
+                    representative,
+                    workloads,
+                    group.size(),
+                    group.stream()
+                            .mapToLong(
+                                    run -> decisionOn(run, id, gate).failure().count())
+                            .sum(),
+                    totalRuns,
+                    sightings.getOrDefault(id, List.of("")).get(0),
+                    steps(
+                            directory,
+                            group.stream().filter(run -> isShrunkFor(run, id)).toList()),
+                    leads(representative, id) ? picture(directory, representative) : "",
+                    entry,
+                    decision,
+                    entry != null && entry.expired(gate.today())));
+        });
+        kinds.sort(URGENCY);
+        return kinds;
+    }
+
+    private static Baseline.Decision decisionOn(CampaignRun run, String id, Gate gate) {
+        return gate.decide(run).stream()
+                .filter(decision -> decision.id().equals(id))
+                .findFirst()
+                .orElseThrow();
+    }
+
+    boolean accepted() {
+        return decision.accepted();
+    }
+
+    /** Returns whether this is the run's first failure, which its diagram and cause are about. */
+    private static boolean leads(CampaignRun run, String id) {
+        return Fingerprint.of(run.target(), run.failures().get(0)).equals(id);
+    }
+
+    /** Returns whether this is the failure that shrinking the run reproduces. */
+    static boolean isShrunkFor(CampaignRun run, String id) {
+        return Fingerprint.of(run.target(), Failure.principal(run.failures())).equals(id);
+    }
+
+    boolean isNew() {
+        return before.isEmpty();
+    }
+
+    /** Returns the id of the matching known bug, or an empty string. */
+    String bug() {
+        return failure.bug();
+    }
+
+    String cause() {
+        return leads(representative, id) && !failure.exceedsLimit()
+                ? representative.explanation().cause()
+                : "";
+    }
+
+    /** Describes the known bug and its workaround. */
+    String knownBugNote() {
+        CampaignRun.Explanation known = representative.explanation();
+        return "Recognized as " + bug()
+                + (known.bug().equals(bug()) ? ": " + known.reason() + ". To avoid it, " + known.workaround() : "")
+                + ". See docs/reference/bugs.md#" + bug() + ".";
+    }
+
+    /** Returns {@code accepted}, {@code expired}, {@code new} or {@code recurring}. */
+    String status() {
+        if (accepted() || expired) {
+            return accepted() ? "accepted" : "expired";
+        }
+        return isNew() ? "new" : "recurring";
+    }
+
+    /** Describes the entry in the baseline; empty if there is none. */
+    String baselineNote() {
+        if (entry == null) {
+            return "";
+        }
+        String until = entry.until().isEmpty() ? "" : " until " + entry.until();
+        return accepted()
+                ? "Accepted" + until + ": " + entry.reason()
+                : "Not accepted: " + decision.reason() + " (" + entry.reason() + ")";
+    }
+
+    String issue() {
+        return entry == null ? "" : entry.link();
+    }
+
+    String heading() {
+        String anomaly = failure.anomaly().isEmpty() ? failure.checker() : failure.anomaly();
+        return String.join(", ", workloads) + " on " + representative.target() + ": " + anomaly
+                + (failure.exceedsLimit() ? " limit" : "");
+    }
+
+    String frequency() {
+        return Formats.count(violations, "violation") + " in " + times + " of " + Formats.count(totalRuns, "run")
+                + " with " + String.join(" or ", workloads) + " on this target; first seen in "
+                + (isNew() ? "this campaign" : "campaign " + before);
+    }
+
+    String reason() {
+        return failure.message();
+    }
+
+    String command() {
+        return CampaignReport.command(representative);
+    }
+
+    String acceptCommand() {
+        return CommandLine.schism(List.of("nightly", "accept", id, "--reason", "TEXT"));
+    }
+
+    String report() {
+        return CampaignReport.report(representative);
+    }
+
+    /**
+     * Returns the reproduction steps that {@code schism shrink} found for a run in the group; empty if none was shrunk.
+     */
+    private static String steps(Path directory, List<CampaignRun> group) {
+        for (CampaignRun run : group) {
+            Path steps = directory.resolve(run.directory()).resolve(STEPS);
+            if (!run.directory().isEmpty() && Files.isRegularFile(steps)) {
+                try {
+                    return Files.readString(steps).replaceFirst("^# .*\\R+", "").strip();
+                } catch (IOException e) {
+                    return "The steps in " + steps + " cannot be read: " + e.getMessage();
+                }
+            }
+        }
+        return "";
+    }
+
+    /** Returns the diagram of the violation as a data URI; empty if there is none. */
+    private static String picture(Path directory, CampaignRun run) {
+        Path picture = directory.resolve(run.directory()).resolve(PICTURE);
+        try {
+            return run.directory().isEmpty() || !Files.isRegularFile(picture)
+                    ? ""
+                    : SvgImage.dataUri(Files.readString(picture)).orElse("");
+        } catch (IOException e) {
+            return ""; // the diagram is optional here, because the run's report also shows it
+        }
+    }
+}

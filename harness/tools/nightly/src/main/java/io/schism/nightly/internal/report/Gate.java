@@ -1,0 +1,65 @@
+package io.schism.nightly.internal.report;
+
+import io.schism.core.spi.verdict.Baseline;
+import io.schism.core.spi.verdict.Baseline.Decision;
+import io.schism.core.spi.verdict.RunVerdict;
+import io.schism.results.Classification;
+import io.schism.results.Failure;
+import java.time.LocalDate;
+import java.util.List;
+
+/**
+ * The rules by which a campaign passes or fails. Immutable.
+ *
+ * @param baseline the accepted failures
+ * @param today the day with which the expiry dates of the baseline are compared
+ * @param maxUnknown the percentage of the runs that may still be inconclusive after their retry
+ */
+public record Gate(Baseline baseline, LocalDate today, double maxUnknown) {
+
+    /** Returns one decision for each fingerprint of a run; for a canary, only of system failures. */
+    public List<Decision> decide(CampaignRun run) {
+        return verdict(run).decisions();
+    }
+
+    private RunVerdict verdict(CampaignRun run) {
+        List<Failure> failures = run.unexpectedFailures();
+        return new RunVerdict(
+                run.result(),
+                Classification.of(failures),
+                baseline.decide(run.target(), run.verifiedFaults(), failures, today),
+                run.failedFast());
+    }
+
+    /** Returns the {@linkplain CampaignRun#status status} of a run, but not {@code invalid} if all is accepted. */
+    public String status(CampaignRun run) {
+        return run.hasFailure() ? verdict(run).status() : run.status();
+    }
+
+    /**
+     * Returns the run as it counts under this gate. A run that was ended by a violation which the baseline accepts has
+     * not looked for others, so it is inconclusive. This happens if the baseline is added on merging or resuming.
+     */
+    public CampaignRun assess(CampaignRun run) {
+        return !run.canary() && !run.inconclusive() && verdict(run).stoppedAtAccepted()
+                ? run.inconclusiveBecause(RunVerdict.STOPPED_AT_ACCEPTED)
+                : run;
+    }
+
+    /** Returns whether the run has a failure that the baseline does not accept. */
+    public boolean rejects(CampaignRun run) {
+        return !decide(run).stream().allMatch(Decision::accepted);
+    }
+
+    /**
+     * Returns whether an attempt is worth repeating: it is inconclusive, has no new failure, and the system did not cut it
+     * short by crashing or stalling. The failures of the attempt count whatever its retry finds.
+     */
+    public boolean retries(CampaignRun run) {
+        return assess(run).inconclusive()
+                && !rejects(run)
+                && (!run.inconclusive()
+                        || run.failures().stream()
+                                .allMatch(failure -> failure.systemFailure().isEmpty()));
+    }
+}

@@ -1,0 +1,27 @@
+package io.schism.nightly.internal.report;
+
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * What a campaign tested and what it left out. Immutable.
+ *
+ * @param missing a description of the requested work that was not done, which prevents a valid verdict
+ * @param leftOut the faults that no run could use
+ */
+public record Scope(Optional<String> missing, List<LeftOut> leftOut) {
+    public Scope {
+        leftOut = List.copyOf(leftOut);
+    }
+
+    /** Faults that were left out on a target for the same reason. */
+    public record LeftOut(String target, List<String> faults, String reason) {
+        public LeftOut {
+            faults = List.copyOf(faults);
+        }
+
+        String names() {
+            return String.join(", ", faults);
+        }
+    }
+}

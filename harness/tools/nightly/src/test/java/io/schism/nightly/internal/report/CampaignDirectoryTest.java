@@ -1,0 +1,98 @@
+package io.schism.nightly.internal.report;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.schism.checkers.Verdict;
+import io.schism.results.Failure;
+import io.schism.results.internal.store.Json;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Tests the format of {@code campaign.jsonl}. */
+class CampaignDirectoryTest {
+    private static final String BROKEN = """
+            {"number":3,"target":"etcd 3.5.9, local","workload":"store","faults":["kill@one"],"verdict":"invalid",\
+            "reason":"replay: Stale read",\
+            "failures":[{"checker":"replay","anomaly":"stale-read","bug":"stale","count":1,"message":"replay: Stale read"}],\
+            "started":"2026-12-20T21:03:04.005Z",\
+            "durationMs":61500,"directory":"runs/store-1","metrics":{"okPerSecond":420.5,"outageMs":7},\
+            "verifiedFaults":["kill@one"],"explanation":{"cause":"n1 led on","bug":"stale","reason":"the symptoms match","workaround":"read on"},\
+            "arguments":["test","--seed","3"]}
+            """;
+
+    private static final String FAILED = """
+            {"number":4,"target":"ratis, local","workload":"register","faults":[],"verdict":"failed","reason":"no disk",\
+            "failures":[],"incomplete":"no disk","failedFast":false,\
+            "started":"2026-12-20T21:04:05Z","durationMs":9,"directory":"","metrics":{},"verifiedFaults":[],\
+            "explanation":{"cause":"","bug":"","reason":"","workaround":""},"arguments":[]}
+            """;
+
+    @TempDir
+    Path directory;
+
+    @Test
+    void ordersNamedCampaignsByTheirFirstRun() {
+        Map.of("zebra", "2026-12-10", "2026-12-15", "2026-12-15", "apple", "2026-12-20")
+                .forEach((name, day) -> CampaignDirectory.named(directory, name)
+                        .write("campaign.jsonl", FAILED.replace("2026-12-20", day)));
+
+        assertThat(CampaignDirectory.named(directory, "0-new").earlier())
+                .extracting(CampaignDirectory::name)
+                .containsExactly("apple", "2026-12-15", "zebra");
+        assertThat(CampaignDirectory.named(directory, "2026-12-15").earlier())
+                .extracting(CampaignDirectory::name)
+                .containsExactly("zebra");
+    }
+
+    @Test
+    void rejectsNameThatLeavesTheRunsDirectory() {
+        assertThatThrownBy(() -> CampaignDirectory.named(directory, "../other")).hasMessageStartingWith("--name");
+    }
+
+    @Test
+    void readsAndWritesRunsAndSkipsTruncatedLine() throws IOException {
+        // Given two runs and a truncated line
+        Path file = directory.resolve("campaign.jsonl");
+        Files.writeString(file, BROKEN + FAILED + "{\"number\":5,\"pla");
+        CampaignDirectory campaign = CampaignDirectory.at(directory);
+
+        // When they are read and written again
+        List<CampaignRun> runs = campaign.runs();
+        runs.forEach(campaign::add);
+
+        // Then
+        CampaignRun broken = new CampaignRun(
+                3,
+                "etcd 3.5.9, local",
+                "store",
+                List.of("kill@one"),
+                List.of("test", "--seed", "3"),
+                Instant.parse("2026-12-20T21:03:04.005Z"),
+                61_500,
+                Verdict.INVALID,
+                "replay: Stale read",
+                List.of(new Failure("replay", "stale-read", "stale", 1, "replay: Stale read")),
+                "",
+                false,
+                "runs/store-1",
+                Map.of("okPerSecond", 420.5, "outageMs", 7.0),
+                List.of("kill@one"),
+                new CampaignRun.Explanation("n1 led on", "stale", "the symptoms match", "read on"));
+        assertThat(runs).hasSize(2).startsWith(broken);
+        assertThat(broken.duration()).isEqualTo(Duration.ofMillis(61_500));
+        assertThat(runs.get(1).verdict()).isNull();
+        assertThat(runs.get(1).status()).isEqualTo("failed");
+        List<String> lines = Files.readAllLines(file);
+        assertThat(lines).hasSize(5);
+        assertThat(Json.object(lines.get(4))).isEqualTo(Json.object(FAILED));
+        assertThat(campaign.runs()).hasSize(4).element(2).isEqualTo(broken);
+    }
+}

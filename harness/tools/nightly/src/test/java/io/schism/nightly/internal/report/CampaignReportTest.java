@@ -1,0 +1,362 @@
+package io.schism.nightly.internal.report;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.schism.checkers.Verdict;
+import io.schism.core.spi.verdict.Baseline;
+import io.schism.results.Failure;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.time.LocalDate;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class CampaignReportTest {
+    private static final String STALE = "replay: stale-read";
+
+    @TempDir
+    Path runs;
+
+    private CampaignDirectory campaign;
+    private int number;
+
+    @BeforeEach
+    void canary() {
+        campaign = CampaignDirectory.of(runs, LocalDate.of(2026, 12, 17));
+        add(campaign, 0, "register", Verdict.INVALID, "set: lost", List.of());
+    }
+
+    @Test
+    void groupsSameAnomalyAndPicksSimplestRun() {
+        add("store", Verdict.INVALID, STALE, "kill@one", "pause@one");
+        add("store", Verdict.INVALID, STALE, "partition@leader");
+        add("store", Verdict.INVALID, "replay: lost-write", "power@all");
+        add("store", Verdict.VALID, "", "pause@all");
+
+        CampaignReport report = report();
+
+        assertThat(report.verdict()).isEqualTo(Verdict.INVALID);
+        assertThat(report.reason()).startsWith("2 kinds of failure in 4 runs are not in the baseline");
+        assertThat(report.html())
+                .containsOnlyOnce("store on etcd, local: stale-read")
+                .contains("2 of 4 runs")
+                .contains("--faults partition@leader");
+    }
+
+    @Test
+    void namesGuaranteeUntilARunOtherThanTheCanaryTestsIt() {
+        String line = "Not tested in any run on etcd, local: expiry";
+        add("store", Verdict.VALID, "", "kill@one");
+
+        assertThat(CampaignExports.console(report())).contains(line);
+        assertThat(CampaignExports.markdown(report())).contains(line);
+        assertThat(report().html()).contains(line);
+
+        add("lease", Verdict.VALID, "", "kill@one");
+        assertThat(report().notTested()).isEmpty();
+    }
+
+    @Test
+    void groupsSameAnomalyAcrossWorkloads() {
+        String lost = "linearizable: nonlinearizable";
+        add("register", Verdict.INVALID, lost, "kill@one", "pause@one");
+        add("versioned-register", Verdict.INVALID, lost, "kill@one");
+        add("store", Verdict.VALID, "", "kill@one");
+
+        assertThat(report().reason()).startsWith("1 kind of failure in 3 runs");
+        assertThat(report().html())
+                .contains("register, versioned-register on etcd, local: nonlinearizable")
+                .contains("2 of 2 runs with register or versioned-register on this target");
+    }
+
+    @Test
+    void recognizesFailureFromEarlierCampaign() {
+        CampaignDirectory before = CampaignDirectory.of(runs, LocalDate.of(2026, 12, 14));
+        add(before, 1, "store", Verdict.INVALID, STALE, List.of("kill@one"));
+        add("store", Verdict.INVALID, STALE, "kill@one");
+
+        assertThat(report().verdict()).as("it stays red").isEqualTo(Verdict.INVALID);
+        assertThat(report().kinds()).extracting(FailureKind::status).containsExactly("recurring");
+        assertThat(report().html()).contains("first seen in campaign 2026-12-14");
+    }
+
+    @Test
+    void countsPassingRunsAndOmitsUnusedLimits() {
+        for (int i = 0; i < 4; i++) {
+            add("register", Verdict.VALID, "", "kill@one");
+        }
+
+        assertThat(report().verdict()).isEqualTo(Verdict.VALID);
+        assertThat(CampaignExports.markdown(report()))
+                .contains("| register on etcd, local | 4 |")
+                .doesNotContain("limits");
+    }
+
+    @Test
+    void sumsCoverageOverRuns() {
+        add("register", Verdict.VALID, "", "kill@one");
+        add("register", Verdict.VALID, "", "kill@one");
+
+        assertThat(report().html())
+                .contains("<td>leader changes</td><td class=\"number\">3</td><td class=\"number\">2</td>")
+                .contains("<td>compactions</td><td class=\"number\">0</td><td class=\"number\">0</td>");
+    }
+
+    @Test
+    void escapesMarkdown() {
+        assertThat(CampaignExports.escapeMarkdown("partition n3 | rest by @someone"))
+                .isEqualTo("partition n3 \\| rest by @\u200bsomeone");
+    }
+
+    @Test
+    void reportsInvalidWhenLimitIsExceeded() {
+        add("register", Verdict.INVALID, "limits: p99", "kill@one");
+
+        assertThat(report().verdict()).isEqualTo(Verdict.INVALID);
+        assertThat(report().html()).contains("register on etcd, local: p99");
+        assertThat(CampaignJunit.of(report())).contains("failures=\"1\"");
+    }
+
+    @Test
+    void reportsUnknownWhenRunHasNoVerdict() {
+        add("register", Verdict.VALID, "", "kill@one");
+        add("register", null, "", "kill@one");
+
+        assertThat(report().verdict()).isEqualTo(Verdict.UNKNOWN);
+        assertThat(report().reason()).contains("1 of 2 runs inconclusive (5 % tolerated)");
+        assertThat(CampaignJunit.of(report())).contains("errors=\"1\"");
+    }
+
+    @Test
+    void doesNotCountInconclusiveRunsAsPassed() {
+        for (int i = 0; i < 10; i++) {
+            add("register", Verdict.VALID, "", "kill@one");
+            add("set", i < 1 ? Verdict.VALID : Verdict.UNKNOWN, "", "kill@one");
+        }
+
+        assertThat(report().passing())
+                .extracting(row -> row.workload() + " " + row.passed())
+                .containsExactly("register 10", "set 1 of 10");
+    }
+
+    @Test
+    void repeatsAFailureUntilItHasPassed() {
+        CampaignRun failed = run(1, "store", Verdict.INVALID, STALE, List.of("kill@one"), "because");
+        CampaignRun undecided = run(1, "store", Verdict.UNKNOWN, "", List.of("kill@one"), "because");
+        CampaignRun passed = run(1, "store", Verdict.VALID, "", List.of("kill@one"), "because");
+
+        assertThat(stillOpen(failed, undecided)).containsExactly(failed);
+        assertThat(stillOpen(failed, passed)).isEmpty();
+        assertThat(stillOpen(failed, passed, failed)).containsExactly(failed);
+    }
+
+    private static List<CampaignRun> stillOpen(CampaignRun... runs) {
+        return new EarlierCampaigns(Arrays.stream(runs)
+                        .map(run -> new EarlierCampaigns.Campaign("", List.of(run)))
+                        .toList())
+                .unresolvedFailures(new Gate(Baseline.EMPTY, LocalDate.EPOCH, 0));
+    }
+
+    @Test
+    void reportsKnownBugAsInvalidUntilAccepted() throws IOException {
+        add("register", Verdict.VALID, "", "kill@one");
+        CampaignRun known = run(2, "register", Verdict.INVALID, STALE, List.of("kill@one"), "7 was overwritten");
+        campaign.add(explained(
+                known,
+                new CampaignRun.Explanation(
+                        "n3 was partitioned.", "stale-reads", "the symptoms match", "disable the option")));
+        Path picture = campaign.path().resolve(known.directory()).resolve("picture.svg");
+        Files.createDirectories(picture.getParent());
+        Files.writeString(picture, "<svg xmlns=\"http://www.w3.org/2000/svg\"/>");
+
+        assertThat(report().verdict()).isEqualTo(Verdict.INVALID);
+        assertThat(report().reason()).isEqualTo("1 kind of failure in 2 runs is not in the baseline");
+        assertThat(report().toShrink()).isEmpty();
+        assertThat(report().html())
+                .contains("Recognized as stale-reads: the symptoms match. To avoid it, disable the option.")
+                .contains("<p class=\"cause\">n3 was partitioned.</p>", "<img src=\"data:image/svg+xml;base64,");
+
+        CampaignReport accepting = report(Optional.empty(), "stale-reads");
+        assertThat(accepting.verdict()).isEqualTo(Verdict.VALID);
+        assertThat(accepting.reason()).isEqualTo("only accepted failures in 2 runs");
+        assertThat(CampaignJunit.of(accepting)).contains("failures=\"0\"", "accepted stale-reads: 7 was overwritten");
+    }
+
+    @Test
+    void reportsNewFailureDespiteAcceptedBugWithSameAnomaly() {
+        CampaignRun known = run(1, "register", Verdict.INVALID, STALE, List.of("kill@one"), "because");
+        campaign.add(explained(
+                known, new CampaignRun.Explanation("", "stale-reads", "the symptoms match", "disable the option")));
+        add("register", Verdict.INVALID, STALE, "kill@one");
+
+        CampaignReport accepting = report(Optional.empty(), "stale-reads");
+
+        assertThat(accepting.verdict()).isEqualTo(Verdict.INVALID);
+        assertThat(accepting.reason()).startsWith("1 kind of failure in 2 runs is not in the baseline");
+        assertThat(CampaignJunit.of(accepting)).contains("failures=\"1\"");
+    }
+
+    private static CampaignRun explained(CampaignRun run, CampaignRun.Explanation explanation) {
+        return new CampaignRun(
+                run.number(),
+                run.target(),
+                run.workload(),
+                run.faults(),
+                run.arguments(),
+                run.started(),
+                run.milliseconds(),
+                run.verdict(),
+                run.reason(),
+                run.failures().stream()
+                        .map(failure -> failure.causedBy(explanation.bug()))
+                        .toList(),
+                run.incomplete(),
+                false,
+                run.directory(),
+                run.metrics(),
+                run.verifiedFaults(),
+                explanation);
+    }
+
+    @Test
+    void reportsUnknownWhenRunsAreMissing() {
+        add("register", Verdict.VALID, "", "kill@one");
+
+        CampaignReport report = report(Optional.of("the campaign was interrupted"));
+
+        assertThat(report.verdict()).isEqualTo(Verdict.UNKNOWN);
+        assertThat(report.reason()).isEqualTo("the campaign was interrupted; no failures in 1 run");
+        assertThat(CampaignJunit.of(report)).contains("errors=\"1\"", "campaign completed");
+    }
+
+    @Test
+    void theCanaryDoesNotLookLikeAFailure() {
+        add("register", Verdict.VALID, "", "kill@one");
+
+        assertThat(report().html())
+                .contains("<span class=\"chip valid\">found</span>")
+                .contains("its stale reads were detected, as expected")
+                .doesNotContain("chip invalid");
+    }
+
+    @Test
+    void aCrashOfTheCanaryFailsTheCampaign() {
+        add("register", Verdict.VALID, "", "kill@one");
+        assertThat(report().verdict()).isEqualTo(Verdict.VALID);
+
+        campaign.add(SampleRuns.run(0, "", SampleRuns.CRASH.causedBy(""), SampleRuns.LOST));
+
+        assertThat(report().verdict()).isEqualTo(Verdict.INVALID);
+        assertThat(report().kinds()).hasSize(1);
+        assertThat(report().toShrink()).isEmpty();
+        assertThat(CampaignJunit.of(report())).contains("failures=\"1\"");
+    }
+
+    @Test
+    void escapesSystemOutput() {
+        campaign.add(run(1, "store", Verdict.INVALID, STALE, List.of("kill@one"), "<script>alert(1)</script>"));
+
+        assertThat(report().html()).doesNotContain("<script>alert").contains("&lt;script&gt;alert");
+    }
+
+    @Test
+    void showsTheStepsThatWereFoundForAKind() throws IOException {
+        add("store", Verdict.INVALID, STALE, "kill@one");
+        assertThat(report().toShrink()).hasSize(1);
+        Path steps = campaign.path().resolve("runs/store/1/shrunk/steps.md");
+        Files.createDirectories(steps.getParent());
+        Files.writeString(steps, "# Steps to reproduce\n\n1. Start 3 nodes of <etcd>.\n");
+
+        assertThat(report().html())
+                .contains("1. Start 3 nodes of &lt;etcd&gt;.")
+                .doesNotContain("# Steps");
+        assertThat(report().toShrink()).isEmpty();
+    }
+
+    @Test
+    void exportsPrometheusMetrics() {
+        add("store", Verdict.INVALID, STALE, "kill@one");
+        add("store", Verdict.VALID, "", "kill@one");
+
+        assertThat(CampaignExports.prometheus(report()))
+                .contains(
+                        "schism_campaign_verdict 1\n",
+                        "schism_campaign_runs{verdict=\"valid\"} 1\n",
+                        "schism_campaign_failure_kinds{status=\"new\"} 1\n");
+    }
+
+    private CampaignReport report() {
+        return report(Optional.empty());
+    }
+
+    private CampaignReport report(Optional<String> missing, String... accepted) {
+        return new CampaignReport(
+                campaign,
+                EarlierCampaigns.before(campaign),
+                new Scope(missing, List.of()),
+                new Gate(
+                        new Baseline(Arrays.stream(accepted)
+                                .map(id -> new Baseline.Entry(id, "known", "", "", false))
+                                .toList()),
+                        LocalDate.EPOCH,
+                        5));
+    }
+
+    private void add(String workload, @Nullable Verdict verdict, String anomaly, String... faults) {
+        add(campaign, ++number, workload, verdict, anomaly, List.of(faults));
+    }
+
+    private static void add(
+            CampaignDirectory campaign,
+            int number,
+            String workload,
+            @Nullable Verdict verdict,
+            String anomaly,
+            List<String> faults) {
+        campaign.add(run(number, workload, verdict, anomaly, faults, "because"));
+    }
+
+    private static CampaignRun run(
+            int number,
+            String workload,
+            @Nullable Verdict verdict,
+            String anomaly,
+            List<String> faults,
+            String reason) {
+        return new CampaignRun(
+                number,
+                "etcd, local",
+                workload,
+                faults,
+                List.of("test", "--faults", String.join(",", faults)),
+                Instant.EPOCH,
+                30_000,
+                verdict,
+                reason,
+                anomaly.isEmpty()
+                        ? List.of()
+                        : List.of(new Failure(anomaly.split(": ")[0], anomaly.split(": ")[1], "", 1, reason)),
+                "",
+                false,
+                "runs/" + workload + "/" + number,
+                Map.of(
+                        "p99Ms",
+                        12.5,
+                        "coverage.leader-change",
+                        number % 2 + 1.0,
+                        "coverage.compaction",
+                        0.0,
+                        "checked.expiry",
+                        workload.equals("store") ? 0.0 : 5.0),
+                faults,
+                CampaignRun.Explanation.NONE);
+    }
+}

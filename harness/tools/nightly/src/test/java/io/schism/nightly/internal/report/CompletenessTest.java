@@ -1,0 +1,90 @@
+package io.schism.nightly.internal.report;
+
+import static io.schism.nightly.internal.report.SampleRuns.CRASH;
+import static io.schism.nightly.internal.report.SampleRuns.ETCD;
+import static io.schism.nightly.internal.report.SampleRuns.LOST;
+import static io.schism.nightly.internal.report.SampleRuns.run;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.schism.checkers.Verdict;
+import io.schism.results.Assessment.Result;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+
+class CompletenessTest {
+    private static final CampaignRun CANARY = run(0, "", LOST);
+
+    @Test
+    void isValidWithADetectedCanaryAndAConclusiveRun() {
+        Completeness completeness = of(0, run(0, ""), CANARY, run(1, ""));
+
+        assertThat(completeness.result())
+                .isEqualTo(new Result(Verdict.VALID, "0 of 1 run inconclusive (0 % tolerated)"));
+        assertThat(completeness.canary()).endsWith("were detected, as expected.");
+    }
+
+    @Test
+    void isUnknownWhenWorkIsMissing() {
+        assertThat(of(100, CANARY).result()).isEqualTo(new Result(Verdict.UNKNOWN, "nothing was tested"));
+        assertThat(new Completeness(List.of(CANARY, run(1, "")), Optional.of("stopped"), 100).result())
+                .isEqualTo(new Result(Verdict.UNKNOWN, "stopped"));
+    }
+
+    @Test
+    void needsTheCanaryOfEveryMachine() {
+        assertThat(of(0, run(1, "")).result().verdict()).isEqualTo(Verdict.UNKNOWN);
+        assertThat(of(0).canary()).isEqualTo("No canary has run yet.");
+        assertThat(of(0, CANARY, run(0, "").at("other", ""), run(1, "")).canaryDetected())
+                .isFalse();
+    }
+
+    @Test
+    void aCrashIsNotTheBugOfTheCanary() {
+        assertThat(of(0, run(0, "", CRASH), run(1, "")).result().verdict()).isEqualTo(Verdict.UNKNOWN);
+        assertThat(of(0, run(0, "", CRASH, LOST)).canaryDetected()).isTrue();
+    }
+
+    @Test
+    void saysWhyTheCanaryWasMissed() {
+        Completeness completeness = of(0, run(0, ""), run(0, "no memory"), run(1, ""));
+
+        assertThat(completeness.result().reason()).endsWith("may miss bugs (it was unknown: no memory)");
+        assertThat(completeness.canary()).endsWith("were not detected in 2 attempts.");
+    }
+
+    @Test
+    void toleratesExactlyTheStatedShare() {
+        CampaignRun[] runs = {CANARY, run(1, ""), run(2, "no memory")};
+
+        assertThat(of(50, runs).result().verdict()).isEqualTo(Verdict.VALID);
+        assertThat(of(49, runs).result())
+                .isEqualTo(new Result(Verdict.UNKNOWN, "1 of 2 runs inconclusive (49 % tolerated)"));
+    }
+
+    @Test
+    void namesTargetsWithoutAConclusiveRun() {
+        assertThat(of(100, CANARY, run(1, ""), run(2, "no engine").at("docker", ""))
+                        .result())
+                .isEqualTo(new Result(
+                        Verdict.UNKNOWN, "1 of 2 runs inconclusive (100 % tolerated); no conclusive run on docker"));
+    }
+
+    @Test
+    void groupsAttemptsByReasonAndCountsThoseThatARetryResolved() {
+        Completeness completeness =
+                of(50, CANARY, run(1, "no memory"), run(1, ""), run(2, "port 1 is taken"), run(2, "port 22 is taken"));
+
+        assertThat(completeness.unknown()).containsExactly(run(2, "port 22 is taken"));
+        assertThat(completeness.result().reason()).startsWith("1 of 2 runs inconclusive after 2 retries");
+        assertThat(completeness.groups())
+                .containsExactly(
+                        new Completeness.Group("port 1 is taken", 2, 0, "store on " + ETCD, "runs/2/report.html"),
+                        new Completeness.Group("no memory", 1, 1, "store on " + ETCD, "runs/1/report.html"));
+        assertThat(completeness.groups().get(1).describe()).isEqualTo("1 attempt, 1 conclusive on retry: no memory");
+    }
+
+    private static Completeness of(double maxUnknown, CampaignRun... runs) {
+        return new Completeness(List.of(runs), Optional.empty(), maxUnknown);
+    }
+}

@@ -1,0 +1,86 @@
+package io.schism.nightly.internal.report;
+
+import static io.schism.nightly.internal.report.SampleRuns.CRASH;
+import static io.schism.nightly.internal.report.SampleRuns.LEASE;
+import static io.schism.nightly.internal.report.SampleRuns.LOST;
+import static io.schism.nightly.internal.report.SampleRuns.run;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.schism.core.spi.verdict.Baseline;
+import io.schism.core.spi.verdict.Baseline.Decision;
+import io.schism.core.spi.verdict.Baseline.Entry;
+import io.schism.core.spi.verdict.Fingerprint;
+import io.schism.core.spi.verdict.RunVerdict;
+import io.schism.results.Failure;
+import java.time.LocalDate;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+/** Tests how the gate treats one run. {@link GateTest} covers whole campaigns. */
+class GateDecisionTest {
+    private final Gate gate = new Gate(
+            new Baseline(List.of(
+                    new Entry("lease-bug", "reported", "", "", List.of("kill"), 5, false),
+                    new Entry("power-bug", "reported", "", "", List.of("power"), 0, false),
+                    new Entry("crash-bug", "reported", "", "", false))),
+            LocalDate.EPOCH,
+            0);
+
+    @Test
+    void decidesOnEachFailureOfARun() {
+        assertThat(gate.decide(run(1, "", LEASE, LOST)))
+                .containsExactly(
+                        new Decision("lease-bug", LEASE, true, "reported"),
+                        new Decision("78cd5661", LOST, false, "not in the baseline"));
+        assertThat(gate.decide(run(0, "", LOST))).as("the canary").isEmpty();
+    }
+
+    @Test
+    void appliesTheBaselineToTheCrashOfACanary() {
+        assertThat(gate.decide(run(0, "", LOST, CRASH)))
+                .containsExactly(new Decision("crash-bug", CRASH, true, "reported"));
+        assertThat(Fingerprint.of("canary, etcd, shard-1", CRASH.causedBy("")))
+                .isEqualTo(Fingerprint.of("canary, etcd", CRASH.causedBy("")));
+    }
+
+    @Test
+    void addsUpTheViolationsOfABugOverItsAnomalies() {
+        Failure other = new Failure("lease", "early", "lease-bug", 3, "");
+
+        assertThat(gate.decide(run(1, "", LEASE, other)))
+                .containsExactly(new Decision(
+                        "lease-bug",
+                        LEASE.plus(other),
+                        false,
+                        "the baseline accepts this only up to 5 violations per run"));
+    }
+
+    @Test
+    void unverifiedFaultDoesNotSatisfyAnEntry() {
+        assertThat(gate.rejects(run(1, "", LOST.causedBy("power-bug")))).isTrue();
+    }
+
+    @Test
+    void runIsAcceptedOnlyIfItIsCompleteAndHasNothingNew() {
+        assertThat(gate.status(run(1, "", LEASE))).isEqualTo("accepted");
+        assertThat(gate.status(run(1, ""))).isEqualTo("valid");
+        assertThat(gate.status(run(1, "", LEASE, LOST))).isEqualTo("invalid");
+        assertThat(gate.status(run(1, "no memory", LEASE))).isEqualTo("unknown");
+        assertThat(gate.status(run(1, "", true, LEASE))).isEqualTo("unknown");
+    }
+
+    @Test
+    void failingFastMattersOnlyAtAnAcceptedFailure() {
+        assertThat(gate.assess(run(1, "", true, LEASE)).incomplete()).isEqualTo(RunVerdict.STOPPED_AT_ACCEPTED);
+        assertThat(List.of(run(1, "", true, LOST), run(0, "", true, LOST), run(1, "no memory", true, LEASE)))
+                .allMatch(run -> gate.assess(run).equals(run));
+    }
+
+    @Test
+    void retriesOnlyTroubleOfTheHarness() {
+        assertThat(List.of(run(1, "no memory"), run(1, "no memory", LEASE), run(1, "", true, CRASH)))
+                .allMatch(gate::retries);
+        assertThat(List.of(run(1, ""), run(1, "", LEASE), run(1, "no memory", LOST), run(1, "no final read", CRASH)))
+                .noneMatch(gate::retries);
+    }
+}

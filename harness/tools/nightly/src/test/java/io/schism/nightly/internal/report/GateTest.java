@@ -1,0 +1,267 @@
+package io.schism.nightly.internal.report;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.schism.checkers.Verdict;
+import io.schism.core.spi.verdict.Baseline;
+import io.schism.core.spi.verdict.Fingerprint;
+import io.schism.results.Assessment;
+import io.schism.results.Failure;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.time.LocalDate;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.regex.Pattern;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Tests when a campaign passes, and that all of its outputs agree. */
+class GateTest {
+    private static final String ETCD = "etcd 3.7.5, local";
+    private static final LocalDate TODAY = LocalDate.of(2026, 12, 17);
+    private static final Failure LEASE = new Failure("replay", "lease-expired-early", "lease-bug", 3, "Lease expired.");
+    private static final Failure LOST = new Failure("replay", "lost-write", "", 1, "Lost write.");
+    private static final Failure SLOW = new Failure("limits", "p99", "", 1, "p99 latency was 3 s");
+    private static final String LOST_ID = Fingerprint.of(ETCD, LOST);
+    private static final String NO_MEMORY = "harness: the heap is full";
+
+    @TempDir
+    Path runs;
+
+    private final List<Baseline.Entry> entries = new ArrayList<>();
+    private CampaignDirectory campaign;
+    private String target = ETCD;
+    private boolean failedFast;
+
+    @BeforeEach
+    void startCampaign() {
+        start(TODAY);
+    }
+
+    @Test
+    void fingerprintSurvivesPatchUpgradesButNotOtherSettings() {
+        assertThat(LOST_ID).as("users have committed this value").isEqualTo("78cd5661");
+        assertThat(Fingerprint.of("etcd 3.7.6, local", new Failure("replay", "lost-write", "", 9, "Other text.")))
+                .isEqualTo(LOST_ID);
+        assertThat(List.of("etcd 3.6.5, local", "etcd 3.7.5 unsafe-no-fsync=on, local", "ratis 3.7.5, local"))
+                .noneMatch(other -> Fingerprint.of(other, LOST).equals(LOST_ID));
+    }
+
+    @Test
+    void acceptedBugDoesNotHideALostWriteInTheSameRun() {
+        accept("lease-bug", "");
+        add(1, "", LEASE);
+        assertResults(0, "valid", "valid", "valid");
+
+        add(2, "", LEASE, LOST);
+
+        assertResults(1, "invalid", "valid", "valid");
+        assertThat(report().consoleLines().get(0))
+                .startsWith("NEW  " + LOST_ID + "  store on " + ETCD + ": lost-write");
+        assertThat(report().toShrink()).containsOnlyKeys(LOST_ID);
+        assertThat(CampaignJunit.of(report())).contains("<failure message=\"" + LOST_ID + ": Lost write.\"");
+    }
+
+    @Test
+    void runThatStoppedAtAViolationIsInconclusiveOnceThatIsAccepted() {
+        failedFast = true;
+        add(1, "", LEASE);
+        assertResults(1, "invalid", "valid", "valid");
+
+        accept("lease-bug", "");
+
+        assertResults(2, "unknown", "valid", "unknown");
+        assertThat(report().html()).contains("--fail-fast ended the run");
+
+        failedFast = false;
+        add(1, "", LEASE);
+        assertResults(0, "valid", "valid", "valid");
+    }
+
+    @Test
+    void keepsTheThreeResultsOfOneRunApart() {
+        add(1, NO_MEMORY, SLOW, LOST);
+
+        assertResults(1, "invalid", "invalid", "unknown");
+        assertThat(report().kinds()).extracting(FailureKind::failure).containsExactly(LOST, SLOW);
+        assertThat(List.of(report().html(), CampaignJunit.of(report())))
+                .allSatisfy(text -> assertThat(text).contains("Lost write.", "p99 latency was 3 s", NO_MEMORY));
+    }
+
+    @Test
+    void acceptedFailureDoesNotMakeAnInconclusiveRunValid() {
+        accept("lease-bug", "");
+        add(1, NO_MEMORY, LEASE);
+
+        assertResults(2, "unknown", "valid", "unknown");
+    }
+
+    @Test
+    void entryAppliesThroughItsLastDay() {
+        add(1, "", LOST);
+        accept(LOST_ID, "2026-12-17");
+        assertResults(0, "valid", "valid", "valid");
+
+        entries.clear();
+        accept(LOST_ID, "2026-12-16");
+
+        assertResults(1, "invalid", "valid", "valid");
+        assertThat(report().consoleLines())
+                .contains("baseline  " + LOST_ID + " expired on 2026-12-16 and still occurs");
+    }
+
+    @Test
+    void reportsEntriesThatStoppedOccurringWithoutFailing() {
+        add(1, "", LOST);
+        start(TODAY.plusDays(1));
+        add(1, "");
+        accept(LOST_ID, "");
+        entries.add(new Baseline.Entry("lease-bug", "ships with Schism", "", "", true));
+
+        assertResults(0, "valid", "valid", "valid");
+        assertThat(report().staleEntries())
+                .extracting(entry -> entry.id() + " " + entry.note())
+                .containsExactly(LOST_ID + " did not occur; last seen in campaign 2026-12-17");
+    }
+
+    @Test
+    void conclusiveRetryReplacesAnInconclusiveRunButIsShown() {
+        add(1, NO_MEMORY);
+        add(1, "");
+
+        assertResults(0, "valid", "valid", "valid");
+        assertThat(report().assessment().completeness().reason())
+                .isEqualTo("0 of 1 run inconclusive after 1 retry (5 % tolerated)");
+        CampaignReport report = report();
+        assertThat(report.reason()).contains("after 1 retry");
+        assertThat(List.of(
+                        report.html(),
+                        String.join("\n", report.consoleLines()),
+                        CampaignExports.markdown(report),
+                        CampaignExports.json(report),
+                        CampaignExports.prometheus(report)))
+                .allSatisfy(text -> assertThat(text).contains(NO_MEMORY));
+        assertThat(CampaignJunit.of(report)).contains("<skipped message=\"conclusive only on retry: " + NO_MEMORY);
+    }
+
+    @Test
+    void validRetryDoesNotEraseAFailedRestart() {
+        add(1, NO_MEMORY, new Failure("supervisor", "failed-restart", "", 3, "Failed restart."));
+        add(1, "");
+
+        assertResults(1, "invalid", "valid", "valid");
+    }
+
+    @Test
+    void toleratesTheStatedShareOfInconclusiveRuns() {
+        add(1, NO_MEMORY);
+        add(1, NO_MEMORY);
+        for (int number = 2; number <= 19; number++) {
+            add(number, "");
+        }
+        assertResults(2, "unknown", "valid", "unknown");
+
+        add(20, "");
+
+        assertResults(0, "valid", "valid", "valid");
+        assertThat(report().reason()).endsWith("1 of 20 runs inconclusive after 1 retry (5 % tolerated)");
+        assertThat(CampaignJunit.of(report())).contains("skipped=\"1\"");
+    }
+
+    @Test
+    void neverToleratesATargetWithoutAConclusiveRun() {
+        for (int number = 1; number <= 20; number++) {
+            add(number, "");
+        }
+        target = "etcd 3.7.5, docker";
+        add(21, "Docker is down");
+
+        assertResults(2, "unknown", "valid", "unknown");
+    }
+
+    @Test
+    void junitNamesDoNotChangeBetweenCampaigns() {
+        add(1, "", LOST);
+        String first = CampaignJunit.of(report());
+        start(TODAY.plusDays(1));
+        target = "etcd 3.7.6, local";
+        add(1, "");
+        add(2, "");
+
+        assertThat(names(CampaignJunit.of(report())))
+                .isEqualTo(names(first))
+                .contains("schism.etcd_3_7.local store: safety");
+        assertThat(first).contains("timestamp=\"1970-01-01T00:00:00\"", "runs/store/1/report.html");
+    }
+
+    @Test
+    void showsTheFaultsLeftOut() {
+        add(1, "");
+        assertThat(report().html()).contains("disk, power", "FUSE is missing");
+    }
+
+    private static List<String> names(String xml) {
+        return Pattern.compile("classname=\"([^\"]*)\" name=\"([^\"]*)\"")
+                .matcher(xml)
+                .results()
+                .map(match -> match.group(1) + " " + match.group(2))
+                .toList();
+    }
+
+    private void assertResults(int exitCode, String safety, String limits, String completeness) {
+        CampaignReport report = report();
+        String verdict = List.of("valid", "invalid", "unknown").get(exitCode);
+        assertThat(report.assessment().rows())
+                .extracting(Assessment.Row::verdict)
+                .containsExactly(safety, limits, completeness);
+        assertThat(report.verdict().id()).isEqualTo(verdict);
+        assertThat(report.html()).contains("class=\"verdict " + verdict + "\"");
+        assertThat(CampaignExports.json(report)).startsWith("{\n  \"verdict\" : \"" + verdict + "\"");
+        assertThat(CampaignExports.prometheus(report)).contains("schism_campaign_verdict " + exitCode);
+        assertThat(CampaignJunit.of(report).contains("<failure")).isEqualTo(exitCode == 1);
+        assertThat(CampaignJunit.of(report).contains("<error")).isEqualTo(completeness.equals("unknown"));
+    }
+
+    private CampaignReport report() {
+        List<Scope.LeftOut> leftOut = List.of(new Scope.LeftOut(ETCD, List.of("disk", "power"), "FUSE is missing"));
+        return new CampaignReport(
+                campaign,
+                EarlierCampaigns.before(campaign),
+                new Scope(Optional.empty(), leftOut),
+                new Gate(new Baseline(entries), TODAY, 5));
+    }
+
+    private void start(LocalDate day) {
+        campaign = CampaignDirectory.of(runs, day);
+        add(0, "", LOST);
+    }
+
+    private void accept(String id, String until) {
+        entries.add(new Baseline.Entry(id, "reported upstream", "https://example.com/7", until, false));
+    }
+
+    private void add(int number, String incomplete, Failure... failures) {
+        Verdict verdict = incomplete.isEmpty() ? Verdict.VALID : Verdict.UNKNOWN;
+        campaign.add(new CampaignRun(
+                number,
+                target,
+                "store",
+                List.of("kill@one"),
+                List.of("test", "--seed", Integer.toString(number)),
+                Instant.EPOCH,
+                30_000,
+                failures.length > 0 ? Verdict.INVALID : verdict,
+                "the reason of the run",
+                List.of(failures),
+                incomplete,
+                failedFast,
+                "runs/store/" + number,
+                Map.of(CampaignRun.P99, 100.0 * number),
+                List.of("kill@one"),
+                CampaignRun.Explanation.NONE));
+    }
+}

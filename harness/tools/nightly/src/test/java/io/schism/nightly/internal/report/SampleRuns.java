@@ -1,0 +1,42 @@
+package io.schism.nightly.internal.report;
+
+import io.schism.checkers.Verdict;
+import io.schism.results.Failure;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+
+/** Runs and failures for the tests of the gate. */
+final class SampleRuns {
+    static final String ETCD = "etcd 3.7.5, local";
+    static final Failure LEASE = new Failure("replay", "lease-expired-early", "lease-bug", 3, "Lease expired.");
+    static final Failure LOST = new Failure("replay", "lost-write", "", 1, "Lost write.");
+    static final Failure CRASH = new Failure("supervisor", "crash", "crash-bug", 1, "Crash.");
+
+    private SampleRuns() {}
+
+    static CampaignRun run(int number, String incomplete, Failure... failures) {
+        return run(number, incomplete, false, failures);
+    }
+
+    static CampaignRun run(int number, String incomplete, boolean failedFast, Failure... failures) {
+        Verdict verdict = incomplete.isEmpty() ? Verdict.VALID : Verdict.UNKNOWN;
+        return new CampaignRun(
+                number,
+                ETCD,
+                "store",
+                List.of("kill@one", "power@all"),
+                List.of(),
+                Instant.EPOCH,
+                1,
+                failures.length > 0 ? Verdict.INVALID : verdict,
+                incomplete,
+                List.of(failures),
+                incomplete,
+                failedFast,
+                "runs/" + number,
+                Map.of(),
+                List.of("kill@one"),
+                CampaignRun.Explanation.NONE);
+    }
+}
