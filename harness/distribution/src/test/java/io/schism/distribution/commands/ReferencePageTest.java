@@ -58,7 +58,8 @@ class ReferencePageTest {
         }
         pages.put("reference/elections.svg", ElectionPlot.svg());
         StringBuilder commands = new StringBuilder(ReferencePage.HEADER
-                + "# Commands\n\nThe output of `--help` for each command, and of `--help-all` for `test`.\n");
+                + "# Commands\n\nThe help of each command, and `--help-all` for `test`. Every command also takes `--help` and"
+                + " `--version`.\n");
         CommandLine schism = Main.commandLine();
         TestHelp.showAll(schism.getSubcommands().get("test"));
         describe(schism, commands);
@@ -68,11 +69,13 @@ class ReferencePageTest {
     }
 
     private static void describe(CommandLine command, StringBuilder page) {
+        command.getCommandSpec().usageMessage().abbreviateSynopsis(true);
         page.append("\n## ")
                 .append(command.getCommandSpec().qualifiedName(" "))
                 .append("\n\n```\n")
                 .append(command.getUsageMessage(Ansi.OFF)
                         .replace(System.lineSeparator(), "\n")
+                        .replaceAll("(?m)^ +(-h, --help|-V, --version) .*\n", "")
                         .stripTrailing())
                 .append("\n```\n");
         command.getSubcommands().values().stream()

@@ -20,26 +20,12 @@ final class BugPage {
                 `./schism bugs NAME` reproduces a known bug in released software. It then performs a control run, which lacks only the cause of the
                 bug and must pass. Without a name, the command reproduces all bugs.
 
-                *Reproduced in* is the result of the last measurement, on two busy cores.
-                `./schism bugs NAME --repeat 10` repeats the measurement on your machine.
+                The reproduction rates were measured on two busy cores; `--repeat 10` measures them on your machine.
+                An entry links to its upstream report if there is one.
                 [Some known etcd bugs](../measurements/bug-detection.md#etcd-bugs-without-an-entry) are not listed, because they need rare conditions.
                 A plug-in can describe further bugs, as the examples for [SOFAJRaft](../../examples/sofajraft/README.md) and [jgroups-raft](../../examples/jgroups-raft/README.md) do. `./schism --plugin PATH bugs --list NAME` shows them.
-
-                | bug | software | reproduced in |
-                | --- | --- | --- |
                 """);
-        List<KnownBug> bugs =
-                BUGS.all().stream().filter(bug -> !bug.documented()).toList();
-        for (KnownBug bug : bugs) {
-            page.append("| [%s](#%s) | %s | %d of %d runs |\n"
-                    .formatted(
-                            bug.name(),
-                            bug.name(),
-                            bug.software(),
-                            bug.measured().reproductions(),
-                            bug.measured().runs()));
-        }
-        bugs.forEach(bug -> page.append(section(bug)));
+        BUGS.all().stream().filter(bug -> !bug.documented()).forEach(bug -> page.append(section("##", bug)));
         page.append("""
 
                 ## etcd-renewed-while-running-out
@@ -94,45 +80,79 @@ final class BugPage {
                 The following are not bugs: a setting or a way of using the system gives up a guarantee that Schism checks.
                 `./schism bugs NAME` reproduces them too. `builtin:known-bugs` does not accept them, but [your baseline can](../how-to/gate-ci-on-a-campaign.md#accept-a-setting-with-a-weaker-guarantee).
                 """);
-        BUGS.all().stream()
-                .filter(KnownBug::documented)
-                .forEach(entry -> page.append(section(entry).replaceFirst("## ", "### ")));
+        BUGS.all().stream().filter(KnownBug::documented).forEach(entry -> page.append(section("###", entry)));
         return page.toString();
     }
 
-    private static String section(KnownBug bug) {
+    private static String section(String level, KnownBug bug) {
         return """
 
-                ## %s
+                %s %s
 
-                %s. Guarantee: **%s**. %s.
+                %s. Guarantee: **%s**. %s.%s
 
-                - Fault: %s.
-                - Reported: %s.
-                - Requires: %s.%s
+                Fault: %s. Requires %s. %s
 
-                ```
                 %s
-                ```
-
-                Control run:
-
-                ```
-                %s
-                ```
                 """.formatted(
+                level,
                 bug.name(),
                 bug.software(),
                 bug.guarantee(),
                 bug.explanation(),
-                bug.fault(),
                 bug.upstream().isEmpty()
-                        ? "no"
-                        : bug.upstream().stream().map(BugPage::link).collect(Collectors.joining(", ")),
+                        ? ""
+                        : bug.upstream().stream().map(BugPage::link).collect(Collectors.joining(", ", " See ", ".")),
+                bug.fault(),
                 bug.requirements(),
-                bug.expected() == Expected.SUSPECTED ? "\n- Suspected only: no run has reproduced this bug." : "",
-                bug.command(bug.reproduction()),
-                bug.command(bug.control()));
+                rate(bug),
+                commands(bug));
+    }
+
+    private static String rate(KnownBug bug) {
+        return (bug.expected() == Expected.SUSPECTED ? "Suspected only: reproduced" : "Reproduced")
+                + " in %d of %d runs."
+                        .formatted(
+                                bug.measured().reproductions(), bug.measured().runs());
+    }
+
+    /** Shows the reproduction and its control, unless an earlier entry has the same. */
+    private static String commands(KnownBug bug) {
+        KnownBug first = BUGS.all().stream()
+                .filter(other -> other.documented() == bug.documented()
+                        && other.reproduction().equals(bug.reproduction())
+                        && other.control().equals(bug.control()))
+                .findFirst()
+                .orElseThrow();
+        return first.name().equals(bug.name())
+                ? "```\n" + bug.command(bug.reproduction()) + "\n```\n\n" + control(bug)
+                : "The commands are those of [%s](#%s).".formatted(first.name(), first.name());
+    }
+
+    /** Describes the control run by the options in which it differs, if these are few. */
+    private static String control(KnownBug bug) {
+        String added = difference(bug.control(), bug.reproduction());
+        String omitted = difference(bug.reproduction(), bug.control());
+        if (omitted.isEmpty()) {
+            return "The control adds `" + added + "`.";
+        }
+        if (added.isEmpty()) {
+            return "The control omits `" + omitted + "`.";
+        }
+        return omitted.contains(" --")
+                ? "The control is `" + bug.command(bug.control()) + "`."
+                : "The control replaces `" + omitted + "` with `" + added + "`.";
+    }
+
+    /** Returns the options, with their values, that only the first command line has. */
+    private static String difference(List<String> arguments, List<String> others) {
+        return options(arguments).stream()
+                .filter(option -> !options(others).contains(option))
+                .collect(Collectors.joining(" "));
+    }
+
+    private static List<String> options(List<String> arguments) {
+        return List.of(String.join(" ", arguments).split(" (?=--)"));
     }
 
     /** Links {@code owner/repository#number} to GitHub. */

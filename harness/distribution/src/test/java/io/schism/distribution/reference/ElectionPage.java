@@ -64,7 +64,7 @@ final class ElectionPage {
         page.append(ETCD);
         etcd(page);
         page.append(PARTITIONS.replace("WATCHED", String.valueOf(NetworkSplit.OBSERVED_TIMEOUTS)));
-        for (int nodes : new int[] {3, 5, 7}) {
+        for (int nodes : new int[] {3, 5}) {
             partitions(page, nodes);
         }
         return page.toString();

@@ -14,10 +14,17 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Generates {@code faults.md}: how faults are selected and planned, followed by a description of each fault family. */
 final class FaultPage {
+    /** The parameters that the introduction describes for all families. */
+    private static final Set<String> COMMON =
+            Set.of(PlannedFault.KEEP_QUORUM.name(), PlannedFault.TARGET, PlannedFault.NODES.name());
+
     private static final String INTRODUCTION = """
             # Faults
 
@@ -31,15 +38,9 @@ final class FaultPage {
             Naming a variant that is unavailable on this machine is an error. `all` skips unavailable variants and reports them.
 
             `--faults targeted` chooses each fault during the run, to create [the conditions under which systems tend to fail](../concepts/faults.md#targeted-faults).
-            It is the default for the workload `store`, unless one of the options below is given.
+            It is the default for the workload `store`, unless one of the following options is given.
 
-            | option | description |
-            | --- | --- |
-            | `--intensity NAME` | frequency and severity of faults; see [Intensities](#intensities) |
-            | `--fault-interval TIME` | mean time between two faults |
-            | `--targets LIST` | inject faults only into these targets |
-            | `--keep-quorum` | never affect a majority of the nodes at the same time |
-            | `--plan FILE` | inject the faults of a plan; cannot be combined with the options above |
+            `--intensity`, `--fault-interval`, `--targets` and `--keep-quorum` [adjust](commands.md#schism-test) a random schedule. `--plan` replaces it, and cannot be combined with them.
             """;
 
     private static final String PLANS = """
@@ -89,6 +90,9 @@ final class FaultPage {
             report says so. At the end of the run the cluster has the same members as at the start.
 
             ## Families
+
+            Many variants take the parameters `target`, which is one of the [targets](#targets) (default: `one`), and `nodes`, which names the nodes instead, as in `n2,n3`.
+            The variant `@TARGET` stands for any target, and has that target's minimum intensity. Other variants show theirs in parentheses.
             """;
 
     private FaultPage() {}
@@ -107,18 +111,16 @@ final class FaultPage {
     private static String events() {
         StringBuilder text = new StringBuilder();
         List<EventSource> sources = FaultCatalog.standard().eventSources();
-        sources.forEach(source -> text.append("- " + code(source.name()) + ": " + source.summary() + "\n"));
-        text.append('\n');
-        row(text, "event", "condition", "default", "values", "meaning");
-        row(text, "---", "---", "---", "---", "---");
-        conditions(text, "all", PlannedFault.Trigger.COMMON);
-        sources.forEach(source -> conditions(text, code(source.name()), source.conditions()));
-        return text.toString();
+        conditions(text, "Every event takes these conditions:", PlannedFault.Trigger.COMMON);
+        sources.forEach(source ->
+                conditions(text, "**" + code(source.name()) + "**: " + source.summary(), source.conditions()));
+        return text.toString().stripTrailing() + "\n";
     }
 
-    private static void conditions(StringBuilder text, String event, List<Parameter<?>> conditions) {
-        conditions.forEach(
-                each -> row(text, event, code(each.name()), each.defaultValue(), each.range(), each.description()));
+    private static void conditions(StringBuilder text, String introduction, List<Parameter<?>> conditions) {
+        text.append(introduction).append("\n\n");
+        conditions.forEach(each -> text.append("- " + code(each.name()) + ": " + meaning(each) + "\n"));
+        text.append(conditions.isEmpty() ? "" : "\n");
     }
 
     private static void appendIntensities(StringBuilder page) {
@@ -159,24 +161,21 @@ final class FaultPage {
                 .append("\n\n")
                 .append(family.summary())
                 .append("\n\n");
-        row(page, "variant", "effect", "minimum intensity");
-        row(page, "---", "---", "---");
-        List<FaultVariant> byTarget = family.variants().stream()
-                .filter(variant -> variant.target().isPresent())
-                .toList();
+        List<FaultVariant> byTarget = byTarget(family);
         if (!byTarget.isEmpty()) {
             FaultVariant any = byTarget.get(0);
             boolean sameIntensity =
                     byTarget.stream().map(FaultVariant::intensity).distinct().count() == 1;
-            row(
-                    page,
-                    byTarget.stream().map(variant -> code(suffix(variant))).collect(Collectors.joining(" ")),
-                    any.summary().replace(any.target().orElseThrow().description(), "the target"),
-                    sameIntensity ? code(any.intensity().id()) : "depends on the target");
+            page.append("- %s%s: %s\n"
+                    .formatted(
+                            names(family, byTarget),
+                            sameIntensity ? " (" + any.intensity().id() + ")" : "",
+                            any.summary().replace(any.target().orElseThrow().description(), "the target")));
         }
         for (FaultVariant variant : family.variants()) {
             if (variant.target().isEmpty()) {
-                row(page, code(suffix(variant)), variant.summary(), minimumIntensity(variant));
+                page.append("- %s (%s): %s\n"
+                        .formatted(code(suffix(variant)), minimumIntensity(variant), variant.summary()));
             }
         }
         evidence(page, family);
@@ -194,6 +193,18 @@ final class FaultPage {
                 .distinct()
                 .forEach(reason ->
                         page.append("\nExcluded from `all`: ").append(reason).append(".\n"));
+    }
+
+    private static List<FaultVariant> byTarget(FaultFamily family) {
+        return family.variants().stream()
+                .filter(variant -> variant.target().isPresent())
+                .toList();
+    }
+
+    private static String names(FaultFamily family, List<FaultVariant> variants) {
+        return variants.size() == Target.values().length && variants.equals(byTarget(family))
+                ? code("@TARGET")
+                : variants.stream().map(variant -> code(suffix(variant))).collect(Collectors.joining(" "));
     }
 
     private static void evidence(StringBuilder page, FaultFamily family) {
@@ -218,39 +229,51 @@ final class FaultPage {
     private static String minimumIntensity(FaultVariant variant) {
         return variant.onlyOnDemand().isPresent()
                 ? "only if named"
-                : code(variant.intensity().id());
+                : variant.intensity().id();
     }
 
-    /** Appends the parameter table. Variants with an identical parameter share a row. */
+    /** Lists the parameters. Variants with an identical parameter share an item. */
     private static void parameters(StringBuilder page, FaultFamily family) {
-        Map<List<String>, List<String>> groupedVariants = new LinkedHashMap<>();
+        Map<List<String>, List<FaultVariant>> groupedVariants = new LinkedHashMap<>();
+        Set<String> common = new TreeSet<>();
         for (FaultVariant variant : family.variants()) {
             for (Parameter<?> parameter : variant.parameters()) {
-                if (!parameter.name().equals(PlannedFault.KEEP_QUORUM.name())) {
-                    List<String> cells = List.of(
-                            code(parameter.name()),
-                            parameter.defaultValue(),
-                            parameter.range(),
-                            parameter.description());
+                boolean fewerTargets = parameter.name().equals(PlannedFault.TARGET)
+                        && parameter.choices().size() < Target.values().length;
+                if (fewerTargets || !COMMON.contains(parameter.name())) {
                     groupedVariants
-                            .computeIfAbsent(cells, all -> new ArrayList<>())
-                            .add(code(suffix(variant)));
+                            .computeIfAbsent(
+                                    List.of(code(parameter.name()), meaning(parameter)), all -> new ArrayList<>())
+                            .add(variant);
+                } else if (!parameter.name().equals(PlannedFault.KEEP_QUORUM.name())) {
+                    common.add(code(parameter.name()));
                 }
             }
         }
-        if (groupedVariants.isEmpty()) {
+        if (common.isEmpty() && groupedVariants.isEmpty()) {
             return;
         }
-        page.append('\n');
-        row(page, "parameter", "variants", "default", "values", "meaning");
-        row(page, "---", "---", "---", "---", "---");
-        groupedVariants.forEach((cells, variants) -> row(
-                page,
-                cells.get(0),
-                variants.size() == family.variants().size() ? "all" : String.join(" ", variants),
-                cells.get(1),
-                cells.get(2),
-                cells.get(3)));
+        String shared = String.join(", ", common);
+        page.append(
+                groupedVariants.isEmpty()
+                        ? "\nParameters: " + shared + ".\n"
+                        : "\nParameters" + (common.isEmpty() ? "" : ", besides " + shared) + ":\n\n");
+        groupedVariants.forEach((item, variants) -> page.append("- %s%s: %s\n"
+                .formatted(
+                        item.get(0),
+                        variants.size() == family.variants().size() ? "" : " of " + names(family, variants),
+                        item.get(1))));
+    }
+
+    /** Describes a parameter with its values and default, and leaves out what the default already shows. */
+    private static String meaning(Parameter<?> parameter) {
+        String values = parameter.range().replaceFirst("^(any text|a duration such as 500ms)(, |$)", "");
+        String defaultValue = parameter.defaultValue().isEmpty()
+                ? ""
+                : "default: " + parameter.defaultValue().replace("*", "`*`");
+        String details =
+                Stream.of(values, defaultValue).filter(part -> !part.isEmpty()).collect(Collectors.joining("; "));
+        return parameter.description() + (details.isEmpty() ? "" : " (" + details + ")");
     }
 
     private static void row(StringBuilder page, String... cells) {

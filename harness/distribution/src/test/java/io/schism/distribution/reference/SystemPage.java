@@ -29,11 +29,13 @@ final class SystemPage {
             Documented documented = (Documented) system;
             page.append("\n## ").append(system.name()).append("\n\n");
             page.append(documented.summary()).append("\n\n");
-            page.append("| `--set` | values | default | meaning |\n| --- | --- | --- | --- |\n");
+            page.append("| `--set` and default | values | meaning |\n| --- | --- | --- |\n");
             for (Parameter<?> setting : system.parameters()) {
-                String defaultValue = setting.defaultValue().isEmpty() ? "none" : "`" + setting.defaultValue() + "`";
-                page.append("| `").append(setting.name()).append("` | ").append(setting.range());
-                page.append(" | ").append(defaultValue).append(" | ");
+                page.append("| `%s=%s` | %s | "
+                        .formatted(
+                                setting.name(),
+                                setting.defaultValue(),
+                                setting.range().replaceFirst("^(one of|a duration from|a number from) ", "")));
                 page.append(setting.description()).append(" |\n");
             }
             if (!documented.notes().isEmpty()) {

@@ -7,7 +7,10 @@ import io.schism.workloads.FinalReads;
 import io.schism.workloads.SessionWorkload;
 import io.schism.workloads.SessionWorkload.Description;
 import io.schism.workloads.catalog.Workloads;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.Locale;
+import java.util.Map;
 import java.util.stream.Collectors;
 
 /** Generates {@code workloads.md} from the {@link Workloads}. */
@@ -21,19 +24,13 @@ final class WorkloadPage {
             `./schism test --workload NAME` chooses what clients do and which checkers are used. `./schism check FILE --workload NAME`
             checks a recorded history in the same way.
 
-            | workload | clients | guarantee | systems |
-            | --- | --- | --- | --- |
             """);
-        for (SessionWorkload workload : Workloads.all()) {
-            Description description = workload.description();
-            page.append("| [%s](#%s) | %s | %s | %s |\n"
-                    .formatted(
-                            workload.name(),
-                            workload.name(),
-                            description.clients(),
-                            description.guarantee(),
-                            systems(workload)));
-        }
+        Workloads.all().stream()
+                .collect(Collectors.groupingBy(
+                        WorkloadPage::systems,
+                        LinkedHashMap::new,
+                        Collectors.mapping(workload -> link(workload.name()), Collectors.joining(", "))))
+                .forEach((systems, links) -> page.append("- **%s**: %s\n".formatted(systems, links)));
         page.append("""
 
             At the end of a run, all faults are healed and every workload performs final reads, for at most 30 seconds.
@@ -42,46 +39,43 @@ final class WorkloadPage {
             writes that were lost late in the run, or on keys that are no longer used. `final-reads` in the verdict counts the reads
             and names the keys that were not read.
             """.formatted(String.format(Locale.ROOT, "%,d", FinalReads.MAX_READS)));
-        Workloads.all().forEach(workload -> page.append(section(workload.name(), workload)));
+        Map<Description, String> headings = new HashMap<>();
+        Workloads.all().forEach(workload -> page.append(section(workload.name(), workload, headings)));
         SystemPage.documented().stream()
                 .filter(system -> !SystemWorkloads.of(system).workloads().equals(Workloads.all()))
-                .forEach(system -> page.append(systemSpecificWorkloads(system)));
+                .forEach(system -> page.append(systemSpecificWorkloads(system, headings)));
         return page.toString();
     }
 
     /** Describes the workloads specific to one system. Headings include the system, because names may collide. */
-    private static String systemSpecificWorkloads(DatabaseProvider system) {
-        StringBuilder text = new StringBuilder("""
-
-            # Workloads of %s
-
-            | workload | clients | guarantee |
-            | --- | --- | --- |
-            """.formatted(system.name()));
-        for (SessionWorkload workload : SystemWorkloads.of(system).workloads()) {
-            text.append("| [%s](#%s-%s) | %s | %s |\n"
-                    .formatted(
-                            workload.name(),
-                            system.name(),
-                            workload.name(),
-                            workload.description().clients(),
-                            workload.description().guarantee()));
-        }
+    private static String systemSpecificWorkloads(DatabaseProvider system, Map<Description, String> headings) {
+        StringBuilder text = new StringBuilder("\n# Workloads of " + system.name() + "\n");
         SystemWorkloads.of(system)
                 .workloads()
-                .forEach(workload -> text.append(section(system.name() + " " + workload.name(), workload)));
+                .forEach(workload -> text.append(section(system.name() + " " + workload.name(), workload, headings)));
         return text.toString();
     }
 
+    /** Names the systems whose default client supports a workload. The other workloads need a client library. */
     private static String systems(SessionWorkload workload) {
-        return SystemPage.documented().stream()
+        String systems = SystemPage.documented().stream()
                 .filter(system ->
                         ((Documented) system).defaultCapabilities().containsAll(workload.requiredCapabilities()))
                 .map(DatabaseProvider::name)
                 .collect(Collectors.joining(", "));
+        return systems.isEmpty() ? "With a [client library](systems.md) (`--set client`)" : "On " + systems;
     }
 
-    private static String section(String heading, SessionWorkload workload) {
+    private static String link(String heading) {
+        return "[%s](#%s)".formatted(heading, heading.replace(' ', '-'));
+    }
+
+    /** Describes a workload, or links to the earlier heading that has the same description. */
+    private static String section(String heading, SessionWorkload workload, Map<Description, String> headings) {
+        String earlier = headings.putIfAbsent(workload.description(), heading);
+        if (earlier != null) {
+            return "\n## %s\n\nThe same as %s.\n".formatted(heading, link(earlier));
+        }
         Description description = workload.description();
         return """
 
