@@ -131,11 +131,6 @@
       </dependency>
       <dependency>
         <groupId>io.schism</groupId>
-        <artifactId>schism-platform</artifactId>
-        <version>${project.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>io.schism</groupId>
         <artifactId>schism-process</artifactId>
         <version>${project.version}</version>
       </dependency>

@@ -13,7 +13,6 @@
 
   <modules>
     <module>api</module>
-    <module>libraries/platform</module>
     <module>libraries/process</module>
     <module>libraries/contract</module>
     <module>libraries/grpc</module>

@@ -12,10 +12,6 @@
 
   <dependencies>
     <dependency>
-      <groupId>io.schism</groupId>
-      <artifactId>schism-platform</artifactId>
-    </dependency>
-    <dependency>
       <groupId>com.fasterxml.jackson.core</groupId>
       <artifactId>jackson-annotations</artifactId>
     </dependency>

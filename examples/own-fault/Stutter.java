@@ -1,14 +1,14 @@
-import io.schism.nemesis.Fault;
 import io.schism.nemesis.ActiveFault;
+import io.schism.nemesis.Fault;
 import io.schism.nemesis.Impact;
-import io.schism.platform.Polling;
+import io.schism.nemesis.Polling;
 import io.schism.nemesis.Verification;
 import io.schism.nemesis.catalog.FaultProvider;
+import io.schism.nemesis.control.Node;
 import io.schism.nemesis.family.FaultFamily;
 import io.schism.nemesis.family.FaultVariant;
 import io.schism.nemesis.family.SharedProcesses;
 import io.schism.nemesis.schedule.Target;
-import io.schism.nemesis.control.Node;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;

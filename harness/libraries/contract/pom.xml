@@ -14,10 +14,6 @@
   <dependencies>
     <dependency>
       <groupId>io.schism</groupId>
-      <artifactId>schism-platform</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>io.schism</groupId>
       <artifactId>schism-checkers</artifactId>
     </dependency>
     <dependency>

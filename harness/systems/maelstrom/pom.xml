@@ -30,10 +30,6 @@
     </dependency>
     <dependency>
       <groupId>io.schism</groupId>
-      <artifactId>schism-platform</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>io.schism</groupId>
       <artifactId>schism-process</artifactId>
     </dependency>
   </dependencies>
@@ -48,6 +44,13 @@
         </property>
       </activation>
       <dependencies>
+        <dependency>
+          <groupId>io.schism</groupId>
+          <artifactId>schism-checkers</artifactId>
+          <version>${project.version}</version>
+          <type>test-jar</type>
+          <scope>test</scope>
+        </dependency>
         <dependency>
           <groupId>io.schism</groupId>
           <artifactId>schism-workloads</artifactId>

@@ -1,6 +1,6 @@
 package io.schism.checkers;
 
-import io.schism.checkers.internal.Formats;
+import io.schism.checkers.spi.Formats;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicLong;
 

@@ -1,7 +1,7 @@
 package io.schism.checkers;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
-import io.schism.checkers.internal.Records;
+import io.schism.checkers.spi.Records;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;

@@ -4,7 +4,7 @@ import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.annotation.JsonSetter;
 import com.fasterxml.jackson.annotation.Nulls;
 import io.schism.checkers.history.Operation;
-import io.schism.checkers.internal.Records;
+import io.schism.checkers.spi.Records;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;

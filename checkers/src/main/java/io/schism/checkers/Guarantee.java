@@ -1,6 +1,6 @@
 package io.schism.checkers;
 
-import io.schism.checkers.internal.Formats;
+import io.schism.checkers.spi.Formats;
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;

@@ -2,7 +2,7 @@ package io.schism.checkers;
 
 import io.schism.checkers.history.Literal;
 import io.schism.checkers.history.Operation;
-import io.schism.checkers.internal.Formats;
+import io.schism.checkers.spi.Formats;
 
 /** Names an operation in a violation message. Thread-safe. */
 public final class OperationLabel {

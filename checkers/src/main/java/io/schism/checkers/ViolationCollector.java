@@ -2,8 +2,8 @@ package io.schism.checkers;
 
 import io.schism.checkers.history.Operation;
 import io.schism.checkers.history.OperationPair;
-import io.schism.checkers.internal.Formats;
-import io.schism.checkers.internal.Records;
+import io.schism.checkers.spi.Formats;
+import io.schism.checkers.spi.Records;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;

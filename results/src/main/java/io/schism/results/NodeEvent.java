@@ -1,6 +1,6 @@
 package io.schism.results;
 
-import io.schism.checkers.internal.Formats;
+import io.schism.checkers.spi.Formats;
 
 /**
  * Something that a node logged, other than a {@link RoleChange}, and that can explain a violation. Immutable.

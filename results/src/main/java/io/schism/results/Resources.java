@@ -1,7 +1,7 @@
 package io.schism.results;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
-import io.schism.checkers.internal.Formats;
+import io.schism.checkers.spi.Formats;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;

@@ -1,10 +1,10 @@
 package io.schism.workloads;
 
 import io.schism.checkers.Checker;
+import io.schism.checkers.availability.Availability;
 import io.schism.checkers.catalog.CheckerOptions;
-import io.schism.checkers.internal.availability.Availability;
-import io.schism.checkers.internal.liveness.Liveness;
-import io.schism.checkers.internal.stats.Statistics;
+import io.schism.checkers.liveness.Liveness;
+import io.schism.checkers.stats.Statistics;
 import io.schism.workloads.client.Client;
 import io.schism.workloads.client.SessionFactory;
 import io.schism.workloads.generate.Generator;

@@ -5,11 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.schism.checkers.Budget;
 import io.schism.checkers.Checker;
 import io.schism.checkers.Guarantee;
+import io.schism.checkers.catalog.CheckerCatalog;
 import io.schism.checkers.history.FaultPeriod;
 import io.schism.checkers.history.History;
 import io.schism.checkers.history.Operation;
 import io.schism.checkers.history.Operation.Type;
-import io.schism.checkers.internal.lock.Fencing;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -24,7 +24,8 @@ class UntestedGuaranteesTest {
 
     @Test
     void skippedCheckerReportsItsGuaranteeAsNotTested() {
-        assertThat(counts(new ConditionalChecker.Incremental(operation -> false, new Fencing())))
+        assertThat(counts(
+                        new ConditionalChecker.Incremental(operation -> false, CheckerCatalog.incremental("fencing"))))
                 .containsExactly("fencing-token-order: 0 checked");
     }
 

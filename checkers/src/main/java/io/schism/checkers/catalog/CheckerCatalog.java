@@ -1,6 +1,7 @@
 package io.schism.checkers.catalog;
 
 import io.schism.checkers.Checker;
+import io.schism.checkers.IncrementalChecker;
 import io.schism.checkers.bank.Bank;
 import io.schism.checkers.bank.BankTotal;
 import io.schism.checkers.catalog.CheckerOptions.Name;
@@ -9,12 +10,12 @@ import io.schism.checkers.internal.election.Election;
 import io.schism.checkers.internal.fork.LongFork;
 import io.schism.checkers.internal.ids.UniqueIds;
 import io.schism.checkers.internal.lease.Lease;
-import io.schism.checkers.internal.liveness.Liveness;
 import io.schism.checkers.internal.lock.Fencing;
 import io.schism.checkers.internal.lock.MutualExclusion;
 import io.schism.checkers.internal.monotonic.Monotonic;
 import io.schism.checkers.internal.saga.Saga;
 import io.schism.checkers.linear.Linearizable;
+import io.schism.checkers.liveness.Liveness;
 import io.schism.checkers.model.Models;
 import io.schism.checkers.queue.TotalQueue;
 import io.schism.checkers.sequential.SequentialConsistency;
@@ -141,6 +142,18 @@ public final class CheckerCatalog {
      */
     public static Checker named(String name, CheckerOptions options) {
         return entry(name).factory().apply(options);
+    }
+
+    /**
+     * Creates the checker with the given name and the default options, for use while a history is being recorded.
+     *
+     * @throws IllegalArgumentException if the name is unknown, or if the checker needs the whole history
+     */
+    public static IncrementalChecker incremental(String name) {
+        if (named(name, CheckerOptions.ofDefaults()) instanceof IncrementalChecker checker) {
+            return checker;
+        }
+        throw new IllegalArgumentException("checker '" + name + "' needs the whole history; use named() instead");
     }
 
     /**

@@ -1,6 +1,6 @@
 package io.schism.checkers.history;
 
-import io.schism.checkers.internal.Formats;
+import io.schism.checkers.spi.Formats;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 

@@ -2,7 +2,7 @@ package io.schism.checkers.linear;
 
 import io.schism.checkers.BudgetMeter;
 import io.schism.checkers.BudgetMeter.BudgetExceededException;
-import io.schism.checkers.internal.Formats;
+import io.schism.checkers.spi.Formats;
 import java.util.Locale;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;

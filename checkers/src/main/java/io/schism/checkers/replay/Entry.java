@@ -1,6 +1,6 @@
 package io.schism.checkers.replay;
 
-import io.schism.checkers.internal.Formats;
+import io.schism.checkers.spi.Formats;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;

@@ -7,7 +7,6 @@ import io.schism.checkers.history.ErrorKind;
 import io.schism.checkers.history.FaultTimeline;
 import io.schism.checkers.history.HistoryArchive;
 import io.schism.checkers.history.Operation;
-import io.schism.checkers.internal.Formats;
 import io.schism.checkers.internal.LongSet;
 import io.schism.checkers.internal.lease.LeaseTiming;
 import io.schism.checkers.replay.StoreRequest.Grant;
@@ -15,6 +14,7 @@ import io.schism.checkers.replay.StoreRequest.KeepAlive;
 import io.schism.checkers.replay.StoreRequest.Put;
 import io.schism.checkers.replay.StoreRequest.Revoke;
 import io.schism.checkers.replay.StoreResponse.LeaseResponse;
+import io.schism.checkers.spi.Formats;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -72,7 +72,8 @@ final class LeaseCheck {
 
     private static final class Lease {
         /** The first acknowledged grant or keep-alive. */
-        @Nullable Extension grant;
+        @Nullable
+        Extension grant;
 
         final List<Extension> keepAlives = new ArrayList<>();
         int keepAlivesInFlight;
@@ -84,7 +85,8 @@ final class LeaseCheck {
 
         final List<StoreCall> revokes = new ArrayList<>();
 
-        @Nullable StoreCall revocation;
+        @Nullable
+        StoreCall revocation;
 
         /** The history index at which a request or a change last named this lease. */
         long lastUse;
@@ -282,7 +284,8 @@ final class LeaseCheck {
     }
 
     /** Returns since when a lease had been idle at a time, or null if it was being kept alive or is unknown. */
-    @Nullable IdleLease idleAt(long id, long time) {
+    @Nullable
+    IdleLease idleAt(long id, long time) {
         Lease lease = leases.get(id);
         if (lease == null || lease.grant == null || isForgotten(id)) {
             return null;
@@ -299,7 +302,8 @@ final class LeaseCheck {
      * Returns the expiration of a lease whose keys a revision deleted, to be {@linkplain #decide decided} later. Returns
      * null if the lease was revoked or its TTL had run out.
      */
-    @Nullable Expiry expiry(long id, Revision revision) {
+    @Nullable
+    Expiry expiry(long id, Revision revision) {
         Lease lease = leases.get(id);
         if (lease == null || lease.grant == null || isForgotten(id)) {
             return null; // No TTL was acknowledged, or the history will be read again.

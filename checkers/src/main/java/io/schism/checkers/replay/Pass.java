@@ -11,13 +11,13 @@ import io.schism.checkers.history.History;
 import io.schism.checkers.history.HistoryArchive;
 import io.schism.checkers.history.Operation;
 import io.schism.checkers.history.PowerFailures;
-import io.schism.checkers.internal.Formats;
-import io.schism.checkers.internal.json.Fields;
 import io.schism.checkers.internal.lease.LeaseTiming;
 import io.schism.checkers.replay.PendingViolation.Stage;
 import io.schism.checkers.replay.StoreRequest.Changes;
 import io.schism.checkers.replay.StoreRequest.KeepAlive;
 import io.schism.checkers.replay.StoreResponse.WatchResponse;
+import io.schism.checkers.spi.Formats;
+import io.schism.checkers.spi.json.Fields;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -176,7 +176,8 @@ final class Pass {
     }
 
     /** Returns the limit that this pass has exceeded, after which it ignores further operations, or null. */
-    @Nullable String budgetError() {
+    @Nullable
+    String budgetError() {
         return budgetError;
     }
 

@@ -1,7 +1,5 @@
 package io.schism.checkers.replay;
 
-import io.schism.checkers.internal.Formats;
-import io.schism.checkers.internal.json.Fields;
 import io.schism.checkers.replay.StoreRequest.Acquire;
 import io.schism.checkers.replay.StoreRequest.Append;
 import io.schism.checkers.replay.StoreRequest.Changes;
@@ -27,6 +25,8 @@ import io.schism.checkers.replay.StoreResponse.LeaseResponse;
 import io.schism.checkers.replay.StoreResponse.PutResult;
 import io.schism.checkers.replay.StoreResponse.TxnResult;
 import io.schism.checkers.replay.StoreResponse.WatchResponse;
+import io.schism.checkers.spi.Formats;
+import io.schism.checkers.spi.json.Fields;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;

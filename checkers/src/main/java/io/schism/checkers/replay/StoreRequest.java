@@ -1,6 +1,6 @@
 package io.schism.checkers.replay;
 
-import io.schism.checkers.internal.json.Fields;
+import io.schism.checkers.spi.json.Fields;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

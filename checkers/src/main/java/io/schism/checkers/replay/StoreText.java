@@ -1,7 +1,7 @@
 package io.schism.checkers.replay;
 
-import io.schism.checkers.internal.Formats;
-import io.schism.checkers.internal.json.Fields;
+import io.schism.checkers.spi.Formats;
+import io.schism.checkers.spi.json.Fields;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

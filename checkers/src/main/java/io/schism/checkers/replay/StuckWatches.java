@@ -6,11 +6,11 @@ import io.schism.checkers.SystemFailure;
 import io.schism.checkers.history.ErrorKind;
 import io.schism.checkers.history.FaultTimeline;
 import io.schism.checkers.history.Operation;
-import io.schism.checkers.internal.Formats;
-import io.schism.checkers.internal.json.Fields;
 import io.schism.checkers.replay.PendingViolation.Stage;
 import io.schism.checkers.replay.StoreRequest.Changes;
 import io.schism.checkers.replay.StoreRequest.Get;
+import io.schism.checkers.spi.Formats;
+import io.schism.checkers.spi.json.Fields;
 import java.time.Duration;
 import java.util.EnumSet;
 import java.util.HashMap;
@@ -55,7 +55,8 @@ final class StuckWatches {
         boolean reported;
 
         /** The first read that the node served at the awaited revision or later. */
-        @Nullable StoreCall read;
+        @Nullable
+        StoreCall read;
 
         Wait(StoreCall first, Changes watch) {
             this.first = first;

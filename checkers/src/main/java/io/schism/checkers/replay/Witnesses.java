@@ -1,9 +1,9 @@
 package io.schism.checkers.replay;
 
 import io.schism.checkers.history.Operation;
-import io.schism.checkers.internal.Formats;
-import io.schism.checkers.internal.json.Fields;
 import io.schism.checkers.replay.StoreResponse.WatchResponse;
+import io.schism.checkers.spi.Formats;
+import io.schism.checkers.spi.json.Fields;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashMap;

@@ -1,7 +1,7 @@
 package io.schism.checkers.set;
 
 import io.schism.checkers.history.Operation;
-import io.schism.checkers.internal.Records;
+import io.schism.checkers.spi.Records;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;

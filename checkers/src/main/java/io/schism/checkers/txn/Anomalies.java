@@ -5,7 +5,6 @@ import io.schism.checkers.BudgetMeter.BudgetExceededException;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Evidence;
 import io.schism.checkers.Verdict;
-import io.schism.checkers.internal.IsolationDetails;
 import io.schism.checkers.txn.AnomalyEvidence.Explainer;
 import io.schism.checkers.txn.AnomalyEvidence.TransactionFormatter;
 import io.schism.checkers.txn.TransactionTable.UnusableHistoryException;

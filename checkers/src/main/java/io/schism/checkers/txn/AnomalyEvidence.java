@@ -4,7 +4,6 @@ import io.schism.checkers.Evidence;
 import io.schism.checkers.history.History;
 import io.schism.checkers.history.Literal;
 import io.schism.checkers.history.Operation;
-import io.schism.checkers.internal.IsolationDetails;
 import io.schism.checkers.txn.DependencyCycle.Edge;
 import java.util.ArrayList;
 import java.util.List;
@@ -158,7 +157,8 @@ final class AnomalyEvidence {
         }
 
         /** Returns the value that a micro-operation read or wrote. */
-        @Nullable Object valueOf(int mop) {
+        @Nullable
+        Object valueOf(int mop) {
             int transaction = transactions.owner()[mop];
             return ((List<?>) value(transaction).get(mop - transactions.first()[transaction])).get(2);
         }

@@ -1,8 +1,8 @@
 package io.schism.cli;
 
 import io.schism.cli.internal.check.CheckCommand;
-import io.schism.cli.internal.console.HelpPosition;
-import io.schism.cli.internal.console.Subcommand;
+import io.schism.cli.spi.console.HelpPosition;
+import io.schism.cli.spi.console.Subcommand;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.EnumMap;

@@ -1,11 +1,11 @@
 package io.schism.cli;
 
-import io.schism.cli.internal.console.ExitCode;
-import io.schism.cli.internal.console.HelpPosition;
-import io.schism.cli.internal.console.Interrupts;
-import io.schism.cli.internal.console.Subcommand;
-import io.schism.cli.internal.console.UsageException;
-import io.schism.contract.internal.ContractReport;
+import io.schism.cli.spi.console.ExitCode;
+import io.schism.cli.spi.console.HelpPosition;
+import io.schism.cli.spi.console.Interrupts;
+import io.schism.cli.spi.console.Subcommand;
+import io.schism.cli.spi.console.UsageException;
+import io.schism.contract.spi.ContractReport;
 import io.schism.core.internal.run.ContractRun;
 import io.schism.core.internal.run.RunConfiguration;
 import io.schism.core.internal.run.RunOptions;

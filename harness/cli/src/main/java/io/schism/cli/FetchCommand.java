@@ -1,10 +1,10 @@
 package io.schism.cli;
 
 import io.schism.api.system.ReleaseFetcher;
-import io.schism.cli.internal.console.ExitCode;
-import io.schism.cli.internal.console.HelpPosition;
-import io.schism.cli.internal.console.Subcommand;
-import io.schism.cli.internal.console.UsageException;
+import io.schism.cli.spi.console.ExitCode;
+import io.schism.cli.spi.console.HelpPosition;
+import io.schism.cli.spi.console.Subcommand;
+import io.schism.cli.spi.console.UsageException;
 import io.schism.results.internal.report.CommandLine;
 import java.net.URI;
 import java.util.ArrayList;

@@ -2,10 +2,10 @@ package io.schism.cli;
 
 import io.schism.api.environment.EnvironmentException;
 import io.schism.api.system.ReportFormat;
-import io.schism.cli.internal.console.ExitCode;
 import io.schism.cli.internal.console.SafeWriter;
-import io.schism.cli.internal.console.Subcommand;
-import io.schism.cli.internal.console.UsageException;
+import io.schism.cli.spi.console.ExitCode;
+import io.schism.cli.spi.console.Subcommand;
+import io.schism.cli.spi.console.UsageException;
 import io.schism.core.UserPlugins;
 import io.schism.core.internal.plugin.Plugins;
 import io.schism.core.internal.run.Version;

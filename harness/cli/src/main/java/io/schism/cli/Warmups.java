@@ -1,7 +1,7 @@
 package io.schism.cli;
 
 import io.schism.api.system.Warmup;
-import io.schism.platform.internal.DaemonThread;
+import io.schism.nemesis.spi.thread.DaemonThread;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.ServiceLoader;
 
 /** The main class that the launcher runs to learn which classes belong in the class-data archive. */
-public final class Warmups {
+final class Warmups {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
     private static final String HISTORY = """

@@ -1,6 +1,6 @@
 package io.schism.cli;
 
-import io.schism.process.internal.Subprocess;
+import io.schism.process.spi.Subprocess;
 import java.io.File;
 import java.io.IOException;
 import java.io.PrintWriter;

@@ -2,7 +2,7 @@ package io.schism.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.schism.process.internal.Subprocess;
+import io.schism.process.spi.Subprocess;
 import java.io.IOException;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;

@@ -2,7 +2,7 @@ package io.schism.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.schism.cli.internal.console.ExitCode;
+import io.schism.cli.spi.console.ExitCode;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -7,7 +7,7 @@ import io.schism.api.environment.Environment;
 import io.schism.api.environment.EnvironmentException;
 import io.schism.api.environment.Launcher;
 import io.schism.api.environment.NodeConfig;
-import io.schism.api.internal.client.UserCalls;
+import io.schism.api.spi.client.UserCalls;
 import io.schism.nemesis.FaultException;
 import io.schism.nemesis.StartRefusedException;
 import io.schism.nemesis.control.ClockControl;

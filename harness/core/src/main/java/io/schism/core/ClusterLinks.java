@@ -2,7 +2,7 @@ package io.schism.core;
 
 import io.schism.api.cluster.Cluster;
 import io.schism.api.cluster.Partitionable;
-import io.schism.api.internal.client.UserCalls;
+import io.schism.api.spi.client.UserCalls;
 import io.schism.nemesis.FaultException;
 import io.schism.nemesis.control.Link;
 import io.schism.nemesis.control.LinkImpairment;

@@ -5,14 +5,13 @@ import io.schism.api.cluster.ClusterClient;
 import io.schism.api.cluster.Killable;
 import io.schism.api.cluster.Partitionable;
 import io.schism.api.cluster.Pausable;
-import io.schism.api.internal.client.ClientWorkloads;
-import io.schism.api.internal.client.Specification;
 import io.schism.api.process.ProcessCluster;
+import io.schism.api.spi.client.ClientWorkloads;
 import io.schism.api.system.Database;
 import io.schism.api.system.DatabaseProvider;
 import io.schism.api.system.SystemWorkloads;
 import io.schism.checkers.Verdict;
-import io.schism.contract.internal.ContractReport;
+import io.schism.contract.spi.ContractReport;
 import io.schism.core.internal.run.ContractRun;
 import io.schism.core.internal.run.RunConfiguration;
 import io.schism.core.internal.run.RunOptions;
@@ -27,6 +26,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.function.Function;
 
 /**
  * Configures and runs one test of your own system: a {@link ProcessCluster}, any other {@link Database}, or a
@@ -52,7 +52,9 @@ public final class ClusterTest {
             .rate(100)
             .faults("none");
     private final Map<String, String> settings = new LinkedHashMap<>();
-    private Specification specification;
+    /** Creates the workload for a key prefix. */
+    private Function<String, SessionWorkload> specification;
+
     private Duration timeLimit = Duration.ofSeconds(10);
     private long seed = 1L + new Random().nextInt(SEEDS);
 
@@ -77,11 +79,9 @@ public final class ClusterTest {
         return new ClusterTest(provider);
     }
 
-    private static Specification specificationOf(DatabaseProvider system, String name) {
+    private static Function<String, SessionWorkload> specificationOf(DatabaseProvider system, String name) {
         SessionWorkload workload = SystemWorkloads.named(system, name);
-        return ClientWorkloads.usesOperations(workload) && Specification.NAMES.contains(name)
-                ? Specification.named(name)
-                : prefix -> workload;
+        return prefix -> ClientWorkloads.withPrefix(workload, prefix);
     }
 
     /**
@@ -106,7 +106,7 @@ public final class ClusterTest {
      * @throws IllegalArgumentException if the class does not meet these requirements
      */
     public ClusterTest specification(Class<?> sequential) {
-        this.specification = Specification.of(sequential);
+        this.specification = ClientWorkloads.specifiedBy(sequential);
         return this;
     }
 
@@ -174,7 +174,7 @@ public final class ClusterTest {
     public RunOutcome run() {
         // A long-running cluster still holds the keys of earlier runs, which may have used the same seed.
         String prefix = "run" + seed + "." + Long.toString(System.currentTimeMillis(), Character.MAX_RADIX) + "-";
-        SessionWorkload workload = specification.workload(prefix);
+        SessionWorkload workload = specification.apply(prefix);
         if (system instanceof ClusterProvider cluster
                 && cluster.alreadyRunning()
                 && !ClientWorkloads.usesOperations(workload)) {
@@ -207,7 +207,7 @@ public final class ClusterTest {
 
     /**
      * Checks the adapter instead of the system: starts a cluster and asserts that it meets the
-     * {@link io.schism.contract.internal.Contract}. Only the settings and the workload apply.
+     * {@link io.schism.contract.spi.Contract}. Only the settings and the workload apply.
      *
      * @throws AssertionError if a check fails; the message says what is wrong and how to fix it
      */
@@ -216,7 +216,7 @@ public final class ClusterTest {
         ContractReport report = ContractRun.execute(
                 options.system(system)
                         .settings(settings)
-                        .workload(specification.workload("contract-"))
+                        .workload(specification.apply("contract-"))
                         .build(),
                 progress::add,
                 result -> {});

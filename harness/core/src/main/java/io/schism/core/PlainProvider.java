@@ -1,6 +1,6 @@
 package io.schism.core;
 
-import io.schism.api.internal.client.ClientWorkloads;
+import io.schism.api.spi.client.ClientWorkloads;
 import io.schism.api.system.Database;
 import io.schism.api.system.DatabaseProvider;
 import io.schism.api.system.Settings;

@@ -1,7 +1,7 @@
 package io.schism.core;
 
-import io.schism.api.internal.client.PluginClassPath;
-import io.schism.platform.internal.DirectoryTree;
+import io.schism.api.spi.client.PluginClassPath;
+import io.schism.results.spi.file.DirectoryTree;
 import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;

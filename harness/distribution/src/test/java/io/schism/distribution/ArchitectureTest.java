@@ -14,6 +14,8 @@ import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.lang.ArchCondition;
 import com.tngtech.archunit.lang.ArchRule;
+import com.tngtech.archunit.library.dependencies.SliceAssignment;
+import com.tngtech.archunit.library.dependencies.SliceIdentifier;
 import java.util.function.Supplier;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -76,7 +78,7 @@ class ArchitectureTest {
                 .dependOnClassesThat()
                 .resideOutsideOfPackages("io.schism.simulation..", "java..", "org.jspecify..")),
         PACKAGES_HAVE_NO_CYCLES(
-                () -> slices().matching("io.schism.(*).(**)").should().beFreeOfCycles()),
+                () -> slices().assignedFrom(new Components()).should().beFreeOfCycles()),
         OPTIONAL_CAPABILITIES_ARE_INTERFACES(() -> noMethods()
                 .that()
                 .areDeclaredInClassesThat()
@@ -103,6 +105,22 @@ class ArchitectureTest {
 
         Rule(Supplier<ArchRule> rule) {
             this.rule = rule;
+        }
+    }
+
+    /** Treats each package as a component, except that {@code spi.NAME} is the outside of {@code internal.NAME}. */
+    private static final class Components implements SliceAssignment {
+        @Override
+        public SliceIdentifier getIdentifierOf(JavaClass type) {
+            String name = type.getPackageName();
+            return name.matches("io\\.schism\\.\\w+\\..+")
+                    ? SliceIdentifier.of(name.replaceFirst("\\.spi\\b", ".internal"))
+                    : SliceIdentifier.ignore();
+        }
+
+        @Override
+        public String getDescription() {
+            return "packages";
         }
     }
 

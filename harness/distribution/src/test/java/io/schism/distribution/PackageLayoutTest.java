@@ -86,7 +86,6 @@ class PackageLayoutTest {
                         "results",
                         "state-machine",
                         "simulation",
-                        "platform",
                         "core",
                         "cli",
                         "junit",
@@ -115,7 +114,7 @@ class PackageLayoutTest {
         for (Path source : sources) {
             assertThat(Files.readAllLines(source))
                     .as(source.toString())
-                    .filteredOn(line -> line.matches(".*io\\.schism\\.\\w+\\.internal.*"))
+                    .filteredOn(line -> line.matches(".*io\\.schism\\.\\w+\\.(internal|spi)\\b.*"))
                     .isEmpty();
         }
     }

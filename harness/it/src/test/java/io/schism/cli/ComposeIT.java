@@ -10,7 +10,7 @@ import io.schism.docker.StandInImages;
 import io.schism.docker.internal.DockerEngine;
 import io.schism.docker.internal.image.LocalImages;
 import io.schism.linux.Requires;
-import io.schism.process.internal.SearchPath;
+import io.schism.process.spi.SearchPath;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -3,7 +3,7 @@ package io.schism.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.schism.api.Await;
-import io.schism.cli.internal.console.ExitCode;
+import io.schism.cli.spi.console.ExitCode;
 import io.schism.docker.internal.DockerEngine;
 import io.schism.docker.internal.RequiresDocker;
 import io.schism.linux.Requires;

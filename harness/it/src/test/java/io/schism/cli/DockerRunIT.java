@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.github.dockerjava.api.DockerClient;
 import io.schism.api.Await;
-import io.schism.cli.internal.console.ExitCode;
+import io.schism.cli.spi.console.ExitCode;
 import io.schism.docker.internal.DockerEngine;
 import io.schism.docker.internal.RequiresDocker;
 import io.schism.linux.Requires;

@@ -1,6 +1,6 @@
 package io.schism.cli;
 
-import io.schism.process.internal.JvmOptions;
+import io.schism.process.spi.JvmOptions;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;

@@ -2,8 +2,8 @@ package io.schism.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.schism.cli.internal.console.ExitCode;
-import io.schism.process.internal.JvmOptions;
+import io.schism.cli.spi.console.ExitCode;
+import io.schism.process.spi.JvmOptions;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;

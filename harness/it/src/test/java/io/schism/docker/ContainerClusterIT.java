@@ -13,7 +13,7 @@ import io.schism.docker.internal.DockerEngine;
 import io.schism.docker.internal.RequiresDocker;
 import io.schism.docker.internal.image.LocalImages;
 import io.schism.linux.Requires;
-import io.schism.linux.internal.image.ImageSpec;
+import io.schism.linux.spi.image.ImageSpec;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;

@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.schism.docker.internal.RequiresDocker;
 import io.schism.linux.Requires;
-import io.schism.process.internal.Subprocess;
+import io.schism.process.spi.Subprocess;
 import java.io.IOException;
 import java.time.Duration;
 

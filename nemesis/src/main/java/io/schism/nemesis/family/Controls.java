@@ -1,6 +1,7 @@
 package io.schism.nemesis.family;
 
 import io.schism.nemesis.FaultException;
+import io.schism.nemesis.Polling;
 import io.schism.nemesis.control.ClockControl;
 import io.schism.nemesis.control.ClusterView;
 import io.schism.nemesis.control.Control;
@@ -10,7 +11,6 @@ import io.schism.nemesis.control.Node;
 import io.schism.nemesis.control.ProcessControl;
 import io.schism.nemesis.schedule.PlannedFault;
 import io.schism.nemesis.schedule.Target;
-import io.schism.platform.Polling;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;

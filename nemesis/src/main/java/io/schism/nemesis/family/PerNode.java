@@ -2,8 +2,8 @@ package io.schism.nemesis.family;
 
 import io.schism.nemesis.FaultException;
 import io.schism.nemesis.control.Node;
-import io.schism.nemesis.internal.Uninterrupted;
-import io.schism.platform.internal.DaemonThread;
+import io.schism.nemesis.spi.thread.DaemonThread;
+import io.schism.nemesis.spi.thread.Uninterrupted;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

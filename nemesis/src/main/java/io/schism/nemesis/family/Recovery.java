@@ -1,9 +1,9 @@
 package io.schism.nemesis.family;
 
 import io.schism.nemesis.FaultException;
+import io.schism.nemesis.Polling;
 import io.schism.nemesis.control.Node;
 import io.schism.nemesis.control.ProcessControl.State;
-import io.schism.platform.Polling;
 import java.time.Duration;
 import java.util.function.BooleanSupplier;
 

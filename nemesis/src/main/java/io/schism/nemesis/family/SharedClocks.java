@@ -4,7 +4,7 @@ import io.schism.nemesis.FaultException;
 import io.schism.nemesis.control.ClockControl;
 import io.schism.nemesis.control.ClockControl.Skew;
 import io.schism.nemesis.control.Node;
-import io.schism.nemesis.internal.Uninterrupted;
+import io.schism.nemesis.spi.thread.Uninterrupted;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

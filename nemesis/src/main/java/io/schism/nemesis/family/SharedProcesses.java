@@ -5,7 +5,7 @@ import io.schism.nemesis.control.FreezeControl;
 import io.schism.nemesis.control.Node;
 import io.schism.nemesis.control.ProcessControl;
 import io.schism.nemesis.control.ProcessControl.State;
-import io.schism.nemesis.internal.Uninterrupted;
+import io.schism.nemesis.spi.thread.Uninterrupted;
 import java.util.EnumMap;
 import java.util.Map;
 import java.util.Objects;

@@ -1,7 +1,7 @@
 package io.schism.results.logs;
 
-import io.schism.checkers.internal.Formats;
-import io.schism.platform.internal.DirectoryTree;
+import io.schism.checkers.spi.Formats;
+import io.schism.results.spi.file.DirectoryTree;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;

@@ -2,7 +2,7 @@ package io.schism.results.spi;
 
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Verdict;
-import io.schism.checkers.internal.Formats;
+import io.schism.checkers.spi.Formats;
 import io.schism.nemesis.Coverage;
 import java.util.ArrayList;
 import java.util.EnumMap;

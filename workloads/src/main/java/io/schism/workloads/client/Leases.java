@@ -1,6 +1,6 @@
 package io.schism.workloads.client;
 
-import io.schism.checkers.internal.Records;
+import io.schism.checkers.spi.Records;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;

@@ -3,7 +3,7 @@ package io.schism.checkers.internal.lease;
 import io.schism.checkers.GuaranteeTally;
 import io.schism.checkers.ViolationCollector;
 import io.schism.checkers.history.Operation;
-import io.schism.checkers.internal.Formats;
+import io.schism.checkers.spi.Formats;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;

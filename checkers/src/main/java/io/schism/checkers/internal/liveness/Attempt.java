@@ -3,7 +3,7 @@ package io.schism.checkers.internal.liveness;
 import io.schism.checkers.history.ErrorKind;
 import io.schism.checkers.history.Operation;
 import io.schism.checkers.history.OperationKind;
-import io.schism.checkers.internal.stats.UnexpectedErrors;
+import io.schism.checkers.stats.UnexpectedErrors;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * @param completion null if the operation never completed
  * @param end the time of the completion, or else of the end of the history, in nanoseconds
  */
-record Attempt(Operation invocation, @Nullable Operation completion, long end) {
+public record Attempt(Operation invocation, @Nullable Operation completion, long end) {
     /** Operations that wait for another client by design, so that a timeout is no sign of an outage. */
     private static final Set<String> BLOCKING = Set.of("acquire", "lock", "campaign", "watch", "follow", "changes");
 
@@ -28,7 +28,7 @@ record Attempt(Operation invocation, @Nullable Operation completion, long end) {
             Set.of(ErrorKind.OTHER, ErrorKind.PERMISSION_DENIED, ErrorKind.INVALID_REQUEST);
 
     /** Describes how an unsuccessful attempt ended, as a predicate: {@code ended with "timeout"}. */
-    String error() {
+    public String error() {
         if (completion == null) {
             return "never completed";
         }
@@ -38,34 +38,34 @@ record Attempt(Operation invocation, @Nullable Operation completion, long end) {
         return "ended with \"" + UnexpectedErrors.message(completion) + "\"";
     }
 
-    long start() {
+    public long start() {
         return invocation.time();
     }
 
     /** Returns the name under which progress is tracked: the operation's name, or {@code read-only txn}. */
-    String kind() {
+    public String kind() {
         return invocation.f().equals("txn") && OperationKind.of(invocation) == OperationKind.READ
                 ? "read-only txn"
                 : invocation.f();
     }
 
-    boolean ok() {
+    public boolean ok() {
         return completion != null && completion.type() == Operation.Type.OK;
     }
 
-    boolean indeterminate() {
+    public boolean indeterminate() {
         return completion == null || completion.type() == Operation.Type.INFO;
     }
 
     /** Returns the values that a write tried to store. */
-    Stream<Object> written() {
+    public Stream<Object> written() {
         return invocation.f().equals("cas") && invocation.value() instanceof List<?> pair && !pair.isEmpty()
                 ? scalars(pair.get(pair.size() - 1))
                 : values(invocation);
     }
 
     /** Returns the values and elements that a read returned. */
-    Stream<Object> returned() {
+    public Stream<Object> returned() {
         return completion == null ? Stream.empty() : values(completion);
     }
 
@@ -83,15 +83,15 @@ record Attempt(Operation invocation, @Nullable Operation completion, long end) {
         return value instanceof List<?> list ? list.stream().flatMap(Attempt::scalars) : Stream.ofNullable(value);
     }
 
-    boolean reads() {
+    public boolean reads() {
         return OperationKind.returnsData(invocation);
     }
 
-    boolean writes() {
+    public boolean writes() {
         return OperationKind.storesData(invocation);
     }
 
-    boolean blocking() {
+    public boolean blocking() {
         return BLOCKING.contains(invocation.f());
     }
 
@@ -99,13 +99,13 @@ record Attempt(Operation invocation, @Nullable Operation completion, long end) {
      * Returns whether this is a read, an unconditional write or a transaction. Unlike a compare-and-set, such an
      * operation has no precondition that could make it fail repeatedly.
      */
-    boolean basic() {
+    public boolean basic() {
         String f = invocation.f();
         return f.equals("read") || f.equals("get") || f.equals("txn") || OperationKind.isUnconditionalWrite(invocation);
     }
 
     /** Returns whether a node processed the request, even if a precondition failed. */
-    boolean served() {
+    public boolean served() {
         return ok() || (completion != null && !completion.unserved() && !endedWith(REJECTED));
     }
 
@@ -113,12 +113,12 @@ record Attempt(Operation invocation, @Nullable Operation completion, long end) {
      * Returns whether this attempt counts as progress: it succeeded, found that the requested data does not exist, or
      * is a conditional operation whose precondition failed.
      */
-    boolean progressed() {
+    public boolean progressed() {
         return ok() || (served() && (!basic() || endedWith(ABSENT)));
     }
 
     /** Returns whether a node returned an error that neither a lost connection nor a lost leader explains. */
-    boolean rejected() {
+    public boolean rejected() {
         return !progressed() && (served() || endedWith(REJECTED));
     }
 

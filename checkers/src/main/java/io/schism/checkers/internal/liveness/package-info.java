@@ -1,4 +1,4 @@
-/** Liveness: {@link io.schism.checkers.internal.liveness.Liveness} checks that every kind of operation keeps succeeding. */
+/** Classifies requests by whether they made progress. */
 @NullMarked
 package io.schism.checkers.internal.liveness;
 

@@ -9,7 +9,7 @@ import io.schism.checkers.ViolationCollector;
 import io.schism.checkers.history.HistoryArchive;
 import io.schism.checkers.history.Operation;
 import io.schism.checkers.history.OperationPair;
-import io.schism.checkers.internal.Formats;
+import io.schism.checkers.spi.Formats;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;

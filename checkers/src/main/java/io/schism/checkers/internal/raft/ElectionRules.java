@@ -2,10 +2,10 @@ package io.schism.checkers.internal.raft;
 
 import static io.schism.checkers.internal.raft.RuleTally.cite;
 
-import io.schism.checkers.internal.Formats;
 import io.schism.checkers.raft.RaftMessage;
 import io.schism.checkers.raft.RaftMessage.MessageType;
 import io.schism.checkers.raft.RaftRule;
+import io.schism.checkers.spi.Formats;
 import java.util.Map;
 import java.util.function.Predicate;
 import java.util.stream.Stream;

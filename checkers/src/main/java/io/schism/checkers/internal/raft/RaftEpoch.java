@@ -15,8 +15,8 @@ import io.schism.checkers.raft.RaftRule;
 import io.schism.checkers.raft.RaftRule.Circumstance;
 
 /** Passes the events of one cluster, from its bootstrap until it is replaced, to the rules that they concern. */
-final class RaftEpoch {
-    final long number;
+public final class RaftEpoch {
+    public final long number;
 
     private final RuleTally tally;
     private final LeaderLogs logs;
@@ -26,7 +26,7 @@ final class RaftEpoch {
     private final ReadIndexRules reads;
     private long highestIndex;
 
-    RaftEpoch(Bootstrapped cluster, RuleTally tally) {
+    public RaftEpoch(Bootstrapped cluster, RuleTally tally) {
         this.tally = tally;
         number = cluster.epoch();
         logs = new LeaderLogs(cluster);
@@ -41,11 +41,11 @@ final class RaftEpoch {
         }
     }
 
-    boolean hasStarted(String member) {
+    public boolean hasStarted(String member) {
         return logs.member(member).incarnation > 0;
     }
 
-    void accept(Traced traced) {
+    public void accept(Traced traced) {
         RaftEvent event = traced.event();
         if (event instanceof Sent sent) {
             MemberState sender = logs.member(sent.message().from());

@@ -1,10 +1,11 @@
 package io.schism.checkers.internal.raft;
 
-import io.schism.checkers.internal.Formats;
-import io.schism.checkers.internal.raft.ProtocolReport.Finding;
 import io.schism.checkers.raft.RaftRule;
 import io.schism.checkers.raft.RaftRule.Circumstance;
 import io.schism.checkers.raft.RaftRule.Deviation;
+import io.schism.checkers.spi.Formats;
+import io.schism.checkers.spi.raft.ProtocolReport.Finding;
+import io.schism.checkers.spi.raft.SequenceDiagram;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -17,7 +18,7 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /** Counts the cases and violations of each rule, and keeps the first violation of each kind with its events. */
-final class RuleTally {
+public final class RuleTally {
     private static final int MAX_GAPS = 8;
 
     private final long[] cases = new long[RaftRule.values().length];
@@ -57,14 +58,14 @@ final class RuleTally {
     }
 
     /** Stops checking until {@link #resume}. */
-    void suspend(long time, String reason) {
+    public void suspend(long time, String reason) {
         if (!suspended && gaps.size() < MAX_GAPS) {
             gaps.add(time > 0 ? "after " + Formats.timestamp(time) + ", " + reason : reason);
         }
         suspended = true;
     }
 
-    boolean suspended() {
+    public boolean suspended() {
         return suspended;
     }
 
@@ -79,7 +80,7 @@ final class RuleTally {
         excused++;
     }
 
-    long excused() {
+    public long excused() {
         return excused;
     }
 
@@ -105,7 +106,7 @@ final class RuleTally {
                 .findFirst();
     }
 
-    Map<String, Long> cases() {
+    public Map<String, Long> cases() {
         Map<String, Long> byRule = new LinkedHashMap<>();
         for (RaftRule rule : RaftRule.values()) {
             byRule.put(rule.id(), cases[rule.ordinal()]);
@@ -113,13 +114,13 @@ final class RuleTally {
         return byRule;
     }
 
-    List<Finding> findings() {
+    public List<Finding> findings() {
         return firstViolations.entrySet().stream()
                 .map(first -> first.getValue().withCount(counts.getOrDefault(first.getKey(), 1L)))
                 .toList();
     }
 
-    List<String> gaps() {
+    public List<String> gaps() {
         return List.copyOf(gaps);
     }
 }

@@ -2,8 +2,8 @@ package io.schism.checkers.internal.replica;
 
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.ViolationCollector;
-import io.schism.checkers.internal.Formats;
-import io.schism.checkers.internal.replica.Observation.MemberList;
+import io.schism.checkers.replica.Observation.MemberList;
+import io.schism.checkers.spi.Formats;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -15,7 +15,7 @@ import java.util.TreeSet;
  * may be removed, in that order, and its ID is never reused. Linearizable member lists that do not overlap in time must
  * show each member's stages in the same order. A node that lacks a member is thus detected when the next list has it.
  */
-record MembershipDurability(ReplicaObservations responses) {
+public record MembershipDurability(ReplicaObservations responses) {
     static final String NAME = "membership";
 
     /** The lifecycle of a member, which may only advance in this order. */
@@ -38,7 +38,7 @@ record MembershipDurability(ReplicaObservations responses) {
         }
     }
 
-    CheckResult check() {
+    public CheckResult check() {
         ViolationCollector findings = new ViolationCollector(NAME);
         List<MemberList> lists = responses.memberLists();
         SortedSet<String> members = new TreeSet<>();

@@ -1,11 +1,12 @@
 package io.schism.checkers.internal.replica;
 
 import io.schism.checkers.history.Restores;
-import io.schism.checkers.internal.replica.Observation.AppliedRevision;
-import io.schism.checkers.internal.replica.Observation.MemberList;
-import io.schism.checkers.internal.replica.Observation.NoResponse;
-import io.schism.checkers.internal.replica.Observation.StateHash;
-import io.schism.checkers.internal.replica.Observation.Status;
+import io.schism.checkers.replica.Observation;
+import io.schism.checkers.replica.Observation.AppliedRevision;
+import io.schism.checkers.replica.Observation.MemberList;
+import io.schism.checkers.replica.Observation.NoResponse;
+import io.schism.checkers.replica.Observation.StateHash;
+import io.schism.checkers.replica.Observation.Status;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -29,7 +30,7 @@ import org.jspecify.annotations.Nullable;
  * @param noResponses all queries that got no response
  * @param restores the restores of the whole cluster; responses during a restore are excluded
  */
-record ReplicaObservations(
+public record ReplicaObservations(
         SortedSet<String> nodes,
         Map<String, List<Status>> statuses,
         List<StateHash> hashes,
@@ -38,7 +39,7 @@ record ReplicaObservations(
         List<NoResponse> noResponses,
         Restores restores) {
 
-    static ReplicaObservations of(List<Observation> observations, Restores restores) {
+    public static ReplicaObservations of(List<Observation> observations, Restores restores) {
         SortedSet<String> nodes = new TreeSet<>();
         Map<String, List<Status>> statuses = new TreeMap<>();
         List<StateHash> hashes = new ArrayList<>();
@@ -81,27 +82,27 @@ record ReplicaObservations(
      * Returns how often the cluster was restored from a snapshot before an observation. Two observations are comparable
      * only if no restore lies between them.
      */
-    long restoresBefore(Observation observation) {
+    public long restoresBefore(Observation observation) {
         return restores.before(observation.occasion().requestTime());
     }
 
     /** Returns the status responses of a node, in order. */
-    List<Status> statuses(String node) {
+    public List<Status> statuses(String node) {
         return statuses.getOrDefault(node, List.of());
     }
 
     /** Returns the status responses of a node in which term, vote and leadership were read atomically, in order. */
-    List<Status> coherent(String node) {
+    public List<Status> coherent(String node) {
         return statuses(node).stream().filter(Status::coherent).toList();
     }
 
     /** Returns whether any node reported term, vote and leadership atomically. Not all systems and versions can. */
-    boolean reportsTerms() {
+    public boolean reportsTerms() {
         return nodes.stream().anyMatch(node -> !coherent(node).isEmpty());
     }
 
     /** Returns whether the nodes report their commit index. True if no node has responded. */
-    boolean reportsCommitIndex() {
+    public boolean reportsCommitIndex() {
         return statuses.isEmpty()
                 || statuses.values().stream()
                         .flatMap(List::stream)
@@ -109,14 +110,14 @@ record ReplicaObservations(
     }
 
     /** Returns a message suffix that names the nodes whose terms were not checked, or an empty string. */
-    String uncheckedTermsSuffix() {
+    public String uncheckedTermsSuffix() {
         String describeNodes =
                 describeNodes(node -> coherent(node).isEmpty(), "reported term and leadership atomically");
         return describeNodes == null ? "" : "; not checked: " + describeNodes;
     }
 
     /** Returns a message that names the nodes that never reported their status, or null if all did. */
-    @Nullable String missingStatusReason() {
+    public @Nullable String missingStatusReason() {
         return describeNodes(node -> statuses(node).isEmpty(), "reported its status");
     }
 
@@ -132,13 +133,13 @@ record ReplicaObservations(
     }
 
     /** Formats status responses as the details of a violation. */
-    static Record details(Status... statuses) {
+    public static Record details(Status... statuses) {
         record Responses(List<Record> responses) {}
         return new Responses(Stream.of(statuses).map(ReplicaObservations::row).toList());
     }
 
     /** Formats one status response as a table row. */
-    static Record row(Status status) {
+    public static Record row(Status status) {
         record Applied(String node, long requestMs, long responseMs, long applied) {}
         record RaftState(
                 String node,

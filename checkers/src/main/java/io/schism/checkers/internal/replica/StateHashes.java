@@ -2,9 +2,9 @@ package io.schism.checkers.internal.replica;
 
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.ViolationCollector;
-import io.schism.checkers.internal.Formats;
-import io.schism.checkers.internal.replica.Observation.AppliedRevision;
-import io.schism.checkers.internal.replica.Observation.StateHash;
+import io.schism.checkers.replica.Observation.AppliedRevision;
+import io.schism.checkers.replica.Observation.StateHash;
+import io.schism.checkers.spi.Formats;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -23,12 +23,12 @@ import org.jspecify.annotations.Nullable;
  * compact revision ({@code base}) are equal, and all nodes have the same revision after the same log entry. A valid
  * verdict requires that all nodes were compared after the run.
  */
-record StateHashes(ReplicaObservations observations) {
+public record StateHashes(ReplicaObservations observations) {
     static final String NAME = "state-hashes";
 
     private record State(long restores, long revision, long base) {}
 
-    CheckResult check() {
+    public CheckResult check() {
         Map<State, List<StateHash>> states = new LinkedHashMap<>();
         for (StateHash hash : observations.hashes()) {
             State of = new State(observations.restoresBefore(hash), hash.revision(), hash.base());

@@ -7,8 +7,8 @@ import io.schism.checkers.GuaranteeTally;
 import io.schism.checkers.ViolationCollector;
 import io.schism.checkers.history.FaultPeriod;
 import io.schism.checkers.history.FaultTimeline;
-import io.schism.checkers.internal.Formats;
-import io.schism.checkers.internal.replica.Observation.Status;
+import io.schism.checkers.replica.Observation.Status;
+import io.schism.checkers.spi.Formats;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -26,14 +26,14 @@ import org.jspecify.annotations.Nullable;
  * <p>A node can report a term before persisting it, and Raft allows it to forget a term that is not yet on disk. A
  * status response therefore counts only if the next one confirms it and no fault affected the node in between.
  */
-record TermDurability(ReplicaObservations responses, FaultTimeline faults) {
+public record TermDurability(ReplicaObservations responses, FaultTimeline faults) {
     static final String NAME = "terms";
 
     private static final String GUARANTEE = "durable-term-and-vote";
     private static final ExemptionRule STATE_ERASED =
             new ExemptionRule("state-erased", "the node was replaced, corrupted or restored from a snapshot");
 
-    CheckResult check() {
+    public CheckResult check() {
         ViolationCollector findings = new ViolationCollector(NAME);
         GuaranteeTally durability = findings.guarantee(GUARANTEE);
         long checked = responses.nodes().stream()

@@ -1,6 +1,6 @@
 package io.schism.api.bugs;
 
-import io.schism.checkers.internal.raft.ProtocolReport;
+import io.schism.checkers.spi.raft.ProtocolReport;
 import io.schism.results.Cause;
 import io.schism.results.RecordedCall;
 import io.schism.results.RunRecord;

@@ -1,7 +1,7 @@
 package io.schism.api.event;
 
 import io.schism.checkers.history.Operation;
-import io.schism.checkers.internal.replica.Observation;
+import io.schism.checkers.replica.Observation;
 import io.schism.nemesis.control.Node;
 import io.schism.nemesis.internal.run.FaultEvent;
 import io.schism.results.Resources;

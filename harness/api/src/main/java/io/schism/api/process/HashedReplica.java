@@ -1,6 +1,6 @@
 package io.schism.api.process;
 
-import io.schism.api.internal.client.UserCalls;
+import io.schism.api.spi.client.UserCalls;
 import io.schism.nemesis.control.Node;
 import io.schism.workloads.client.Replica;
 import java.time.Duration;

@@ -2,10 +2,10 @@ package io.schism.api.process;
 
 import io.schism.api.environment.Environment;
 import io.schism.api.environment.NodeConfig;
-import io.schism.api.internal.admin.CatchUpMembership;
-import io.schism.api.internal.admin.CatchUpMembership.Change;
-import io.schism.api.internal.admin.OperatorClient;
-import io.schism.api.internal.client.UserCalls;
+import io.schism.api.spi.admin.CatchUpMembership;
+import io.schism.api.spi.admin.CatchUpMembership.Change;
+import io.schism.api.spi.admin.OperatorClient;
+import io.schism.api.spi.client.UserCalls;
 import io.schism.nemesis.FaultException;
 import io.schism.nemesis.control.AdminControl;
 import io.schism.nemesis.control.MembershipControl;

@@ -2,7 +2,7 @@ package io.schism.api.process;
 
 import io.schism.api.environment.Environment;
 import io.schism.api.environment.NodeConfig;
-import io.schism.api.internal.client.UserCalls;
+import io.schism.api.spi.client.UserCalls;
 import io.schism.nemesis.control.Node;
 import java.io.IOException;
 import java.net.InetSocketAddress;

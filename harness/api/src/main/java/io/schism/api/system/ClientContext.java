@@ -2,6 +2,7 @@ package io.schism.api.system;
 
 import io.schism.api.environment.Environment;
 import io.schism.nemesis.control.Node;
+import io.schism.workloads.client.SessionFactory;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.Optional;
@@ -31,5 +32,16 @@ public record ClientContext(
     /** Returns a copy that reaches the node at another address, for example to bypass a proxy. */
     public ClientContext at(InetSocketAddress other) {
         return new ClientContext(environment, node, other, workload, timeout);
+    }
+
+    /**
+     * Returns a thread-safe factory of sessions for a workload. Each session is pinned to one node, and each of its
+     * calls is limited to {@code callTimeout}.
+     */
+    public static SessionFactory sessions(
+            Database database, Environment environment, String workload, Duration callTimeout) {
+        return new PinnedSessionFactory<>(
+                environment.nodes(),
+                node -> database.connect(of(environment, node, callTimeout).forWorkload(workload)));
     }
 }

@@ -2,8 +2,8 @@ package io.schism.distribution.bugs;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.schism.checkers.internal.replica.Observation;
-import io.schism.checkers.internal.replica.ReplicaConsistency;
+import io.schism.checkers.replica.Observation;
+import io.schism.checkers.spi.replica.ReplicaConsistency;
 import java.util.List;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;

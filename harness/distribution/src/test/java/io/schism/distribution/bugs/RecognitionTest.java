@@ -12,11 +12,11 @@ import io.schism.checkers.CheckResult;
 import io.schism.checkers.Checker;
 import io.schism.checkers.Evidence;
 import io.schism.checkers.Verdict;
+import io.schism.checkers.catalog.CheckerCatalog;
 import io.schism.checkers.catalog.CheckerOptions;
 import io.schism.checkers.history.History;
 import io.schism.checkers.history.HistoryArchive;
 import io.schism.checkers.history.Operation;
-import io.schism.checkers.internal.lock.MutualExclusion;
 import io.schism.checkers.replay.Replay;
 import io.schism.checkers.set.SetFull;
 import io.schism.core.internal.plugin.Plugins;
@@ -237,7 +237,7 @@ class RecognitionTest extends RecognitionFixture {
     @ParameterizedTest
     @CsvSource({"13, etcd-lock-unfenced", "11, resembles etcd-lock-unfenced"})
     void confirmsTwoLockHoldersOnlyAfterTheLeaseCanHaveExpired(double acquireSecond, String expected) {
-        checker = new MutualExclusion();
+        checker = CheckerCatalog.incremental("lock");
         workload = "lock";
         call(null, 0, 10, "acquire", null, 1L);
         call(null, 1, acquireSecond, "acquire", null, 2L);
@@ -378,7 +378,7 @@ class RecognitionTest extends RecognitionFixture {
     @ParameterizedTest
     @CsvSource({"12, ''", "11.9, 'resembles '"})
     void measuresTheTtlOfALockFromTheRequestOfItsHolder(double acquired, String prefix) {
-        checker = new MutualExclusion();
+        checker = CheckerCatalog.incremental("lock");
         workload = "lock";
         call(null, 2, 5, "acquire", null, 1L);
         call(null, 2, 6, "release", null, null);

@@ -2,7 +2,7 @@ package io.schism.distribution.bugs;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.schism.checkers.internal.pipeline.PipelineOrder;
+import io.schism.workloads.internal.pipeline.PipelineOrder;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;

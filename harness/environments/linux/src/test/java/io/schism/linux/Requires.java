@@ -2,9 +2,9 @@ package io.schism.linux;
 
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import io.schism.linux.internal.disk.NodeDisks;
+import io.schism.linux.spi.disk.NodeDisks;
 import io.schism.nemesis.control.Node;
-import io.schism.platform.internal.DirectoryTree;
+import io.schism.results.spi.file.DirectoryTree;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

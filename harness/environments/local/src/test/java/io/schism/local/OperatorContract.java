@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.schism.api.Await;
 import io.schism.api.environment.Environment;
-import io.schism.api.internal.admin.PinnedSessionFactory;
 import io.schism.api.system.Administration;
 import io.schism.api.system.ClientContext;
 import io.schism.api.system.Database;
@@ -64,7 +63,7 @@ public abstract class OperatorContract {
     void setUp() {
         environment = cluster.environment();
         system = cluster.system();
-        stores = PinnedSessionFactory.of(system, environment, "register", CALL_TIMEOUT);
+        stores = ClientContext.sessions(system, environment, "register", CALL_TIMEOUT);
         membership = ((Membership) system).membership(environment);
         admin = ((Administration) system).admin(environment);
     }

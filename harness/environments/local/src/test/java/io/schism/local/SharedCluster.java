@@ -1,11 +1,11 @@
 package io.schism.local;
 
 import io.schism.api.environment.Environment;
-import io.schism.api.internal.admin.Readiness;
+import io.schism.api.spi.admin.Readiness;
 import io.schism.api.system.Database;
 import io.schism.api.system.Lifecycle;
 import io.schism.nemesis.control.Node;
-import io.schism.platform.internal.DirectoryTree;
+import io.schism.results.spi.file.DirectoryTree;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -4,13 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import io.schism.api.Await;
-import io.schism.api.internal.admin.PinnedSessionFactory;
 import io.schism.api.system.Administration;
 import io.schism.api.system.ClientContext;
 import io.schism.api.system.Database;
 import io.schism.api.system.Leadership;
-import io.schism.contract.internal.Contract;
-import io.schism.contract.internal.ContractReport;
+import io.schism.contract.spi.Contract;
+import io.schism.contract.spi.ContractReport;
 import io.schism.local.internal.LocalEnvironment;
 import io.schism.local.internal.LocalLayout;
 import io.schism.nemesis.FaultException;
@@ -71,7 +70,7 @@ public abstract class SystemContract {
     protected void awaitReady() {
         environment = cluster.environment();
         system = cluster.system();
-        stores = PinnedSessionFactory.of(system, environment, "register", CALL_TIMEOUT);
+        stores = ClientContext.sessions(system, environment, "register", CALL_TIMEOUT);
         leader = cluster.awaitReady();
     }
 
@@ -164,7 +163,7 @@ public abstract class SystemContract {
     void timesOutOnPausedNodeAndRecoversAfterResume() {
         Node paused = leader;
         try (Session session = stores.open(indexOf(paused));
-                Session shortTimeoutSession = PinnedSessionFactory.of(system, environment, "register", PROBE_TIMEOUT)
+                Session shortTimeoutSession = ClientContext.sessions(system, environment, "register", PROBE_TIMEOUT)
                         .open(indexOf(paused))) {
             KeyValue store = session.capability(KeyValue.class).orElseThrow();
             KeyValue shortTimeoutStore =
@@ -190,7 +189,7 @@ public abstract class SystemContract {
     @Test
     void replacesIsolatedLeaderAndRecoversAfterHeal() {
         Node isolatedLeader = leader;
-        try (Session isolated = PinnedSessionFactory.of(system, environment, "register", PROBE_TIMEOUT)
+        try (Session isolated = ClientContext.sessions(system, environment, "register", PROBE_TIMEOUT)
                         .open(indexOf(isolatedLeader));
                 Session majority = stores.open(indexOf(follower()))) {
             KeyValue old = isolated.capability(KeyValue.class).orElseThrow();

@@ -13,7 +13,7 @@ import io.schism.api.system.ClientContext;
 import io.schism.api.system.Database;
 import io.schism.api.system.Leadership;
 import io.schism.docker.internal.image.LocalImages;
-import io.schism.linux.internal.image.ImageSpec;
+import io.schism.linux.spi.image.ImageSpec;
 import io.schism.local.SharedCluster;
 import io.schism.nemesis.control.ClockControl;
 import io.schism.nemesis.control.ClockControl.Skew;

@@ -1,11 +1,11 @@
 package io.schism.docker.internal;
 
-import io.schism.api.internal.admin.Readiness;
+import io.schism.api.spi.admin.Readiness;
 import io.schism.api.system.Database;
 import io.schism.api.system.Leadership;
 import io.schism.core.internal.plugin.Plugins;
 import io.schism.docker.internal.image.LocalImages;
-import io.schism.linux.internal.image.ImageSpec;
+import io.schism.linux.spi.image.ImageSpec;
 import io.schism.nemesis.ActiveFault;
 import io.schism.nemesis.Fault;
 import io.schism.nemesis.catalog.FaultCatalog;

@@ -6,7 +6,7 @@ import io.schism.api.environment.Environment;
 import io.schism.api.system.Database;
 import io.schism.core.internal.plugin.Plugins;
 import io.schism.docker.internal.image.LocalImages;
-import io.schism.linux.internal.image.ImageSpec;
+import io.schism.linux.spi.image.ImageSpec;
 import io.schism.local.OperatorContract;
 import io.schism.nemesis.control.AdminControl.Action;
 import java.nio.file.Path;

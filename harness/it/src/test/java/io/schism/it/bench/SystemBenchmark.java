@@ -2,8 +2,7 @@ package io.schism.it.bench;
 
 import io.schism.api.environment.Environment;
 import io.schism.api.environment.NodeConfig;
-import io.schism.api.internal.admin.PinnedSessionFactory;
-import io.schism.api.internal.admin.Readiness;
+import io.schism.api.spi.admin.Readiness;
 import io.schism.api.system.ClientContext;
 import io.schism.api.system.Database;
 import io.schism.api.system.Lifecycle;
@@ -80,8 +79,18 @@ public final class SystemBenchmark implements AutoCloseable {
                 .timeLimit(slice)
                 .seed(1)
                 .build();
-        SessionFactory proxied = PinnedSessionFactory.of(system, environment, register.name(), CALL_TIMEOUT);
-        SessionFactory straight = new PinnedSessionFactory<>(environment.nodeConfigs(), this::directSession);
+        SessionFactory proxied = ClientContext.sessions(system, environment, register.name(), CALL_TIMEOUT);
+        SessionFactory straight = new SessionFactory() {
+            @Override
+            public int nodes() {
+                return environment.nodes().size();
+            }
+
+            @Override
+            public Session open(int node) {
+                return directSession(environment.nodeConfigs().get(Math.floorMod(node, nodes())));
+            }
+        };
         try (Driver harness = new HarnessLoop(system, environment, proxied, register, options, directory);
                 Driver bare = bare(proxied, options);
                 Driver direct = bare(straight, options)) {

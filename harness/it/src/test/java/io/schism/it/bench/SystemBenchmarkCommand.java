@@ -1,16 +1,16 @@
 package io.schism.it.bench;
 
+import io.schism.api.spi.file.ScratchFiles;
 import io.schism.api.system.Binaries;
 import io.schism.api.system.Database;
 import io.schism.api.system.DatabaseProvider;
 import io.schism.api.system.SystemOptions;
-import io.schism.checkers.internal.Formats;
-import io.schism.cli.internal.console.ExitCode;
-import io.schism.cli.internal.console.Subcommand;
-import io.schism.cli.internal.console.UsageException;
+import io.schism.checkers.spi.Formats;
+import io.schism.cli.spi.console.ExitCode;
+import io.schism.cli.spi.console.Subcommand;
+import io.schism.cli.spi.console.UsageException;
 import io.schism.core.internal.plugin.Plugins;
-import io.schism.platform.internal.DirectoryTree;
-import io.schism.platform.internal.ScratchFiles;
+import io.schism.results.spi.file.DirectoryTree;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Path;

@@ -4,7 +4,7 @@ import io.schism.api.environment.Environment;
 import io.schism.api.system.Database;
 import io.schism.etcd.internal.EtcdProvider;
 import io.schism.linux.Requires;
-import io.schism.linux.internal.image.ImageSpec;
+import io.schism.linux.spi.image.ImageSpec;
 import io.schism.local.OperatorContract;
 import io.schism.nemesis.control.AdminControl.Action;
 import java.io.IOException;

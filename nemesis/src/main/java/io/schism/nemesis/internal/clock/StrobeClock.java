@@ -13,10 +13,10 @@ import io.schism.nemesis.family.FaultVariant;
 import io.schism.nemesis.family.PerNode;
 import io.schism.nemesis.family.SharedClocks;
 import io.schism.nemesis.internal.Plurals;
-import io.schism.nemesis.internal.RecurringTask;
 import io.schism.nemesis.schedule.Intensity;
 import io.schism.nemesis.schedule.Parameter;
 import io.schism.nemesis.schedule.Target;
+import io.schism.nemesis.spi.thread.RecurringTask;
 import java.time.Duration;
 import java.util.List;
 

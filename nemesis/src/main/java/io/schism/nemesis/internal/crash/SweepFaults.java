@@ -1,5 +1,6 @@
 package io.schism.nemesis.internal.crash;
 
+import io.schism.nemesis.Polling;
 import io.schism.nemesis.control.DiskControl.FileOperation.Phase;
 import io.schism.nemesis.control.Node;
 import io.schism.nemesis.internal.crash.CrashPoint.Situation;
@@ -10,7 +11,6 @@ import io.schism.nemesis.internal.run.Nemesis;
 import io.schism.nemesis.schedule.FaultLabel;
 import io.schism.nemesis.schedule.PlannedFault;
 import io.schism.nemesis.schedule.PlannedFault.Trigger;
-import io.schism.platform.Polling;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Objects;

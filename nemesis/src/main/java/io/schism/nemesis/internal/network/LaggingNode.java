@@ -6,7 +6,7 @@ import io.schism.nemesis.control.LinkImpairment.Delay;
 import io.schism.nemesis.control.NetworkControl;
 import io.schism.nemesis.control.NetworkControl.ActiveLinkImpairment;
 import io.schism.nemesis.control.Node;
-import io.schism.platform.internal.DaemonThread;
+import io.schism.nemesis.spi.thread.DaemonThread;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;

@@ -9,7 +9,7 @@ import io.schism.nemesis.internal.run.FaultScenario.Step;
 import io.schism.nemesis.schedule.Plan;
 import io.schism.nemesis.schedule.PlannedFault;
 import io.schism.nemesis.schedule.PlannedFault.Trigger;
-import io.schism.platform.internal.DaemonThread;
+import io.schism.nemesis.spi.thread.DaemonThread;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;

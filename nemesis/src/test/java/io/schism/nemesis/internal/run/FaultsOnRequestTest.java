@@ -3,6 +3,7 @@ package io.schism.nemesis.internal.run;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.schism.nemesis.Polling;
 import io.schism.nemesis.catalog.FaultCatalog;
 import io.schism.nemesis.control.Link;
 import io.schism.nemesis.control.Node;
@@ -11,7 +12,6 @@ import io.schism.nemesis.internal.run.FaultEvent.Evidence;
 import io.schism.nemesis.internal.run.FaultEvent.Planned;
 import io.schism.nemesis.schedule.PlannedFault;
 import io.schism.nemesis.simulated.SimulatedCluster;
-import io.schism.platform.Polling;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;

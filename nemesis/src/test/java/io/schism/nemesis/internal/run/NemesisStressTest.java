@@ -2,6 +2,7 @@ package io.schism.nemesis.internal.run;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.schism.nemesis.Polling;
 import io.schism.nemesis.catalog.FaultCatalog;
 import io.schism.nemesis.family.Controls;
 import io.schism.nemesis.schedule.Intensity;
@@ -9,7 +10,6 @@ import io.schism.nemesis.schedule.Plan;
 import io.schism.nemesis.schedule.Schedule;
 import io.schism.nemesis.schedule.ScheduleOptions;
 import io.schism.nemesis.simulated.SimulatedCluster;
-import io.schism.platform.Polling;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;

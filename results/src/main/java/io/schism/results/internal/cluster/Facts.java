@@ -2,7 +2,7 @@ package io.schism.results.internal.cluster;
 
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Evidence;
-import io.schism.checkers.internal.Formats;
+import io.schism.checkers.spi.Formats;
 import io.schism.results.Cause;
 import io.schism.results.FaultWindow;
 import io.schism.results.Incident;

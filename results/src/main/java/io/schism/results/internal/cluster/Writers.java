@@ -1,7 +1,7 @@
 package io.schism.results.internal.cluster;
 
 import io.schism.checkers.history.Operation;
-import io.schism.checkers.internal.Formats;
+import io.schism.checkers.spi.Formats;
 import io.schism.results.RecordedCall;
 import io.schism.results.RecordedCall.Ending;
 import io.schism.results.internal.timeline.EvidenceCalls;

@@ -3,7 +3,7 @@ package io.schism.results.internal.metrics;
 import io.schism.checkers.history.History;
 import io.schism.checkers.history.Operation;
 import io.schism.checkers.history.OperationKind;
-import io.schism.checkers.internal.stats.UnexpectedErrors;
+import io.schism.checkers.stats.UnexpectedErrors;
 import io.schism.results.RecordedCall;
 import io.schism.results.RunInfo;
 import java.util.ArrayList;

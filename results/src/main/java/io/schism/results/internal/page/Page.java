@@ -1,8 +1,8 @@
 package io.schism.results.internal.page;
 
 import com.samskivert.mustache.Mustache;
-import io.schism.platform.internal.ResourceText;
 import io.schism.results.internal.store.Json;
+import io.schism.results.spi.file.ResourceText;
 import java.io.StringReader;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;

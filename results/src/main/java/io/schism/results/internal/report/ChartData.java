@@ -1,6 +1,6 @@
 package io.schism.results.internal.report;
 
-import io.schism.checkers.internal.Formats;
+import io.schism.checkers.spi.Formats;
 import io.schism.results.FaultWindow;
 import io.schism.results.RecordedCall.Ending;
 import io.schism.results.internal.metrics.TimeSeries;

@@ -2,10 +2,10 @@ package io.schism.results.internal.report;
 
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Verdict;
-import io.schism.checkers.internal.Formats;
-import io.schism.checkers.internal.availability.AvailabilityMetrics;
-import io.schism.checkers.internal.raft.ProtocolReport;
-import io.schism.checkers.internal.stats.UnexpectedErrors;
+import io.schism.checkers.availability.AvailabilityMetrics;
+import io.schism.checkers.spi.Formats;
+import io.schism.checkers.spi.raft.ProtocolReport;
+import io.schism.checkers.stats.UnexpectedErrors;
 import io.schism.nemesis.Coverage;
 import io.schism.results.Failure;
 import io.schism.results.RunInfo;

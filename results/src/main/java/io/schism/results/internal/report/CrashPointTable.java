@@ -1,6 +1,6 @@
 package io.schism.results.internal.report;
 
-import io.schism.checkers.internal.Formats;
+import io.schism.checkers.spi.Formats;
 import io.schism.nemesis.internal.crash.CrashMode;
 import io.schism.nemesis.internal.crash.CrashPoint;
 import io.schism.nemesis.internal.crash.CrashPointEntry;

@@ -1,6 +1,6 @@
 package io.schism.results.internal.report;
 
-import io.schism.checkers.internal.Formats;
+import io.schism.checkers.spi.Formats;
 import io.schism.results.internal.timeline.OperationText;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;

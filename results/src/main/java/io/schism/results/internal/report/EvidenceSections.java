@@ -2,7 +2,7 @@ package io.schism.results.internal.report;
 
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Evidence;
-import io.schism.checkers.internal.Formats;
+import io.schism.checkers.spi.Formats;
 import io.schism.results.internal.timeline.Timeline;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;

@@ -3,7 +3,7 @@ package io.schism.results.internal.report;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Exemption;
 import io.schism.checkers.Guarantee;
-import io.schism.checkers.internal.Formats;
+import io.schism.checkers.spi.Formats;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;

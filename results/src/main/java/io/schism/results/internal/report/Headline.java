@@ -2,8 +2,8 @@ package io.schism.results.internal.report;
 
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Verdict;
-import io.schism.checkers.internal.Formats;
 import io.schism.checkers.linear.Linearizable;
+import io.schism.checkers.spi.Formats;
 import io.schism.results.Assessment;
 import io.schism.results.internal.metrics.OperationMetrics;
 import io.schism.results.internal.metrics.RunMetrics;

@@ -1,7 +1,7 @@
 package io.schism.results.internal.report;
 
 import io.schism.checkers.Verdict;
-import io.schism.checkers.internal.Formats;
+import io.schism.checkers.spi.Formats;
 import io.schism.results.BugLabel;
 import io.schism.results.FaultWindow;
 import io.schism.results.RunInfo;

@@ -2,9 +2,9 @@ package io.schism.results.internal.report;
 
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Verdict;
-import io.schism.checkers.internal.Formats;
-import io.schism.checkers.internal.raft.ProtocolReport;
-import io.schism.checkers.internal.raft.SequenceDiagram;
+import io.schism.checkers.spi.Formats;
+import io.schism.checkers.spi.raft.ProtocolReport;
+import io.schism.checkers.spi.raft.SequenceDiagram;
 import java.util.List;
 import java.util.Optional;
 

@@ -2,8 +2,8 @@ package io.schism.results.internal.report;
 
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Verdict;
-import io.schism.checkers.internal.Formats;
-import io.schism.checkers.internal.availability.AvailabilityMetrics;
+import io.schism.checkers.availability.AvailabilityMetrics;
+import io.schism.checkers.spi.Formats;
 import io.schism.nemesis.internal.crash.CrashPointEntry;
 import io.schism.results.BugLabel;
 import io.schism.results.FaultWindow;
@@ -284,7 +284,8 @@ public final class Report {
             List<Tables.Setting> versions,
             String repeat,
             String checkAgain) {
-        @Nullable String notTested() {
+        @Nullable
+        String notTested() {
             return guarantees.notTested().orElse(null);
         }
 

@@ -1,8 +1,8 @@
 package io.schism.results.internal.report;
 
+import io.schism.checkers.availability.AvailabilityMetrics;
 import io.schism.checkers.history.Operation;
-import io.schism.checkers.internal.Formats;
-import io.schism.checkers.internal.availability.AvailabilityMetrics;
+import io.schism.checkers.spi.Formats;
 import io.schism.results.FaultWindow;
 import io.schism.results.RecordedCall;
 import io.schism.results.internal.metrics.ErrorMetrics;

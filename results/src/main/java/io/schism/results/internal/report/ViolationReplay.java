@@ -2,9 +2,9 @@ package io.schism.results.internal.report;
 
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Verdict;
-import io.schism.checkers.internal.raft.ProtocolReport;
-import io.schism.checkers.internal.raft.RaftTraceReader;
 import io.schism.checkers.raft.RaftEvent;
+import io.schism.checkers.spi.raft.ProtocolReport;
+import io.schism.checkers.spi.raft.RaftTraceReader;
 import io.schism.results.RunRecord;
 import io.schism.results.internal.cluster.RunDiagram;
 import io.schism.results.internal.replay.RaftReplay;

@@ -1,6 +1,6 @@
 package io.schism.results.internal.store;
 
-import io.schism.checkers.internal.Formats;
+import io.schism.checkers.spi.Formats;
 import java.util.List;
 
 /**

@@ -1,8 +1,8 @@
 package io.schism.results.internal.store;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
-import io.schism.checkers.internal.replica.Observation;
-import io.schism.checkers.internal.replica.Observation.Status;
+import io.schism.checkers.replica.Observation;
+import io.schism.checkers.replica.Observation.Status;
 import io.schism.results.RoleChange;
 import io.schism.results.RoleChange.Role;
 import java.nio.file.Path;
@@ -25,7 +25,8 @@ public final class RoleLog implements AutoCloseable {
             @Nullable Role role,
             long term,
 
-            @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Long snapshots) {}
+            @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable
+            Long snapshots) {}
 
     private final JsonLines lines;
 

@@ -1,7 +1,7 @@
 package io.schism.results.internal.store;
 
-import io.schism.platform.internal.DirectoryTree;
 import io.schism.results.RunInfo;
+import io.schism.results.spi.file.DirectoryTree;
 import java.io.IOException;
 import java.nio.file.DirectoryNotEmptyException;
 import java.nio.file.FileAlreadyExistsException;

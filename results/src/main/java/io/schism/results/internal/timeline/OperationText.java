@@ -1,8 +1,8 @@
 package io.schism.results.internal.timeline;
 
 import io.schism.checkers.history.Operation;
-import io.schism.checkers.internal.Formats;
 import io.schism.checkers.replay.StoreText;
+import io.schism.checkers.spi.Formats;
 import io.schism.results.RecordedCall;
 import java.util.ArrayList;
 import java.util.List;

@@ -2,7 +2,7 @@ package io.schism.results.internal.web;
 
 import com.sun.net.httpserver.HttpHandler;
 import com.sun.net.httpserver.HttpServer;
-import io.schism.platform.internal.DaemonThread;
+import io.schism.nemesis.spi.thread.DaemonThread;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.URI;

@@ -1,9 +1,9 @@
 package io.schism.results.internal.web;
 
 import com.sun.net.httpserver.HttpExchange;
-import io.schism.checkers.internal.Formats;
-import io.schism.platform.internal.DirectoryTree;
+import io.schism.checkers.spi.Formats;
 import io.schism.results.internal.page.Page;
+import io.schism.results.spi.file.DirectoryTree;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;

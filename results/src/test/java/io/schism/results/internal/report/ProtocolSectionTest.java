@@ -3,13 +3,13 @@ package io.schism.results.internal.report;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.schism.checkers.CheckResult;
-import io.schism.checkers.internal.raft.ProtocolMode;
-import io.schism.checkers.internal.raft.ProtocolReport;
-import io.schism.checkers.internal.raft.RaftChecker;
 import io.schism.checkers.raft.RaftEvent.Bootstrapped;
 import io.schism.checkers.raft.RaftEvent.Sent;
 import io.schism.checkers.raft.RaftMessage;
 import io.schism.checkers.raft.RaftMessage.MessageType;
+import io.schism.checkers.spi.raft.ProtocolMode;
+import io.schism.checkers.spi.raft.ProtocolReport;
+import io.schism.checkers.spi.raft.RaftChecker;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;

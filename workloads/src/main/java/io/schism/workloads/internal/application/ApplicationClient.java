@@ -1,7 +1,6 @@
 package io.schism.workloads.internal.application;
 
 import io.schism.checkers.history.Operation;
-import io.schism.checkers.internal.Records;
 import io.schism.checkers.replay.Entry;
 import io.schism.checkers.replay.KeyRange;
 import io.schism.checkers.replay.StoreRequest;
@@ -12,6 +11,7 @@ import io.schism.checkers.replay.StoreRequest.Release;
 import io.schism.checkers.replay.StoreRequest.Txn;
 import io.schism.checkers.replay.StoreResponse.GetResult;
 import io.schism.checkers.replay.StoreResponse.TxnResult;
+import io.schism.checkers.spi.Records;
 import io.schism.workloads.client.Client;
 import io.schism.workloads.client.ClientLibrary;
 import io.schism.workloads.client.ClientLibrary.Subscription;

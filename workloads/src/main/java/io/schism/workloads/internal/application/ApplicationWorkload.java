@@ -2,9 +2,6 @@ package io.schism.workloads.internal.application;
 
 import io.schism.checkers.Checker;
 import io.schism.checkers.catalog.CheckerOptions;
-import io.schism.checkers.internal.application.Deliveries;
-import io.schism.checkers.internal.application.KeepAlives;
-import io.schism.checkers.internal.application.Ownership;
 import io.schism.workloads.FinalPhase;
 import io.schism.workloads.SessionWorkload;
 import io.schism.workloads.WorkloadOptions;

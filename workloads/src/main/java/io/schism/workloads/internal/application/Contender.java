@@ -1,6 +1,5 @@
 package io.schism.workloads.internal.application;
 
-import io.schism.checkers.internal.application.Ownership;
 import io.schism.checkers.replay.Entry;
 import io.schism.checkers.replay.StoreRequest.Acquire;
 import io.schism.checkers.replay.StoreRequest.Grant;

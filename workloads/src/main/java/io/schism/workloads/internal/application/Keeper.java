@@ -1,6 +1,5 @@
 package io.schism.workloads.internal.application;
 
-import io.schism.checkers.internal.application.KeepAlives;
 import io.schism.checkers.replay.StoreRequest.Grant;
 import io.schism.checkers.replay.StoreRequest.Revoke;
 import io.schism.workloads.internal.application.ProgramStep.Reply;

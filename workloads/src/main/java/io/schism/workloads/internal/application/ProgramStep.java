@@ -1,8 +1,8 @@
 package io.schism.workloads.internal.application;
 
 import io.schism.checkers.history.Operation;
-import io.schism.checkers.internal.Records;
 import io.schism.checkers.replay.StoreRequest;
+import io.schism.checkers.spi.Records;
 import io.schism.workloads.generate.Task;
 import java.util.List;
 import java.util.Map;
@@ -73,7 +73,8 @@ record ProgramStep(Task task, long delayMillis, Function<Reply, @Nullable Progra
             return random.nextInt(times) == 0;
         }
 
-        @Nullable Object field(String name) {
+        @Nullable
+        Object field(String name) {
             return completion.value() instanceof Map<?, ?> value ? value.get(name) : null;
         }
 

@@ -6,7 +6,7 @@ import io.schism.checkers.Checker;
 import io.schism.checkers.ViolationCollector;
 import io.schism.checkers.history.History;
 import io.schism.checkers.history.Operation;
-import io.schism.checkers.internal.Formats;
+import io.schism.checkers.spi.Formats;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

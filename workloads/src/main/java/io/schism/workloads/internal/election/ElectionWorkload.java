@@ -1,10 +1,10 @@
 package io.schism.workloads.internal.election;
 
 import io.schism.checkers.Checker;
+import io.schism.checkers.catalog.CheckerCatalog;
 import io.schism.checkers.catalog.CheckerOptions;
 import io.schism.checkers.history.Operation;
-import io.schism.checkers.internal.Records;
-import io.schism.checkers.internal.election.Election;
+import io.schism.checkers.spi.Records;
 import io.schism.workloads.FinalPhase;
 import io.schism.workloads.FinalReads;
 import io.schism.workloads.SessionWorkload;
@@ -77,7 +77,7 @@ public final class ElectionWorkload implements SessionWorkload {
 
     @Override
     public List<Checker> checkers(CheckerOptions options) {
-        return List.of(new Election());
+        return List.of(CheckerCatalog.incremental("election"));
     }
 
     /** A client that acts as leader from winning a term until it resigns or learns that it lost leadership. */

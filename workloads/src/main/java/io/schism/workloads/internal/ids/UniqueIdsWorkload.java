@@ -1,10 +1,9 @@
 package io.schism.workloads.internal.ids;
 
 import io.schism.checkers.Checker;
+import io.schism.checkers.catalog.CheckerCatalog;
 import io.schism.checkers.catalog.CheckerOptions;
 import io.schism.checkers.history.Operation;
-import io.schism.checkers.internal.ids.UniqueIds;
-import io.schism.checkers.internal.monotonic.Monotonic;
 import io.schism.workloads.ConditionalChecker;
 import io.schism.workloads.FinalPhase;
 import io.schism.workloads.SessionWorkload;
@@ -67,13 +66,13 @@ public final class UniqueIdsWorkload implements SessionWorkload {
     @Override
     public List<Checker> checkers(CheckerOptions options) {
         if (!options.ownRun()) {
-            return List.of(new UniqueIds()); // IDs in imported histories need not increase
+            return List.of(CheckerCatalog.incremental("unique-ids")); // IDs in imported histories need not increase
         }
         return List.of(
-                new UniqueIds(),
+                CheckerCatalog.incremental("unique-ids"),
                 new ConditionalChecker.Incremental(
                         operation -> operation.type() == Operation.Type.OK && operation.value() instanceof Long,
-                        new Monotonic(Monotonic.Scope.REALTIME)));
+                        CheckerCatalog.incremental("monotonic")));
     }
 
     private record UniqueIdsClient(KeyValue store) implements Client {

@@ -1,7 +1,7 @@
 package io.schism.workloads.internal.lease;
 
 import io.schism.checkers.history.Operation;
-import io.schism.checkers.internal.Records;
+import io.schism.checkers.spi.Records;
 import io.schism.workloads.generate.Context;
 import io.schism.workloads.generate.Generator;
 import io.schism.workloads.generate.Task;
@@ -190,7 +190,8 @@ final class LeaseGenerator implements Generator {
         }
 
         /** Returns the name of the operation that is due now for this group, or null if there is none. */
-        @Nullable String due(long now) {
+        @Nullable
+        String due(long now) {
             return switch (phase) {
                 case EMPTY -> GRANT;
                 case GRANTING, REVOKING -> null;

@@ -1,10 +1,9 @@
 package io.schism.workloads.internal.lock;
 
 import io.schism.checkers.Checker;
+import io.schism.checkers.catalog.CheckerCatalog;
 import io.schism.checkers.catalog.CheckerOptions;
 import io.schism.checkers.history.Operation;
-import io.schism.checkers.internal.lock.Fencing;
-import io.schism.checkers.internal.lock.MutualExclusion;
 import io.schism.workloads.ConditionalChecker;
 import io.schism.workloads.FinalPhase;
 import io.schism.workloads.SessionWorkload;
@@ -193,9 +192,10 @@ public final class LockWorkload implements SessionWorkload {
     public List<Checker> checkers(CheckerOptions options) {
         return guard == Guard.NONE
                 ? List.of(
-                        new ConditionalChecker.Incremental(LockWorkload::hasToken, new Fencing()),
-                        new MutualExclusion())
-                : List.of(new Fencing());
+                        new ConditionalChecker.Incremental(
+                                LockWorkload::hasToken, CheckerCatalog.incremental("fencing")),
+                        CheckerCatalog.incremental("lock"))
+                : List.of(CheckerCatalog.incremental("fencing"));
     }
 
     private static boolean hasToken(Operation operation) {

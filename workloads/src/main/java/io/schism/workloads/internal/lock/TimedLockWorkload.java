@@ -1,9 +1,9 @@
 package io.schism.workloads.internal.lock;
 
 import io.schism.checkers.Checker;
+import io.schism.checkers.catalog.CheckerCatalog;
 import io.schism.checkers.catalog.CheckerOptions;
 import io.schism.checkers.history.Operation;
-import io.schism.checkers.internal.lock.Fencing;
 import io.schism.workloads.SessionWorkload;
 import io.schism.workloads.WorkloadOptions;
 import io.schism.workloads.client.Client;
@@ -100,7 +100,7 @@ public final class TimedLockWorkload implements SessionWorkload {
 
     @Override
     public List<Checker> checkers(CheckerOptions options) {
-        return List.of(new Fencing());
+        return List.of(CheckerCatalog.incremental("fencing"));
     }
 
     /** A lock client that checks its own clock before each use of the resource. */

@@ -3,7 +3,6 @@ package io.schism.workloads.internal.pipeline;
 import io.schism.checkers.Checker;
 import io.schism.checkers.catalog.CheckerOptions;
 import io.schism.checkers.history.Operation;
-import io.schism.checkers.internal.pipeline.PipelineOrder;
 import io.schism.checkers.replay.StoreRequest.Append;
 import io.schism.checkers.replay.StoreRequest.Get;
 import io.schism.checkers.replay.StoreResponse;

@@ -1,10 +1,10 @@
 package io.schism.workloads.internal.saga;
 
 import io.schism.checkers.Checker;
+import io.schism.checkers.catalog.CheckerCatalog;
 import io.schism.checkers.catalog.CheckerOptions;
 import io.schism.checkers.history.Operation;
-import io.schism.checkers.internal.Records;
-import io.schism.checkers.internal.saga.Saga;
+import io.schism.checkers.spi.Records;
 import io.schism.workloads.FinalPhase;
 import io.schism.workloads.FinalReads;
 import io.schism.workloads.SessionWorkload;
@@ -120,7 +120,7 @@ public final class SagaWorkload implements SessionWorkload {
 
     @Override
     public List<Checker> checkers(CheckerOptions options) {
-        return List.of(new Saga());
+        return List.of(CheckerCatalog.named("saga", options));
     }
 
     private record SagaClient(OrderStore orders) implements Client {

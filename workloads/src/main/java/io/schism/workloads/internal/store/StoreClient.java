@@ -2,7 +2,6 @@ package io.schism.workloads.internal.store;
 
 import io.schism.checkers.history.ErrorKind;
 import io.schism.checkers.history.Operation;
-import io.schism.checkers.internal.Formats;
 import io.schism.checkers.replay.Entry;
 import io.schism.checkers.replay.Replay;
 import io.schism.checkers.replay.StoreRequest;
@@ -13,6 +12,7 @@ import io.schism.checkers.replay.StoreResponse;
 import io.schism.checkers.replay.StoreResponse.TxnResult;
 import io.schism.checkers.replay.StoreResponse.WatchResponse;
 import io.schism.checkers.replay.WatchOptions;
+import io.schism.checkers.spi.Formats;
 import io.schism.workloads.client.Client;
 import io.schism.workloads.client.FilteredWatchStore;
 import io.schism.workloads.client.Outcome;

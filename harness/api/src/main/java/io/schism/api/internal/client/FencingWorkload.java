@@ -2,8 +2,8 @@ package io.schism.api.internal.client;
 
 import io.schism.api.cluster.ClusterClient;
 import io.schism.checkers.Checker;
+import io.schism.checkers.catalog.CheckerCatalog;
 import io.schism.checkers.catalog.CheckerOptions;
-import io.schism.checkers.internal.lock.Fencing;
 import io.schism.workloads.SessionWorkload;
 import io.schism.workloads.WorkloadOptions;
 import io.schism.workloads.client.Client;
@@ -71,6 +71,6 @@ record FencingWorkload(String prefix) implements SessionWorkload {
 
     @Override
     public List<Checker> checkers(CheckerOptions options) {
-        return List.of(new Fencing());
+        return List.of(CheckerCatalog.incremental("fencing"));
     }
 }

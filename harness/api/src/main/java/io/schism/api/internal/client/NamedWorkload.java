@@ -2,16 +2,15 @@ package io.schism.api.internal.client;
 
 import io.schism.api.cluster.ClusterClient;
 import io.schism.checkers.Checker;
+import io.schism.checkers.catalog.CheckerCatalog;
 import io.schism.checkers.catalog.CheckerOptions;
 import io.schism.checkers.history.Operation;
-import io.schism.checkers.internal.Formats;
-import io.schism.checkers.internal.ids.UniqueIds;
+import io.schism.checkers.spi.Formats;
 import io.schism.workloads.DerivedWorkload;
 import io.schism.workloads.SessionWorkload;
 import io.schism.workloads.client.Client;
 import io.schism.workloads.client.Outcome;
 import io.schism.workloads.client.Session;
-import io.schism.workloads.internal.ids.UniqueIdsWorkload;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -38,7 +37,9 @@ record NamedWorkload(SessionWorkload original, String prefix) implements Derived
     @Override
     public List<Checker> checkers(CheckerOptions options) {
         // Built-in clients generate increasing IDs, but user-defined systems only have to make them unique.
-        return original instanceof UniqueIdsWorkload ? List.of(new UniqueIds()) : original.checkers(options);
+        return name().equals("unique-ids")
+                ? List.of(CheckerCatalog.incremental("unique-ids"))
+                : original.checkers(options);
     }
 
     @Override

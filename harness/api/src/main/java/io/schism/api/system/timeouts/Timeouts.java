@@ -1,6 +1,6 @@
 package io.schism.api.system.timeouts;
 
-import io.schism.checkers.internal.Formats;
+import io.schism.checkers.spi.Formats;
 import java.time.Duration;
 
 /**

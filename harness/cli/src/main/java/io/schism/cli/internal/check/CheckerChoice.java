@@ -12,7 +12,7 @@ import io.schism.checkers.catalog.CheckerOptions;
 import io.schism.checkers.history.History;
 import io.schism.checkers.history.HistoryArchive;
 import io.schism.checkers.history.HistoryStream.NotStreamableException;
-import io.schism.cli.internal.console.UsageException;
+import io.schism.cli.spi.console.UsageException;
 import io.schism.core.internal.plugin.Plugins;
 import io.schism.workloads.SessionWorkload;
 import io.schism.workloads.Workload;

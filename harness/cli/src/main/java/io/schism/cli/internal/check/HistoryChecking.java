@@ -12,7 +12,7 @@ import io.schism.checkers.history.HistoryStream;
 import io.schism.checkers.history.HistoryStream.NotStreamableException;
 import io.schism.checkers.history.OperationJson;
 import io.schism.checkers.history.RecordedHistory;
-import io.schism.cli.internal.console.UsageException;
+import io.schism.cli.spi.console.UsageException;
 import io.schism.core.internal.plugin.Plugins;
 import java.util.ArrayList;
 import java.util.Arrays;

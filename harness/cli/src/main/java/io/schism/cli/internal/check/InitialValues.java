@@ -10,7 +10,7 @@ import io.schism.checkers.history.Operation;
 import io.schism.checkers.history.OperationJson;
 import io.schism.checkers.history.RecordedHistory;
 import io.schism.checkers.model.NullRead;
-import io.schism.cli.internal.console.UsageException;
+import io.schism.cli.spi.console.UsageException;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;

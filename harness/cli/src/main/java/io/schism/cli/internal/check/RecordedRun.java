@@ -1,6 +1,6 @@
 package io.schism.cli.internal.check;
 
-import io.schism.api.internal.client.ClientWorkloads;
+import io.schism.api.spi.client.ClientWorkloads;
 import io.schism.api.system.SystemWorkloads;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Checker;
@@ -12,8 +12,8 @@ import io.schism.checkers.history.HistoryReader;
 import io.schism.checkers.history.HistoryStream;
 import io.schism.checkers.history.MalformedHistoryException;
 import io.schism.checkers.history.RecordedHistory;
-import io.schism.checkers.internal.replica.ReplicaConsistency;
-import io.schism.cli.internal.console.UsageException;
+import io.schism.checkers.spi.replica.ReplicaConsistency;
+import io.schism.cli.spi.console.UsageException;
 import io.schism.core.internal.coverage.CoverageChecker;
 import io.schism.core.internal.plugin.Plugins;
 import io.schism.core.internal.run.NodeLogScan;

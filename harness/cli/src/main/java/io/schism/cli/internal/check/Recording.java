@@ -7,7 +7,7 @@ import io.schism.checkers.CombinedChecker;
 import io.schism.checkers.history.History;
 import io.schism.checkers.history.Operation;
 import io.schism.checkers.history.RecordedHistory;
-import io.schism.checkers.internal.liveness.Liveness;
+import io.schism.checkers.liveness.Liveness;
 import java.util.function.Consumer;
 
 /** A history to check, which is either {@linkplain Loaded in memory} or {@linkplain StreamedRecording streamed}. */

@@ -12,7 +12,7 @@ import io.schism.checkers.history.HistoryStream;
 import io.schism.checkers.history.HistoryStream.NotStreamableException;
 import io.schism.checkers.history.Operation;
 import io.schism.checkers.history.RecordedHistory;
-import io.schism.checkers.internal.liveness.Liveness;
+import io.schism.checkers.liveness.Liveness;
 import java.util.List;
 import java.util.function.Consumer;
 

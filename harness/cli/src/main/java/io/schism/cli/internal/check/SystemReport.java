@@ -4,7 +4,7 @@ import io.schism.api.system.ReportFormat;
 import io.schism.checkers.Checker;
 import io.schism.checkers.catalog.CheckerOptions;
 import io.schism.checkers.history.RecordedHistory;
-import io.schism.cli.internal.console.UsageException;
+import io.schism.cli.spi.console.UsageException;
 import io.schism.core.internal.plugin.Plugins;
 import java.io.IOException;
 import java.nio.file.Path;

@@ -1,5 +1,6 @@
 package io.schism.cli.internal.console;
 
+import io.schism.cli.spi.console.UsageException;
 import io.schism.core.internal.plugin.Plugins;
 import io.schism.core.spi.verdict.Baseline;
 import java.util.List;

@@ -1,6 +1,6 @@
 package io.schism.core.internal.engine;
 
-import io.schism.platform.internal.DaemonThread;
+import io.schism.nemesis.spi.thread.DaemonThread;
 import io.schism.results.internal.store.HistoryFiles;
 import io.schism.results.internal.store.HistoryFiles.Segment;
 import io.schism.results.internal.store.RunStoreException;

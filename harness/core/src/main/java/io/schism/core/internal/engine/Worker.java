@@ -1,7 +1,7 @@
 package io.schism.core.internal.engine;
 
 import io.schism.checkers.history.ErrorKind;
-import io.schism.platform.internal.DaemonThread;
+import io.schism.nemesis.spi.thread.DaemonThread;
 import io.schism.workloads.Workload;
 import io.schism.workloads.client.Client;
 import io.schism.workloads.client.Outcome;

@@ -2,7 +2,7 @@ package io.schism.core.internal.plugin;
 
 import io.schism.api.environment.provider.EnvironmentProvider;
 import io.schism.api.environment.provider.Placement;
-import io.schism.api.internal.client.ClientProgramProvider;
+import io.schism.api.spi.client.ClientProgramProvider;
 import io.schism.api.system.DatabaseProvider;
 import io.schism.api.system.Spelling;
 import io.schism.api.system.SystemWorkloads;

@@ -1,6 +1,6 @@
 package io.schism.core.internal.protocol;
 
-import io.schism.api.internal.tap.Tappable;
+import io.schism.api.spi.tap.Tappable;
 import io.schism.api.system.RaftProtocol;
 import io.schism.checkers.raft.RaftEvent;
 import io.schism.checkers.raft.RaftEvent.Gap;

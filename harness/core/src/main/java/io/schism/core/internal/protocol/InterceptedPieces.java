@@ -1,6 +1,6 @@
 package io.schism.core.internal.protocol;
 
-import io.schism.api.internal.tap.Tappable.Piece;
+import io.schism.api.spi.tap.Tappable.Piece;
 import io.schism.nemesis.control.MessageControl.Fate;
 import java.util.Iterator;
 import java.util.LinkedHashSet;

@@ -1,7 +1,7 @@
 package io.schism.core.internal.protocol;
 
-import io.schism.checkers.internal.raft.SequenceDiagram;
 import io.schism.checkers.raft.RaftEvent.Sent;
+import io.schism.checkers.spi.raft.SequenceDiagram;
 import io.schism.nemesis.control.Link;
 import io.schism.nemesis.control.MessageControl;
 import java.util.List;

@@ -1,8 +1,8 @@
 package io.schism.core.internal.protocol;
 
-import io.schism.checkers.internal.raft.RaftTraceWriter;
 import io.schism.checkers.raft.RaftEvent;
 import io.schism.checkers.raft.RaftEvent.Gap;
+import io.schism.checkers.spi.raft.RaftTraceWriter;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Files;

@@ -1,11 +1,11 @@
 package io.schism.core.internal.protocol;
 
-import io.schism.api.internal.tap.Tappable;
-import io.schism.checkers.internal.raft.ProtocolReport;
-import io.schism.checkers.internal.raft.RaftTraceReader;
-import io.schism.checkers.internal.raft.RaftTraceWriter;
+import io.schism.api.spi.tap.Tappable;
 import io.schism.checkers.raft.RaftEvent.Gap;
 import io.schism.checkers.raft.RaftEvent.PowerLost;
+import io.schism.checkers.spi.raft.ProtocolReport;
+import io.schism.checkers.spi.raft.RaftTraceReader;
+import io.schism.checkers.spi.raft.RaftTraceWriter;
 import io.schism.nemesis.control.Node;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -1,6 +1,6 @@
 package io.schism.core.internal.protocol;
 
-import io.schism.api.internal.tap.Tappable.NodeChange;
+import io.schism.api.spi.tap.Tappable.NodeChange;
 import io.schism.api.system.RaftProtocol;
 import io.schism.api.system.RaftProtocol.ConnectionDecoder;
 import io.schism.api.system.RaftProtocol.Decoder;

@@ -11,7 +11,7 @@ import io.schism.api.system.LogPatterns;
 import io.schism.api.system.LogPatterns.RoleChange;
 import io.schism.api.system.RoleQuery;
 import io.schism.nemesis.control.Node;
-import io.schism.platform.internal.DaemonThread;
+import io.schism.nemesis.spi.thread.DaemonThread;
 import io.schism.results.logs.LogLine;
 import java.io.IOException;
 import java.nio.ByteBuffer;

@@ -2,12 +2,11 @@ package io.schism.core.internal.run;
 
 import io.schism.api.environment.Environment;
 import io.schism.api.event.RunEvent.OperationRecorded;
-import io.schism.api.internal.admin.PinnedSessionFactory;
 import io.schism.api.system.CapabilityProbe;
 import io.schism.api.system.ClientContext;
 import io.schism.api.system.SystemWorkloads;
 import io.schism.checkers.Budget;
-import io.schism.checkers.internal.Formats;
+import io.schism.checkers.spi.Formats;
 import io.schism.core.internal.engine.Engine;
 import io.schism.core.internal.engine.EngineOptions;
 import io.schism.core.internal.engine.PhaseEnd;
@@ -156,6 +155,6 @@ final class ClientLoad {
     }
 
     private SessionFactory sessions(Environment environment, Duration timeout) {
-        return PinnedSessionFactory.of(run.system(), environment, workload.name(), timeout);
+        return ClientContext.sessions(run.system(), environment, workload.name(), timeout);
     }
 }

@@ -6,13 +6,13 @@ import io.schism.api.event.EventStream;
 import io.schism.api.event.RunEvent.ProcessExited;
 import io.schism.api.event.RunEvent.ProcessStarting;
 import io.schism.api.event.RunExtension;
-import io.schism.api.internal.admin.Readiness;
+import io.schism.api.spi.admin.Readiness;
 import io.schism.api.system.Database;
 import io.schism.api.system.Leadership;
 import io.schism.api.system.Lifecycle;
 import io.schism.checkers.Checker;
-import io.schism.checkers.internal.Formats;
 import io.schism.checkers.raft.RaftEvent;
+import io.schism.checkers.spi.Formats;
 import io.schism.core.internal.event.EventBus;
 import io.schism.core.internal.protocol.MessageGate;
 import io.schism.core.internal.protocol.ProtocolExtension;
@@ -133,7 +133,8 @@ final class Deployment implements AutoCloseable {
     }
 
     /** Starts polling the status of the nodes. Returns null if the system does not support {@link Replica}. */
-    @Nullable ReplicaWatch watchReplicas() {
+    @Nullable
+    ReplicaWatch watchReplicas() {
         return system.capabilities().contains(Replica.class)
                 ? ReplicaWatch.start(
                         system, environment(), events, configuration.soak().preload(), configuration.sweeps())

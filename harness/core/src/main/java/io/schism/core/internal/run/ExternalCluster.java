@@ -1,7 +1,7 @@
 package io.schism.core.internal.run;
 
 import io.schism.api.environment.provider.Placement;
-import io.schism.api.internal.client.ClientProgramProvider;
+import io.schism.api.spi.client.ClientProgramProvider;
 import io.schism.api.system.Attachable;
 import io.schism.api.system.Database;
 import io.schism.api.system.DatabaseProvider;

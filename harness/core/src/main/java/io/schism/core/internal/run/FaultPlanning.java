@@ -15,7 +15,7 @@ import io.schism.api.system.Snapshots;
 import io.schism.api.system.TestDefaults;
 import io.schism.api.system.Upgrades;
 import io.schism.checkers.history.FaultPeriod.Family;
-import io.schism.checkers.internal.Formats;
+import io.schism.checkers.spi.Formats;
 import io.schism.core.internal.protocol.ProtocolExtension;
 import io.schism.nemesis.catalog.FaultCatalog;
 import io.schism.nemesis.catalog.FaultSelection;
@@ -406,7 +406,8 @@ final class FaultPlanning {
      * Starts delaying the replication traffic of one node at a time, to provoke stale reads. Applies only to workloads
      * that probe for stale reads on local nodes, whose traffic is proxied anyway; returns null otherwise.
      */
-    @Nullable LaggingNode startLaggingNode(Controls controls, Workload workload, ObservableLag lag) {
+    @Nullable
+    LaggingNode startLaggingNode(Controls controls, Workload workload, ObservableLag lag) {
         if (!workload.probesForStaleReads()
                 || configuration.placement() != Placement.PROCESSES
                 || controls.nodes().size() < 2) {

@@ -2,8 +2,8 @@ package io.schism.core.internal.run;
 
 import io.schism.api.environment.InternalFailure;
 import io.schism.core.spi.jvm.Heap;
-import io.schism.platform.Polling;
-import io.schism.platform.internal.DaemonThread;
+import io.schism.nemesis.Polling;
+import io.schism.nemesis.spi.thread.DaemonThread;
 import java.lang.Thread.UncaughtExceptionHandler;
 import java.time.Duration;
 import java.util.List;

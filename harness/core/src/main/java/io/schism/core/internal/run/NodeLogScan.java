@@ -1,9 +1,9 @@
 package io.schism.core.internal.run;
 
-import io.schism.checkers.internal.Formats;
-import io.schism.platform.internal.DirectoryTree;
+import io.schism.checkers.spi.Formats;
 import io.schism.results.internal.store.RunDirectory;
 import io.schism.results.logs.MergedLog;
+import io.schism.results.spi.file.DirectoryTree;
 import java.io.IOException;
 import java.io.InputStreamReader;
 import java.io.Reader;

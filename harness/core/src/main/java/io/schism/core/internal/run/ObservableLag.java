@@ -4,7 +4,7 @@ import io.schism.api.event.EventStream;
 import io.schism.api.event.RunEvent.OperationRecorded;
 import io.schism.api.event.RunEvent.ReplicaObserved;
 import io.schism.checkers.history.Operation;
-import io.schism.checkers.internal.replica.Observation;
+import io.schism.checkers.replica.Observation;
 import io.schism.nemesis.control.Node;
 import java.time.Duration;
 import java.util.Arrays;

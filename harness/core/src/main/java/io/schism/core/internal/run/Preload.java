@@ -1,14 +1,14 @@
 package io.schism.core.internal.run;
 
 import io.schism.api.environment.EnvironmentException;
-import io.schism.checkers.internal.Formats;
 import io.schism.checkers.replay.Entry;
 import io.schism.checkers.replay.StoreRequest;
 import io.schism.checkers.replay.StoreResponse;
 import io.schism.checkers.replay.StoreResponse.WatchResponse;
 import io.schism.checkers.replay.WatchOptions;
-import io.schism.platform.Polling;
-import io.schism.platform.internal.DaemonThread;
+import io.schism.checkers.spi.Formats;
+import io.schism.nemesis.Polling;
+import io.schism.nemesis.spi.thread.DaemonThread;
 import io.schism.workloads.client.FilteredWatchStore;
 import io.schism.workloads.client.KeyValue;
 import io.schism.workloads.client.Session;

@@ -5,7 +5,7 @@ import io.schism.api.environment.NodeUsage;
 import io.schism.api.event.EventStream;
 import io.schism.api.event.RunEvent.ResourcesSampled;
 import io.schism.nemesis.control.Node;
-import io.schism.platform.internal.DaemonThread;
+import io.schism.nemesis.spi.thread.DaemonThread;
 import io.schism.results.Resources;
 import io.schism.results.Resources.Sample;
 import java.lang.management.ManagementFactory;

@@ -10,7 +10,7 @@ import io.schism.api.system.Database;
 import io.schism.api.system.DatabaseProvider;
 import io.schism.api.system.SystemOptions;
 import io.schism.api.system.TestDefaults;
-import io.schism.checkers.internal.raft.ProtocolMode;
+import io.schism.checkers.spi.raft.ProtocolMode;
 import io.schism.core.internal.plugin.Plugins;
 import io.schism.core.spi.verdict.Limits;
 import io.schism.nemesis.control.Node;

@@ -9,7 +9,7 @@ import io.schism.api.system.Packaged;
 import io.schism.api.system.StoreFeatures;
 import io.schism.api.system.SystemWorkloads;
 import io.schism.api.system.TestDefaults;
-import io.schism.checkers.internal.Formats;
+import io.schism.checkers.spi.Formats;
 import io.schism.nemesis.control.Node;
 import io.schism.results.RunInfo;
 import io.schism.workloads.Workload;

@@ -6,7 +6,7 @@ import io.schism.api.event.RunEvent.Noted;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Guarantee;
 import io.schism.checkers.Verdict;
-import io.schism.checkers.internal.Formats;
+import io.schism.checkers.spi.Formats;
 import io.schism.core.internal.engine.PhaseEnd;
 import io.schism.core.internal.run.RunProgress.Phase;
 import io.schism.core.spi.jvm.Heap;

@@ -3,7 +3,7 @@ package io.schism.core.internal.run;
 import io.schism.api.event.EventStream;
 import io.schism.api.event.RunEvent.FaultChanged;
 import io.schism.api.event.RunEvent.ReplicaObserved;
-import io.schism.checkers.internal.replica.Observation;
+import io.schism.checkers.replica.Observation;
 import io.schism.core.internal.engine.Engine;
 import io.schism.core.internal.engine.OperationCounts;
 import io.schism.nemesis.internal.run.FaultEvent;

@@ -4,7 +4,7 @@ import io.schism.api.environment.EnvironmentException;
 import io.schism.api.event.RunEvent.FaultChanged;
 import io.schism.api.event.RunEvent.HistoryStarted;
 import io.schism.api.event.RunEvent.OperationRecorded;
-import io.schism.checkers.internal.liveness.Outages;
+import io.schism.checkers.spi.liveness.Outages;
 import io.schism.core.internal.coverage.ClusterEvents;
 import io.schism.core.internal.coverage.CoverageCheck;
 import io.schism.core.internal.engine.Clock;

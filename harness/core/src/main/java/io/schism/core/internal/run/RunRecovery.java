@@ -2,10 +2,10 @@ package io.schism.core.internal.run;
 
 import io.schism.api.system.ElectionTimeout;
 import io.schism.checkers.history.FaultTimeline;
-import io.schism.checkers.internal.Formats;
-import io.schism.checkers.internal.liveness.Outages;
-import io.schism.checkers.internal.liveness.Outages.Requests;
-import io.schism.checkers.internal.replica.Observation;
+import io.schism.checkers.replica.Observation;
+import io.schism.checkers.spi.Formats;
+import io.schism.checkers.spi.liveness.Outages;
+import io.schism.checkers.spi.liveness.Outages.Requests;
 import io.schism.core.internal.engine.PhaseEnd;
 import io.schism.core.internal.engine.Recorder;
 import io.schism.core.internal.event.EventBus;

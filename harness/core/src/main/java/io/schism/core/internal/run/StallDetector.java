@@ -2,8 +2,8 @@ package io.schism.core.internal.run;
 
 import io.schism.api.event.EventStream;
 import io.schism.api.event.RunEvent;
-import io.schism.platform.Polling;
-import io.schism.platform.internal.DaemonThread;
+import io.schism.nemesis.Polling;
+import io.schism.nemesis.spi.thread.DaemonThread;
 import java.time.Duration;
 
 /**

@@ -1,9 +1,9 @@
 package io.schism.core.internal.supervisor;
 
-import io.schism.checkers.internal.Formats;
+import io.schism.checkers.spi.Formats;
 import io.schism.nemesis.control.ProcessExit;
-import io.schism.process.internal.CrashReport;
-import io.schism.process.internal.CrashReport.Severity;
+import io.schism.process.spi.CrashReport;
+import io.schism.process.spi.CrashReport.Severity;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;

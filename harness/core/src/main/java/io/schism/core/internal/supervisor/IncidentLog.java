@@ -5,7 +5,7 @@ import io.schism.checkers.Evidence;
 import io.schism.checkers.GuaranteeTally;
 import io.schism.checkers.SystemFailure;
 import io.schism.checkers.Verdict;
-import io.schism.checkers.internal.Formats;
+import io.schism.checkers.spi.Formats;
 import io.schism.results.Incident;
 import io.schism.results.internal.store.JsonLines;
 import io.schism.results.internal.store.RunStoreException;

@@ -1,8 +1,8 @@
 package io.schism.core.internal.supervisor;
 
 import com.sun.management.OperatingSystemMXBean;
-import io.schism.checkers.internal.Formats;
-import io.schism.platform.Polling;
+import io.schism.checkers.spi.Formats;
+import io.schism.nemesis.Polling;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Files;

@@ -1,21 +1,21 @@
 package io.schism.core.internal.supervisor;
 
 import io.schism.api.environment.Environment;
-import io.schism.api.internal.admin.Readiness;
+import io.schism.api.spi.admin.Readiness;
 import io.schism.api.system.Lifecycle;
 import io.schism.api.system.LogPatterns;
 import io.schism.checkers.Exemption;
 import io.schism.checkers.SystemFailure;
-import io.schism.checkers.internal.Formats;
+import io.schism.checkers.spi.Formats;
 import io.schism.nemesis.FaultException;
 import io.schism.nemesis.Hazard;
+import io.schism.nemesis.Polling;
 import io.schism.nemesis.control.Control;
 import io.schism.nemesis.control.MembershipControl;
 import io.schism.nemesis.control.Node;
 import io.schism.nemesis.family.Controls;
-import io.schism.platform.Polling;
-import io.schism.process.internal.CrashReport;
-import io.schism.process.internal.ExitWatch;
+import io.schism.process.spi.CrashReport;
+import io.schism.process.spi.ExitWatch;
 import io.schism.results.Incident;
 import java.time.Duration;
 import java.util.List;

@@ -1,6 +1,6 @@
 package io.schism.core.spi.verdict;
 
-import io.schism.checkers.internal.Formats;
+import io.schism.checkers.spi.Formats;
 import io.schism.nemesis.schedule.FaultLabel;
 import io.schism.results.Failure;
 import io.schism.results.FaultWindow;

@@ -2,9 +2,9 @@ package io.schism.core.spi.verdict;
 
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Verdict;
-import io.schism.checkers.internal.Formats;
-import io.schism.checkers.internal.availability.AvailabilityMetrics;
-import io.schism.checkers.internal.stats.StatisticsMetrics;
+import io.schism.checkers.availability.AvailabilityMetrics;
+import io.schism.checkers.spi.Formats;
+import io.schism.checkers.stats.StatisticsMetrics;
 import io.schism.nemesis.schedule.Durations;
 import io.schism.results.Assessment;
 import io.schism.results.Failure;

@@ -2,7 +2,7 @@ package io.schism.core.spi.verdict;
 
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Verdict;
-import io.schism.checkers.internal.Formats;
+import io.schism.checkers.spi.Formats;
 import io.schism.core.spi.verdict.Baseline.Decision;
 import io.schism.results.Assessment;
 import io.schism.results.Assessment.Result;

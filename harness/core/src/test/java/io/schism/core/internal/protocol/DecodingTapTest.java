@@ -2,11 +2,10 @@ package io.schism.core.internal.protocol;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.schism.api.internal.tap.Tappable;
-import io.schism.api.internal.tap.Tappable.Flow;
-import io.schism.api.internal.tap.Tappable.NodeChange;
+import io.schism.api.spi.tap.Tappable;
+import io.schism.api.spi.tap.Tappable.Flow;
+import io.schism.api.spi.tap.Tappable.NodeChange;
 import io.schism.api.system.RaftProtocol;
-import io.schism.checkers.internal.raft.RaftTraceReader;
 import io.schism.checkers.raft.RaftEvent;
 import io.schism.checkers.raft.RaftEvent.Bootstrapped;
 import io.schism.checkers.raft.RaftEvent.Delivered;
@@ -16,6 +15,7 @@ import io.schism.checkers.raft.RaftEvent.Started;
 import io.schism.checkers.raft.RaftEvent.Synced;
 import io.schism.checkers.raft.RaftMessage;
 import io.schism.checkers.raft.RaftMessage.MessageType;
+import io.schism.checkers.spi.raft.RaftTraceReader;
 import io.schism.nemesis.control.DiskControl.FileOperation;
 import io.schism.nemesis.control.MessageControl;
 import io.schism.nemesis.control.MessageControl.Fate;

@@ -2,7 +2,7 @@ package io.schism.core.internal.run;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.schism.platform.internal.DirectoryTree;
+import io.schism.results.spi.file.DirectoryTree;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;

@@ -10,7 +10,7 @@ import io.schism.checkers.linear.Linearizable;
 import io.schism.checkers.model.Models;
 import io.schism.core.internal.engine.Recorder;
 import io.schism.core.spi.verdict.RunOutcome;
-import io.schism.platform.Polling;
+import io.schism.nemesis.Polling;
 import io.schism.results.internal.store.Announcement;
 import io.schism.results.internal.store.HistoryFiles.Segment;
 import io.schism.results.internal.store.RunDirectory;

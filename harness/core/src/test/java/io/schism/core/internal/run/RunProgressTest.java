@@ -4,11 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.schism.api.event.RunEvent.FaultChanged;
 import io.schism.api.event.RunEvent.ReplicaObserved;
-import io.schism.checkers.internal.replica.Observation;
-import io.schism.checkers.internal.replica.Observation.NoResponse;
-import io.schism.checkers.internal.replica.Observation.Query;
-import io.schism.checkers.internal.replica.Observation.Status;
-import io.schism.checkers.internal.replica.Observation.Timing;
+import io.schism.checkers.replica.Observation;
+import io.schism.checkers.replica.Observation.NoResponse;
+import io.schism.checkers.replica.Observation.Query;
+import io.schism.checkers.replica.Observation.Status;
+import io.schism.checkers.replica.Observation.Timing;
 import io.schism.core.internal.event.EventBus;
 import io.schism.nemesis.Impact;
 import io.schism.nemesis.internal.run.FaultEvent;

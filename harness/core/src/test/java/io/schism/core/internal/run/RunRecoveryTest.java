@@ -2,7 +2,7 @@ package io.schism.core.internal.run;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.schism.checkers.internal.replica.Observation;
+import io.schism.checkers.replica.Observation;
 import io.schism.nemesis.control.Node;
 import java.util.List;
 import org.junit.jupiter.api.Test;

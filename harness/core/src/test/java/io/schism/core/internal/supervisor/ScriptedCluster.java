@@ -16,7 +16,7 @@ import io.schism.nemesis.control.Node;
 import io.schism.nemesis.control.ProcessControl;
 import io.schism.nemesis.control.ProcessExit;
 import io.schism.nemesis.family.Controls;
-import io.schism.process.internal.ExitWatch;
+import io.schism.process.spi.ExitWatch;
 import io.schism.workloads.client.Session;
 import java.net.InetSocketAddress;
 import java.util.Collection;

@@ -2,7 +2,7 @@ package io.schism.docker.internal;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.schism.linux.internal.image.ImageSpec;
+import io.schism.linux.spi.image.ImageSpec;
 import java.io.File;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;

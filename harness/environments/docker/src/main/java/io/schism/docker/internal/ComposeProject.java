@@ -5,11 +5,11 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.github.dockerjava.api.DockerClient;
 import io.schism.api.environment.EnvironmentException;
 import io.schism.api.environment.provider.EnvironmentRequest.Compose;
+import io.schism.api.spi.file.ScratchFiles;
 import io.schism.docker.internal.ComposeModel.NodeService;
 import io.schism.nemesis.control.Node;
-import io.schism.platform.internal.ScratchFiles;
-import io.schism.process.internal.SearchPath;
-import io.schism.process.internal.Subprocess;
+import io.schism.process.spi.SearchPath;
+import io.schism.process.spi.Subprocess;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -60,7 +60,7 @@ final class ComposeProject implements UserContainers {
         }
     }
 
-    /** Implements {@link io.schism.api.internal.image.ComposeReader#read}. */
+    /** Implements {@link io.schism.api.spi.image.ComposeReader#read}. */
     static Compose resolve(Path file, List<String> named, String system, OptionalInt defaultPort) {
         ComposeModel model = read(file);
         ObjectNode isolated = model.isolated(Map.of());

@@ -10,7 +10,7 @@ import com.github.dockerjava.api.model.Volume;
 import io.schism.api.environment.EnvironmentException;
 import io.schism.api.environment.LaunchSpec;
 import io.schism.docker.internal.sidecar.Sidecar;
-import io.schism.linux.internal.disk.NodeDisks;
+import io.schism.linux.spi.disk.NodeDisks;
 import io.schism.nemesis.FaultException;
 import io.schism.nemesis.control.Node;
 import java.io.IOException;

@@ -14,7 +14,7 @@ import io.schism.nemesis.control.FreezeControl;
 import io.schism.nemesis.control.Node;
 import io.schism.nemesis.control.ProcessControl;
 import io.schism.nemesis.control.ProcessExit;
-import io.schism.process.internal.ExitWatch;
+import io.schism.process.spi.ExitWatch;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.Arrays;

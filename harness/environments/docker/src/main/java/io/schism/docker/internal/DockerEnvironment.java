@@ -8,7 +8,7 @@ import io.schism.api.environment.NodeUsage;
 import io.schism.api.environment.Provisioning;
 import io.schism.api.system.DataLayout;
 import io.schism.docker.internal.sidecar.Sidecar;
-import io.schism.linux.internal.disk.NodeDisks;
+import io.schism.linux.spi.disk.NodeDisks;
 import io.schism.nemesis.control.Control;
 import io.schism.nemesis.control.DiskControl;
 import io.schism.nemesis.control.Node;

@@ -3,10 +3,10 @@ package io.schism.docker.internal;
 import com.github.dockerjava.api.DockerClient;
 import io.schism.api.environment.EnvironmentException;
 import io.schism.docker.internal.sidecar.Sidecar;
-import io.schism.linux.internal.clock.TargetProcess;
-import io.schism.linux.internal.clock.VdsoProbe;
-import io.schism.linux.internal.machine.MachineShell;
-import io.schism.linux.internal.machine.ShellProcess;
+import io.schism.linux.spi.clock.TargetProcess;
+import io.schism.linux.spi.clock.VdsoClocks;
+import io.schism.linux.spi.machine.MachineShell;
+import io.schism.linux.spi.machine.ShellProcess;
 import io.schism.nemesis.FaultException;
 import io.schism.nemesis.control.Node;
 import java.io.IOException;
@@ -66,7 +66,7 @@ final class Tracers {
     private Optional<String> probe(Node node) {
         String sidecarId = sidecars.apply(node).sidecarId();
         try (Tracer tracer = new Tracer(helpers.tracer(node + "-probe", sidecarId), 0)) {
-            return VdsoProbe.unsupportedReason(new TracedProcess(
+            return VdsoClocks.probe(new TracedProcess(
                     sidecars.apply(node).withContainer(sidecarId), 0, 1, tracer.shell, freezer, host));
         } catch (EnvironmentException | FaultException e) {
             return Optional.of("a container with SYS_PTRACE cannot access the memory of a node (" + e.getMessage()

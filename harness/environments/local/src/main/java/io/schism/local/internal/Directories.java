@@ -1,9 +1,9 @@
 package io.schism.local.internal;
 
 import io.schism.api.environment.EnvironmentException;
-import io.schism.linux.internal.disk.NodeDisks;
+import io.schism.linux.spi.disk.NodeDisks;
 import io.schism.nemesis.control.Node;
-import io.schism.platform.internal.DirectoryTree;
+import io.schism.results.spi.file.DirectoryTree;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.charset.StandardCharsets;

@@ -7,16 +7,16 @@ import io.schism.api.environment.Launcher;
 import io.schism.api.environment.NodeConfig;
 import io.schism.api.environment.NodeUsage;
 import io.schism.api.environment.Provisioning;
-import io.schism.api.internal.tap.Tappable;
+import io.schism.api.spi.tap.Tappable;
 import io.schism.api.system.DataLayout;
 import io.schism.api.system.NodeRequirements;
-import io.schism.linux.internal.clock.LocalProcess;
-import io.schism.linux.internal.clock.VdsoClocks;
-import io.schism.linux.internal.clock.VdsoProbe;
-import io.schism.linux.internal.disk.NodeDisks;
-import io.schism.linux.internal.limits.CpuLimits;
+import io.schism.linux.spi.clock.LocalProcess;
+import io.schism.linux.spi.clock.VdsoClocks;
+import io.schism.linux.spi.disk.NodeDisks;
+import io.schism.linux.spi.limits.CpuLimits;
 import io.schism.local.internal.proxy.LinkProxy;
 import io.schism.nemesis.FaultException;
+import io.schism.nemesis.Polling;
 import io.schism.nemesis.control.ClockControl;
 import io.schism.nemesis.control.CpuControl;
 import io.schism.nemesis.control.DiskControl;
@@ -24,8 +24,7 @@ import io.schism.nemesis.control.LinkImpairment;
 import io.schism.nemesis.control.NetworkControl;
 import io.schism.nemesis.control.Node;
 import io.schism.nemesis.control.ProcessControl;
-import io.schism.platform.Polling;
-import io.schism.process.internal.Shell;
+import io.schism.process.spi.Shell;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
@@ -89,7 +88,7 @@ public final class LocalEnvironment implements Environment, Tappable {
             clocks = new VdsoClocks(
                     node -> processes.pid(node).map(LocalProcess::new),
                     processes::withNodeLock,
-                    VdsoProbe::unsupportedReason,
+                    VdsoClocks::probe,
                     monotonicUnsupportedReason);
         } catch (EnvironmentException e) {
             rollBack(e);

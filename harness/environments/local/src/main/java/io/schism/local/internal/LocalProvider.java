@@ -5,15 +5,14 @@ import io.schism.api.environment.Environment;
 import io.schism.api.environment.provider.EnvironmentProvider;
 import io.schism.api.environment.provider.EnvironmentRequest;
 import io.schism.api.environment.provider.Placement;
-import io.schism.api.internal.admin.ImpairmentProbe;
+import io.schism.api.spi.admin.ImpairmentProbe;
+import io.schism.api.spi.file.ScratchFiles;
 import io.schism.api.system.DataLayout;
 import io.schism.api.system.NodeRequirements;
-import io.schism.linux.internal.clock.VdsoProbe;
-import io.schism.linux.internal.disk.FuseMounts;
-import io.schism.linux.internal.disk.NodeDisks;
+import io.schism.linux.spi.clock.VdsoClocks;
+import io.schism.linux.spi.disk.NodeDisks;
 import io.schism.nemesis.control.Node;
-import io.schism.platform.internal.DirectoryTree;
-import io.schism.platform.internal.ScratchFiles;
+import io.schism.results.spi.file.DirectoryTree;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -54,7 +53,7 @@ public final class LocalProvider implements EnvironmentProvider, ImpairmentProbe
     public List<DoctorCheck> check(List<String> hosts) {
         List<DoctorCheck> checks = new ArrayList<>();
         checks.add(new DoctorCheck(name(), true, "nodes can run as local processes"));
-        checks.add(DoctorCheck.of("clocks", VdsoProbe.unsupportedReason(), "clock faults are supported"));
+        checks.add(DoctorCheck.of("clocks", VdsoClocks.probe(), "clock faults are supported"));
         checks.add(DoctorCheck.of("disks", disksUnsupportedReason(), "disk faults and power loss are supported"));
         return checks;
     }
@@ -85,14 +84,14 @@ public final class LocalProvider implements EnvironmentProvider, ImpairmentProbe
     /** Unmounts the disks of all runs on this machine, including those of containers. */
     @Override
     public Optional<String> clean(Optional<String> run, List<String> hosts, Consumer<String> progress) {
-        for (Path mount : FuseMounts.all()) {
+        for (Path mount : NodeDisks.mounts()) {
             // Mount points have the form RUN/disks/NODE. Ignore case, because container names are lowercase.
             int names = mount.getNameCount();
             if (names > 2
                     && run.map(mount.getName(names - 3).toString()::equalsIgnoreCase)
                             .orElse(true)) {
                 progress.accept(
-                        FuseMounts.detach(mount)
+                        NodeDisks.detach(mount)
                                 ? "unmounted " + mount
                                 : mount + " is still mounted; umount -l " + mount);
             }

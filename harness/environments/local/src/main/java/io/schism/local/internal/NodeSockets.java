@@ -2,8 +2,6 @@ package io.schism.local.internal;
 
 import io.schism.local.internal.proxy.LinkProxy.Sockets;
 import io.schism.nemesis.control.Node;
-import io.schism.process.internal.OpenSockets;
-import io.schism.process.internal.SocketQuery;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;

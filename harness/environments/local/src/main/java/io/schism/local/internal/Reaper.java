@@ -1,9 +1,9 @@
 package io.schism.local.internal;
 
 import io.schism.api.environment.EnvironmentException;
-import io.schism.platform.internal.ResourceText;
-import io.schism.process.internal.LineProcess;
-import io.schism.process.internal.Shell;
+import io.schism.process.spi.LineProcess;
+import io.schism.process.spi.Shell;
+import io.schism.results.spi.file.ResourceText;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;

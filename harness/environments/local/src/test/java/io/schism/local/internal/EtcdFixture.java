@@ -5,7 +5,7 @@ import io.schism.api.environment.LaunchSpec;
 import io.schism.api.environment.Launcher;
 import io.schism.api.environment.NodeConfig;
 import io.schism.nemesis.control.Node;
-import io.schism.process.internal.SearchPath;
+import io.schism.process.spi.SearchPath;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.URI;

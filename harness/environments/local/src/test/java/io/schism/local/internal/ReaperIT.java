@@ -3,8 +3,8 @@ package io.schism.local.internal;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.schism.api.Await;
-import io.schism.process.internal.ProcessTable;
-import io.schism.process.internal.Shell;
+import io.schism.process.spi.ProcessTable;
+import io.schism.process.spi.Shell;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;

@@ -2,8 +2,8 @@ package io.schism.ssh.internal;
 
 import io.schism.api.environment.EnvironmentException;
 import io.schism.nemesis.FaultException;
+import io.schism.nemesis.Polling;
 import io.schism.nemesis.control.Node;
-import io.schism.platform.Polling;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Files;

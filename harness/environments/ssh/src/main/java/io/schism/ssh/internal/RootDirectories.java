@@ -1,8 +1,8 @@
 package io.schism.ssh.internal;
 
 import io.schism.api.environment.EnvironmentException;
-import io.schism.linux.internal.image.ImageSpec;
-import io.schism.platform.internal.ScratchFiles;
+import io.schism.api.spi.file.ScratchFiles;
+import io.schism.linux.spi.image.ImageSpec;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Files;

@@ -1,8 +1,8 @@
 package io.schism.ssh.internal;
 
 import io.schism.api.environment.EnvironmentException;
-import io.schism.platform.internal.DirectoryTree;
-import io.schism.platform.internal.ScratchFiles;
+import io.schism.api.spi.file.ScratchFiles;
+import io.schism.results.spi.file.DirectoryTree;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,9 +1,9 @@
 package io.schism.ssh.internal;
 
 import io.schism.api.environment.EnvironmentException;
-import io.schism.linux.internal.machine.Machine;
-import io.schism.linux.internal.machine.MachineShell;
-import io.schism.linux.internal.machine.ProgramSession;
+import io.schism.linux.spi.machine.Machine;
+import io.schism.linux.spi.machine.MachineShell;
+import io.schism.linux.spi.machine.ProgramSession;
 import io.schism.nemesis.FaultException;
 import io.schism.nemesis.control.Node;
 import java.io.OutputStream;

@@ -3,7 +3,7 @@ package io.schism.ssh.internal;
 import io.schism.api.environment.EnvironmentException;
 import io.schism.nemesis.FaultException;
 import io.schism.nemesis.control.Node;
-import io.schism.platform.internal.DaemonThread;
+import io.schism.nemesis.spi.thread.DaemonThread;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

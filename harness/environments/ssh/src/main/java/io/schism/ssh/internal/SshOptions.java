@@ -1,6 +1,6 @@
 package io.schism.ssh.internal;
 
-import io.schism.linux.internal.image.ImageSpec;
+import io.schism.linux.spi.image.ImageSpec;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;

@@ -1,7 +1,7 @@
 package io.schism.ssh.internal;
 
-import io.schism.linux.internal.clock.VdsoProbe;
-import io.schism.linux.internal.machine.ShellProcess;
+import io.schism.linux.spi.clock.VdsoClocks;
+import io.schism.linux.spi.machine.ShellProcess;
 import io.schism.nemesis.FaultException;
 import java.io.IOException;
 import java.util.Optional;
@@ -24,7 +24,7 @@ final class SshProcess extends ShellProcess {
     static Optional<String> clockUnsupportedReason(SshMachine machine) {
         long pid = Long.parseLong(machine.run("sleeper"));
         try {
-            return VdsoProbe.unsupportedReason(new SshProcess(machine, pid));
+            return VdsoClocks.probe(new SshProcess(machine, pid));
         } finally {
             machine.run("signal", "KILL", pid);
         }

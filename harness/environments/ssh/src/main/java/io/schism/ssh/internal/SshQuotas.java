@@ -1,6 +1,6 @@
 package io.schism.ssh.internal;
 
-import io.schism.linux.internal.limits.CpuLimits;
+import io.schism.linux.spi.limits.CpuLimits;
 import io.schism.nemesis.control.Node;
 import java.util.List;
 import java.util.Optional;

@@ -1,10 +1,10 @@
 package io.schism.ssh.internal;
 
 import io.schism.api.environment.EnvironmentException;
-import io.schism.linux.internal.machine.ProgramSession;
+import io.schism.linux.spi.machine.ProgramSession;
 import io.schism.nemesis.FaultException;
-import io.schism.platform.internal.DaemonThread;
-import io.schism.platform.internal.ResourceText;
+import io.schism.nemesis.spi.thread.DaemonThread;
+import io.schism.results.spi.file.ResourceText;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;

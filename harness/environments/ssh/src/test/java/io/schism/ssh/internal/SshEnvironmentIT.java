@@ -9,7 +9,7 @@ import io.schism.api.environment.DoctorCheck;
 import io.schism.api.environment.EnvironmentException;
 import io.schism.api.environment.LaunchSpec;
 import io.schism.linux.Requires;
-import io.schism.linux.internal.clock.VdsoProbe;
+import io.schism.linux.spi.clock.VdsoClocks;
 import io.schism.nemesis.control.ClockControl;
 import io.schism.nemesis.control.Control;
 import io.schism.nemesis.control.CpuControl;
@@ -20,7 +20,7 @@ import io.schism.nemesis.control.Node;
 import io.schism.nemesis.control.ProcessControl;
 import io.schism.nemesis.control.ProcessControl.State;
 import io.schism.nemesis.control.ProcessExit;
-import io.schism.process.internal.SearchPath;
+import io.schism.process.spi.SearchPath;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -155,7 +155,7 @@ final class SshEnvironmentIT {
     void keepsClockSkewAcrossPauseAndRestart() {
         try (SshEnvironment environment = environment("m1")) {
             ClockControl clocks = environment.clocks().orElseThrow();
-            assumeTrue(VdsoProbe.unsupportedReason().isEmpty(), "needs a kernel that lets the vDSO be changed");
+            assumeTrue(VdsoClocks.probe().isEmpty(), "needs a kernel that lets the vDSO be changed");
             assertThat(clocks.unsupportedReason()).isEmpty();
             environment.start((config, all) -> KillableHarnessMain.sleep());
             ProcessControl processes = environment.processes();

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.schism.api.Await;
 import io.schism.api.event.RunEvent.ReplicaObserved;
-import io.schism.api.internal.admin.Readiness;
+import io.schism.api.spi.admin.Readiness;
 import io.schism.api.system.Administration;
 import io.schism.api.system.ClientContext;
 import io.schism.api.system.Database;
@@ -12,7 +12,7 @@ import io.schism.checkers.Budget;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Verdict;
 import io.schism.checkers.history.History;
-import io.schism.checkers.internal.replica.ReplicaConsistency;
+import io.schism.checkers.spi.replica.ReplicaConsistency;
 import io.schism.core.internal.event.EventBus;
 import io.schism.core.internal.plugin.Plugins;
 import io.schism.linux.Requires;

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.schism.docker.internal.image.HarnessImages;
-import io.schism.process.internal.SearchPath;
-import io.schism.process.internal.Subprocess;
+import io.schism.process.spi.SearchPath;
+import io.schism.process.spi.Subprocess;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -1,10 +1,11 @@
 package io.schism.contract.internal;
 
+import io.schism.contract.spi.ContractReport;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** Ends a check with a result other than success. */
-final class CheckEnded extends RuntimeException {
+public final class CheckEnded extends RuntimeException {
     private static final long serialVersionUID = 1;
 
     private final ContractReport.Status status;
@@ -35,7 +36,7 @@ final class CheckEnded extends RuntimeException {
                 : String.valueOf(value);
     }
 
-    ContractReport.Status status() {
+    public ContractReport.Status status() {
         return status;
     }
 }

@@ -1,5 +1,6 @@
 package io.schism.contract.internal;
 
+import io.schism.contract.spi.Contract;
 import io.schism.nemesis.control.Link;
 import io.schism.nemesis.control.LinkImpairment;
 import io.schism.nemesis.control.NetworkControl;
@@ -15,8 +16,8 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /** The checks of a {@link Contract} that stop or isolate nodes. Each heals its fault, whatever its result. */
-record FailureChecks(Probe probe) {
-    void timeouts() {
+public record FailureChecks(Probe probe) {
+    public void timeouts() {
         Node node = probe.writableNode();
         String key = probe.newKey();
         StoreException failure;
@@ -40,7 +41,7 @@ record FailureChecks(Probe probe) {
         }
     }
 
-    void reconnect() {
+    public void reconnect() {
         Node node = probe.writableNode();
         try (Session session = probe.connect(node)) {
             Register register = Register.of(session, probe);
@@ -80,7 +81,7 @@ record FailureChecks(Probe probe) {
         });
     }
 
-    void peerTraffic() {
+    public void peerTraffic() {
         NetworkControl network = probe.contract().environment().network();
         LinkImpairment drop = new LinkImpairment.Drop();
         network.unsupportedReason(drop).ifPresent(reason -> {
@@ -115,7 +116,7 @@ record FailureChecks(Probe probe) {
         probe.awaitReady();
     }
 
-    void restart() {
+    public void restart() {
         List<String> written = new ArrayList<>();
         probe.onWritableNode("a series of writes", (session, key) -> {
             for (int i = 0; i < 20; i++) {

@@ -1,13 +1,14 @@
 package io.schism.contract.internal;
 
 import io.schism.api.environment.EnvironmentException;
-import io.schism.api.internal.admin.Readiness;
+import io.schism.api.spi.admin.Readiness;
 import io.schism.api.system.ClientContext;
 import io.schism.api.system.Lifecycle;
+import io.schism.contract.spi.Contract;
+import io.schism.nemesis.Polling;
 import io.schism.nemesis.control.Node;
 import io.schism.nemesis.schedule.Durations;
-import io.schism.platform.Polling;
-import io.schism.platform.internal.DaemonThread;
+import io.schism.nemesis.spi.thread.DaemonThread;
 import io.schism.workloads.client.Session;
 import io.schism.workloads.client.StoreException;
 import java.time.Duration;
@@ -21,7 +22,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 
 /** Opens sessions and makes bounded, retried calls for the checks of one {@link Contract}. */
-final class Probe {
+public final class Probe {
     /** How much longer than its timeout a call may take, on a busy machine. */
     private static final Duration GRACE = Duration.ofSeconds(3);
 
@@ -32,7 +33,7 @@ final class Probe {
     private final long startedAt = System.nanoTime();
     private final AtomicLong keys = new AtomicLong();
 
-    Probe(Contract contract) {
+    public Probe(Contract contract) {
         this.contract = contract;
     }
 
@@ -49,7 +50,7 @@ final class Probe {
         return prefix + keys.incrementAndGet();
     }
 
-    void awaitReady() {
+    public void awaitReady() {
         var unused = Readiness.await(contract.environment(), contract.database(), contract.readyTimeout());
     }
 
@@ -70,7 +71,7 @@ final class Probe {
     }
 
     /** Fails the check if the client itself has failed, which a retry would hide. */
-    void requireWorkingClient() {
+    public void requireWorkingClient() {
         for (Node node : nodes()) {
             Lifecycle.of(contract.database())
                     .clientFailure(node, Duration.ofNanos(System.nanoTime() - startedAt))

@@ -9,6 +9,7 @@ import io.schism.checkers.replay.StoreRequest.Txn;
 import io.schism.checkers.replay.StoreResponse.GetResult;
 import io.schism.checkers.replay.StoreResponse.TxnResult;
 import io.schism.checkers.replay.StoreResponse.WatchResponse;
+import io.schism.contract.spi.Contract;
 import io.schism.nemesis.control.Node;
 import io.schism.workloads.client.KeyValue;
 import io.schism.workloads.client.KeyValue.Versioned;
@@ -28,8 +29,8 @@ import java.util.Optional;
 import java.util.Set;
 
 /** The checks of a {@link Contract} that inject no fault. */
-record RequestChecks(Probe probe) {
-    void capabilities() {
+public record RequestChecks(Probe probe) {
+    public void capabilities() {
         Set<Class<?>> declared = probe.contract().database().capabilities();
         if (declared.isEmpty()) {
             throw CheckEnded.failed(
@@ -48,7 +49,7 @@ record RequestChecks(Probe probe) {
         }
     }
 
-    void register() {
+    public void register() {
         probe.onWritableNode("a sequence of reads and writes", (session, key) -> {
             Register register = Register.of(session, probe);
             CheckEnded.expect("a read of a missing key", register.read(key), Optional.empty());
@@ -72,7 +73,7 @@ record RequestChecks(Probe probe) {
     }
 
     /** Writes through each node. An accepted write must reach the others, and a rejected one must not. */
-    void nodes() {
+    public void nodes() {
         for (Node node : probe.nodes()) {
             try (Session session = probe.connect(node)) {
                 Register register = Register.of(session, probe);
@@ -132,7 +133,7 @@ record RequestChecks(Probe probe) {
         });
     }
 
-    void revisions() {
+    public void revisions() {
         probe.require(RevisionedStore.class);
         probe.onWritableNode("two puts and a get", (session, key) -> {
             RevisionedStore store = session.require(RevisionedStore.class);
@@ -152,7 +153,7 @@ record RequestChecks(Probe probe) {
         });
     }
 
-    void transactions() {
+    public void transactions() {
         probe.require(Transactions.class);
         probe.onWritableNode("a transaction", (session, key) -> {
             Transactions store = session.require(Transactions.class);
@@ -195,7 +196,7 @@ record RequestChecks(Probe probe) {
         });
     }
 
-    void ranges() {
+    public void ranges() {
         probe.require(RangeStore.class);
         probe.require(KeyValue.class);
         probe.onWritableNode("a range read", (session, key) -> {
@@ -218,7 +219,7 @@ record RequestChecks(Probe probe) {
         });
     }
 
-    void watches() {
+    public void watches() {
         probe.require(WatchableStore.class);
         probe.onWritableNode("a watch", (session, key) -> {
             WatchableStore store = session.require(WatchableStore.class);
@@ -235,7 +236,7 @@ record RequestChecks(Probe probe) {
         });
     }
 
-    void locks() {
+    public void locks() {
         probe.require(Locks.class);
         probe.onWritableNode("locking", (session, key) -> {
             Locks locks = session.require(Locks.class);
@@ -253,7 +254,7 @@ record RequestChecks(Probe probe) {
         });
     }
 
-    void replicas() {
+    public void replicas() {
         probe.require(Replica.class);
         long revision;
         try (Session session = probe.connect(probe.writableNode())) {

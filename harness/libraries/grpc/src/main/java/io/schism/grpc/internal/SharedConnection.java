@@ -16,7 +16,7 @@ import java.util.Optional;
  * A reference-counted connection shared by all clients of one node. With one connection per client, connection handling
  * would use more CPU than the requests. Thread-safe.
  */
-final class SharedConnection {
+public final class SharedConnection {
     /** The current connection to each node, which {@link #acquire} hands out. Guarded by the map's own monitor. */
     private static final Map<Peer, SharedConnection> CURRENT = new HashMap<>();
 
@@ -53,7 +53,7 @@ final class SharedConnection {
     }
 
     /** Acquires the connection to a node. The caller must release it with {@link #release}. */
-    static SharedConnection acquire(InetSocketAddress address, Optional<SslContext> tls) {
+    public static SharedConnection acquire(InetSocketAddress address, Optional<SslContext> tls) {
         synchronized (CURRENT) {
             SharedConnection connection = CURRENT.computeIfAbsent(new Peer(address, tls, 0), SharedConnection::new);
             connection.users++;
@@ -62,7 +62,7 @@ final class SharedConnection {
     }
 
     /** Opens a connection to the same node that is not shared and has a fixed flow-control window. Release it too. */
-    SharedConnection withWindow(int bytes) {
+    public SharedConnection withWindow(int bytes) {
         SharedConnection connection = new SharedConnection(new Peer(peer.address, peer.tls, bytes));
         synchronized (CURRENT) {
             connection.users++;
@@ -70,7 +70,7 @@ final class SharedConnection {
         return connection;
     }
 
-    ManagedChannel channel() {
+    public ManagedChannel channel() {
         return channel;
     }
 
@@ -78,14 +78,14 @@ final class SharedConnection {
      * Stops handing this connection to new users. Called when a call times out, because TCP retransmission backoff can
      * stall an existing connection for seconds after a partition heals.
      */
-    void retire() {
+    public void retire() {
         synchronized (CURRENT) {
             CURRENT.remove(peer, this);
         }
     }
 
     /** Releases the connection, and closes it if this was the last user. */
-    void release() {
+    public void release() {
         synchronized (CURRENT) {
             users--;
             if (users > 0) {

@@ -1,8 +1,8 @@
 /**
- * Starts, signals and inspects local processes. {@link io.schism.process.internal.Shell} starts scripts
- * detached from the terminal, {@link io.schism.process.internal.Signals} sends signals without forking,
- * {@link io.schism.process.internal.ProcessTable} reports process states, and
- * {@link io.schism.process.internal.LineProcess} runs a helper process that exits with the harness.
+ * Starts, signals and inspects local processes. {@link io.schism.process.spi.Shell} starts scripts
+ * detached from the terminal, {@link io.schism.process.spi.Signals} sends signals without forking,
+ * {@link io.schism.process.spi.ProcessTable} reports process states, and
+ * {@link io.schism.process.spi.LineProcess} runs a helper process that exits with the harness.
  */
 @NullMarked
 package io.schism.process.internal;

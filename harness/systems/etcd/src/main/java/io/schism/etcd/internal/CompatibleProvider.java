@@ -8,7 +8,6 @@ import io.schism.api.system.Documented;
 import io.schism.api.system.SystemOptions;
 import io.schism.api.system.TestDefaults;
 import io.schism.workloads.Workload;
-import io.schism.workloads.internal.store.StoreWorkload;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -36,7 +35,7 @@ abstract class CompatibleProvider implements DatabaseProvider, Documented, TestD
     /** Gives {@code store} enough clients for all of its roles, including the watches of single keys. */
     @Override
     public int defaultProcessesPerNode(Workload workload) {
-        return workload instanceof StoreWorkload
+        return workload.name().equals("store")
                 ? 3 * workload.defaultProcessesPerNode() / 2
                 : workload.defaultProcessesPerNode();
     }

@@ -10,7 +10,7 @@ import io.schism.api.system.Database;
 import io.schism.api.system.NodeRequirements;
 import io.schism.api.system.StoreFeatures;
 import io.schism.checkers.Guarantee;
-import io.schism.grpc.internal.PinnedChannel;
+import io.schism.grpc.spi.PinnedChannel;
 import io.schism.workloads.client.Locks;
 import io.schism.workloads.client.Replica;
 import io.schism.workloads.client.RevisionedKeyValue;

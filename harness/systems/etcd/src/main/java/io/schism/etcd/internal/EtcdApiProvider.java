@@ -6,7 +6,7 @@ import io.schism.api.system.Database;
 import io.schism.api.system.Settings;
 import io.schism.api.system.SystemOptions;
 import io.schism.nemesis.schedule.Parameter;
-import io.schism.process.internal.SearchPath;
+import io.schism.process.spi.SearchPath;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;

@@ -19,7 +19,7 @@ import io.grpc.MethodDescriptor;
 import io.grpc.stub.ClientCallStreamObserver;
 import io.schism.checkers.replay.StoreRequest.Put;
 import io.schism.checkers.replay.StoreResponse.LeaseList;
-import io.schism.grpc.internal.PinnedChannel;
+import io.schism.grpc.spi.PinnedChannel;
 import io.schism.workloads.client.Leases;
 import io.schism.workloads.client.StoreException;
 import io.schism.workloads.client.StoreException.Kind;

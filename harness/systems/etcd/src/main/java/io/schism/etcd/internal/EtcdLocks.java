@@ -20,7 +20,7 @@ import io.schism.checkers.replay.StoreResponse;
 import io.schism.checkers.replay.StoreResponse.AcquireResponse;
 import io.schism.checkers.replay.StoreResponse.EmptyResponse;
 import io.schism.checkers.replay.StoreResponse.GetResult;
-import io.schism.grpc.internal.PinnedChannel;
+import io.schism.grpc.spi.PinnedChannel;
 import java.util.List;
 
 /** Translates store requests into RPCs of etcd's Lock and Election services. */

@@ -18,8 +18,7 @@ import io.schism.api.system.timeouts.TimeoutModel;
 import io.schism.api.system.timeouts.Tunable;
 import io.schism.checkers.Evidence;
 import io.schism.nemesis.schedule.Parameter;
-import io.schism.process.internal.Programs;
-import io.schism.process.internal.SearchPath;
+import io.schism.process.spi.SearchPath;
 import io.schism.results.Cause;
 import io.schism.results.NodeEvent;
 import io.schism.results.RunRecord;
@@ -27,8 +26,6 @@ import io.schism.results.logs.LogFormat;
 import io.schism.results.logs.LogLine;
 import io.schism.workloads.SessionWorkload;
 import io.schism.workloads.Workload;
-import io.schism.workloads.internal.application.ApplicationWorkload;
-import io.schism.workloads.internal.store.StoreWorkload;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -215,7 +212,7 @@ public final class EtcdProvider
      */
     @Override
     public int defaultProcessesPerNode(Workload workload) {
-        return workload instanceof StoreWorkload
+        return workload.name().equals("store")
                 ? 6 * workload.defaultProcessesPerNode()
                 : workload.defaultProcessesPerNode();
     }
@@ -227,7 +224,7 @@ public final class EtcdProvider
     @Override
     public Optional<String> defaultWorkload(Map<String, String> settings) {
         if (EtcdSettings.Client.JETCD.toString().equals(settings.get(EtcdSettings.CLIENT.name()))) {
-            return Optional.of(ApplicationWorkload.NAME);
+            return Optional.of("application");
         }
         return "grpc".equals(settings.get(EtcdSettings.PROXY.name())) ? Optional.of("store") : Optional.empty();
     }
@@ -310,7 +307,7 @@ public final class EtcdProvider
 
     /** Packages this binary and the tools in its directory. */
     static Packaging packaging(String program) {
-        Path etcd = program.contains("/") ? Path.of(program) : Programs.require(program, "etcd-server");
+        Path etcd = program.contains("/") ? Path.of(program) : SearchPath.require(program, "etcd-server");
         List<Path> programs = new ArrayList<>(List.of(etcd));
         Stream.of("etcdctl", "etcdutl")
                 .map(etcd::resolveSibling)

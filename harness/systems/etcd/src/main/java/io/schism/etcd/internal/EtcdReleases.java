@@ -1,10 +1,10 @@
 package io.schism.etcd.internal;
 
 import io.schism.api.environment.EnvironmentException;
-import io.schism.platform.internal.DirectoryTree;
-import io.schism.platform.internal.HomeDirectory;
-import io.schism.process.internal.SearchPath;
+import io.schism.api.spi.file.HomeDirectory;
+import io.schism.process.spi.SearchPath;
 import io.schism.results.internal.report.CommandLine;
+import io.schism.results.spi.file.DirectoryTree;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -5,7 +5,7 @@ import io.etcd.jetcd.api.HashKVResponse;
 import io.etcd.jetcd.api.MaintenanceGrpc;
 import io.etcd.jetcd.api.Member;
 import io.etcd.jetcd.api.StatusResponse;
-import io.schism.grpc.internal.PinnedChannel;
+import io.schism.grpc.spi.PinnedChannel;
 import io.schism.workloads.client.Replica;
 import io.schism.workloads.client.StoreException;
 import io.schism.workloads.client.StoreException.Kind;

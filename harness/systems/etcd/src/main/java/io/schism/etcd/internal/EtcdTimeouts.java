@@ -1,9 +1,9 @@
 package io.schism.etcd.internal;
 
-import static io.schism.api.internal.admin.DurationText.JSON_VALUE;
-import static io.schism.api.internal.admin.DurationText.LOGGED;
+import static io.schism.api.spi.admin.DurationText.JSON_VALUE;
+import static io.schism.api.spi.admin.DurationText.LOGGED;
 
-import io.schism.api.internal.admin.DurationText;
+import io.schism.api.spi.admin.DurationText;
 import io.schism.api.system.timeouts.LogEvent;
 import io.schism.api.system.timeouts.TimeoutModel;
 import io.schism.api.system.timeouts.Timeouts;

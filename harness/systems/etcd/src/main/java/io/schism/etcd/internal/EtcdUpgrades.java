@@ -2,8 +2,8 @@ package io.schism.etcd.internal;
 
 import io.etcd.jetcd.api.StatusResponse;
 import io.schism.api.environment.EnvironmentException;
-import io.schism.api.internal.admin.OperatorClient;
-import io.schism.grpc.internal.PinnedChannel;
+import io.schism.api.spi.admin.OperatorClient;
+import io.schism.grpc.spi.PinnedChannel;
 import io.schism.nemesis.FaultException;
 import io.schism.nemesis.control.Node;
 import io.schism.nemesis.control.ProcessControl.State;

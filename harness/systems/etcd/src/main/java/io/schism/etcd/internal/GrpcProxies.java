@@ -1,11 +1,11 @@
 package io.schism.etcd.internal;
 
 import io.schism.api.environment.EnvironmentException;
+import io.schism.api.spi.file.ScratchFiles;
 import io.schism.api.system.ClientContext;
-import io.schism.grpc.internal.PinnedChannel;
+import io.schism.grpc.spi.PinnedChannel;
 import io.schism.nemesis.control.Node;
 import io.schism.nemesis.control.ProcessExit;
-import io.schism.platform.internal.ScratchFiles;
 import io.schism.process.internal.RestartingProcess;
 import io.schism.workloads.client.StoreException;
 import java.io.IOException;

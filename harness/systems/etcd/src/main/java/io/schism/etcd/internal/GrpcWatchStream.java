@@ -9,7 +9,7 @@ import io.etcd.jetcd.api.WatchProgressRequest;
 import io.etcd.jetcd.api.WatchRequest;
 import io.etcd.jetcd.api.WatchResponse;
 import io.grpc.stub.ClientCallStreamObserver;
-import io.schism.grpc.internal.PinnedChannel;
+import io.schism.grpc.spi.PinnedChannel;
 import io.schism.workloads.client.StoreException;
 import io.schism.workloads.client.StoreException.Kind;
 import io.schism.workloads.client.WrongResponseException;

@@ -5,9 +5,7 @@ import static io.schism.etcd.internal.EtcdSymptom.unless;
 import io.schism.api.bugs.Symptom;
 import io.schism.api.bugs.Violation;
 import io.schism.checkers.Evidence;
-import io.schism.checkers.internal.application.Deliveries;
-import io.schism.checkers.internal.application.KeepAlives;
-import io.schism.checkers.internal.application.Ownership;
+import io.schism.workloads.spi.LibraryAnomalies;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
@@ -38,12 +36,14 @@ enum JetcdSymptom implements Symptom {
     public boolean resembles(Violation violation) {
         String anomaly = violation.evidence().anomaly();
         return switch (this) {
-            case LOCK_KEY_DELETED -> anomaly.equals(Ownership.TWO_HOLDERS) || anomaly.equals(Ownership.LOST_LOCK);
+            case LOCK_KEY_DELETED ->
+                anomaly.equals(LibraryAnomalies.TWO_HOLDERS) || anomaly.equals(LibraryAnomalies.LOST_LOCK);
             case KEY_LEFT_BEHIND ->
-                anomaly.equals(Ownership.ORPHANED_LOCK_KEY) || anomaly.equals(Ownership.ORPHANED_CANDIDATE_KEY);
-            case BACKLOG_SKIPPED -> anomaly.equals(Deliveries.MISSED_EVENT);
-            case RESUMED_TOO_EARLY -> anomaly.equals(Deliveries.EARLY_EVENT);
-            case SUCCESSOR_REMOVED -> anomaly.equals(KeepAlives.UNANNOUNCED_EXPIRY);
+                anomaly.equals(LibraryAnomalies.ORPHANED_LOCK_KEY)
+                        || anomaly.equals(LibraryAnomalies.ORPHANED_CANDIDATE_KEY);
+            case BACKLOG_SKIPPED -> anomaly.equals(LibraryAnomalies.MISSED_EVENT);
+            case RESUMED_TOO_EARLY -> anomaly.equals(LibraryAnomalies.EARLY_EVENT);
+            case SUCCESSOR_REMOVED -> anomaly.equals(LibraryAnomalies.UNANNOUNCED_EXPIRY);
         };
     }
 
@@ -56,8 +56,8 @@ enum JetcdSymptom implements Symptom {
         return switch (this) {
             case LOCK_KEY_DELETED ->
                 unless(
-                                evidence.details(Ownership.HolderKey.class)
-                                        .filter(Ownership.HolderKey::keyDeleted)
+                                evidence.details(LibraryAnomalies.HolderKey.class)
+                                        .filter(LibraryAnomalies.HolderKey::keyDeleted)
                                         .isPresent(),
                                 "no holder's key was deleted")
                         .or(() -> unless(calls(violation, "lock"), "jetcd does not retry a campaign"))
@@ -65,14 +65,14 @@ enum JetcdSymptom implements Symptom {
             case KEY_LEFT_BEHIND -> unless(followsFault(violation), "no fault made the call fail");
             case BACKLOG_SKIPPED, RESUMED_TOO_EARLY ->
                 unless(
-                        evidence.details(Deliveries.Resumption.class)
-                                .flatMap(Deliveries.Resumption::resumedAt)
+                        evidence.details(LibraryAnomalies.Resumption.class)
+                                .flatMap(LibraryAnomalies.Resumption::resumedAt)
                                 .equals(Optional.of("created")),
                         "the watch did not resume at the revision of a confirmation");
             case SUCCESSOR_REMOVED ->
                 unless(
-                        evidence.details(KeepAlives.Succession.class)
-                                .filter(KeepAlives.Succession::closedPredecessor)
+                        evidence.details(LibraryAnomalies.Succession.class)
+                                .filter(LibraryAnomalies.Succession::closedPredecessor)
                                 .isPresent(),
                         "the application did not close an earlier keep-alive of the lease");
         };

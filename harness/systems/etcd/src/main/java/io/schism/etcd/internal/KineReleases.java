@@ -2,8 +2,8 @@ package io.schism.etcd.internal;
 
 import io.schism.api.environment.EnvironmentException;
 import io.schism.api.system.ReleaseFetcher;
-import io.schism.process.internal.SearchPath;
-import io.schism.process.internal.Subprocess;
+import io.schism.process.spi.SearchPath;
+import io.schism.process.spi.Subprocess;
 import io.schism.results.internal.report.CommandLine;
 import java.io.IOException;
 import java.net.URI;

@@ -11,7 +11,7 @@ import io.schism.checkers.replay.KeyRange;
 import io.schism.checkers.replay.StoreRequest;
 import io.schism.checkers.replay.StoreResponse;
 import io.schism.checkers.replay.StoreResponse.GetResult;
-import io.schism.grpc.internal.PinnedChannel;
+import io.schism.grpc.spi.PinnedChannel;
 import io.schism.workloads.client.RevisionedStore.StreamingStore;
 import io.schism.workloads.client.StoreException;
 import io.schism.workloads.client.StoreException.Kind;

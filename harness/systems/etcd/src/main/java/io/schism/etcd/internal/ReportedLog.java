@@ -1,7 +1,6 @@
 package io.schism.etcd.internal;
 
 import io.schism.checkers.history.Operation;
-import io.schism.checkers.internal.json.Fields;
 import io.schism.checkers.replay.Entry;
 import io.schism.checkers.replay.StoreRequest;
 import io.schism.checkers.replay.StoreRequest.Delete;
@@ -9,6 +8,7 @@ import io.schism.checkers.replay.StoreRequest.Put;
 import io.schism.checkers.replay.StoreRequest.Revoke;
 import io.schism.checkers.replay.StoreRequest.Txn;
 import io.schism.checkers.replay.StoreResponse.WatchResponse;
+import io.schism.checkers.spi.json.Fields;
 import io.schism.etcd.internal.EtcdReport.WatchStream;
 import java.util.ArrayList;
 import java.util.HashMap;

@@ -1,7 +1,6 @@
 package io.schism.etcd.internal;
 
 import io.schism.checkers.history.Operation;
-import io.schism.checkers.internal.json.Fields;
 import io.schism.checkers.replay.Column;
 import io.schism.checkers.replay.Comparison;
 import io.schism.checkers.replay.Comparison.Operator;
@@ -22,6 +21,7 @@ import io.schism.checkers.replay.StoreResponse.GetResult;
 import io.schism.checkers.replay.StoreResponse.LeaseResponse;
 import io.schism.checkers.replay.StoreResponse.PutResult;
 import io.schism.checkers.replay.StoreResponse.TxnResult;
+import io.schism.checkers.spi.json.Fields;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

@@ -3,11 +3,11 @@ package io.schism.etcd.internal;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
-import io.schism.api.internal.admin.PinnedSessionFactory;
 import io.schism.api.system.Administration;
+import io.schism.api.system.ClientContext;
 import io.schism.api.system.Database;
 import io.schism.api.system.Lifecycle;
-import io.schism.grpc.internal.PinnedChannel;
+import io.schism.grpc.spi.PinnedChannel;
 import io.schism.local.SharedCluster;
 import io.schism.local.internal.LocalEnvironment;
 import io.schism.local.internal.LocalLayout;
@@ -41,7 +41,7 @@ class EtcdAuthIT {
         Lifecycle.of(etcd).warmUp(cluster);
 
         try (Session session =
-                PinnedSessionFactory.of(etcd, cluster, "register", CALL_TIMEOUT).open(1)) {
+                ClientContext.sessions(etcd, cluster, "register", CALL_TIMEOUT).open(1)) {
             KeyValue keys = session.capability(KeyValue.class).orElseThrow();
             keys.put("key", "value");
             assertThat(keys.get("key")).map(KeyValue.Versioned::value).contains("value");

@@ -10,12 +10,12 @@ import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslContextBuilder;
 import io.netty.handler.ssl.SslProvider;
 import io.schism.api.Await;
-import io.schism.api.internal.admin.PinnedSessionFactory;
 import io.schism.api.system.Administration;
+import io.schism.api.system.ClientContext;
 import io.schism.api.system.Database;
 import io.schism.api.system.Leadership;
 import io.schism.api.system.Membership;
-import io.schism.grpc.internal.PinnedChannel;
+import io.schism.grpc.spi.PinnedChannel;
 import io.schism.local.SharedCluster;
 import io.schism.local.internal.LocalEnvironment;
 import io.schism.local.internal.LocalLayout;
@@ -72,7 +72,7 @@ class EtcdTlsIT {
     @Test
     void servesClientWithCertificate() {
         try (Session session =
-                PinnedSessionFactory.of(etcd, cluster, "register", CALL_TIMEOUT).open(0)) {
+                ClientContext.sessions(etcd, cluster, "register", CALL_TIMEOUT).open(0)) {
             KeyValue keys = session.capability(KeyValue.class).orElseThrow();
 
             keys.put("key", "value");

@@ -3,8 +3,7 @@ package io.schism.etcd.internal;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assumptions.assumeThat;
 
-import io.schism.api.internal.admin.PinnedSessionFactory;
-import io.schism.api.internal.admin.Readiness;
+import io.schism.api.spi.admin.Readiness;
 import io.schism.api.system.ClientContext;
 import io.schism.api.system.Database;
 import io.schism.api.system.Upgrades;
@@ -91,7 +90,7 @@ class EtcdUpgradeIT {
     }
 
     private static void put(Database system, LocalEnvironment environment, String key, String value) {
-        try (Session session = PinnedSessionFactory.of(system, environment, "register", CALL_TIMEOUT)
+        try (Session session = ClientContext.sessions(system, environment, "register", CALL_TIMEOUT)
                 .open(0)) {
             session.capability(KeyValue.class).orElseThrow().put(key, value);
         }

@@ -10,7 +10,7 @@ import io.etcd.jetcd.api.WatchResponse;
 import io.grpc.Server;
 import io.grpc.netty.NettyServerBuilder;
 import io.grpc.stub.StreamObserver;
-import io.schism.grpc.internal.PinnedChannel;
+import io.schism.grpc.spi.PinnedChannel;
 import io.schism.workloads.client.StoreException;
 import io.schism.workloads.client.WrongResponseException;
 import java.io.IOException;

@@ -2,7 +2,7 @@ package io.schism.etcd.internal;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.schism.api.internal.admin.PinnedSessionFactory;
+import io.schism.api.system.ClientContext;
 import io.schism.checkers.replay.KeyRange;
 import io.schism.checkers.replay.StoreResponse.GetResult;
 import io.schism.local.SharedCluster;
@@ -41,7 +41,7 @@ class RangeStreamIT {
         @Test
         void matchesUnaryRange() {
             cluster.awaitReady();
-            try (Session session = PinnedSessionFactory.of(
+            try (Session session = ClientContext.sessions(
                             cluster.system(), cluster.environment(), "register", Duration.ofSeconds(20))
                     .open(0)) {
                 KeyValue store = session.require(KeyValue.class);

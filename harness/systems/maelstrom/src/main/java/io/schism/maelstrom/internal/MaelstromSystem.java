@@ -26,7 +26,7 @@ import io.schism.nemesis.FaultException;
 import io.schism.nemesis.control.NetworkControl;
 import io.schism.nemesis.control.Node;
 import io.schism.nemesis.family.Controls;
-import io.schism.platform.internal.DirectoryTree;
+import io.schism.results.spi.file.DirectoryTree;
 import io.schism.workloads.client.Session;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -7,7 +7,7 @@ import io.schism.checkers.Evidence;
 import io.schism.checkers.Verdict;
 import io.schism.checkers.history.History;
 import io.schism.checkers.history.Operation;
-import io.schism.checkers.internal.Formats;
+import io.schism.checkers.spi.Formats;
 import io.schism.maelstrom.internal.bus.ProtocolViolations.Severity;
 import io.schism.maelstrom.internal.bus.ProtocolViolations.Violation;
 import java.util.List;

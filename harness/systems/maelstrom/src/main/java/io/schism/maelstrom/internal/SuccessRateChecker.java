@@ -11,7 +11,7 @@ import io.schism.checkers.history.FaultPeriod;
 import io.schism.checkers.history.FaultTimeline;
 import io.schism.checkers.history.History;
 import io.schism.checkers.history.Operation;
-import io.schism.checkers.internal.Formats;
+import io.schism.checkers.spi.Formats;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;

@@ -1,9 +1,9 @@
 package io.schism.ratis.internal;
 
 import io.schism.api.system.ClientContext;
-import io.schism.grpc.internal.PinnedChannel;
+import io.schism.grpc.spi.PinnedChannel;
 import io.schism.nemesis.control.Node;
-import io.schism.platform.internal.DaemonThread;
+import io.schism.nemesis.spi.thread.DaemonThread;
 import io.schism.ratis.internal.node.RatisConfiguration;
 import io.schism.statemachine.PipelinedTransport;
 import io.schism.statemachine.Route;

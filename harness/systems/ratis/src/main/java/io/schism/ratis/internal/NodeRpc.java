@@ -3,7 +3,7 @@ package io.schism.ratis.internal;
 import io.grpc.MethodDescriptor;
 import io.schism.checkers.replay.StoreRequest;
 import io.schism.checkers.replay.StoreResponse;
-import io.schism.grpc.internal.PinnedChannel;
+import io.schism.grpc.spi.PinnedChannel;
 import io.schism.ratis.internal.store.NodeReport;
 import io.schism.ratis.internal.store.Reply;
 import io.schism.ratis.internal.store.Request;

@@ -1,7 +1,7 @@
 package io.schism.ratis.internal;
 
-import io.schism.api.internal.admin.OperatorClient;
-import io.schism.grpc.internal.PinnedChannel;
+import io.schism.api.spi.admin.OperatorClient;
+import io.schism.grpc.spi.PinnedChannel;
 import io.schism.nemesis.FaultException;
 import io.schism.nemesis.control.AdminControl;
 import io.schism.nemesis.control.Node;

@@ -1,9 +1,9 @@
 package io.schism.ratis.internal;
 
 import io.schism.api.environment.NodeConfig;
-import io.schism.api.internal.admin.CatchUpMembership;
-import io.schism.api.internal.admin.CatchUpMembership.Change;
-import io.schism.grpc.internal.PinnedChannel;
+import io.schism.api.spi.admin.CatchUpMembership;
+import io.schism.api.spi.admin.CatchUpMembership.Change;
+import io.schism.grpc.spi.PinnedChannel;
 import io.schism.nemesis.control.Node;
 import io.schism.ratis.internal.store.Request;
 import java.time.Duration;

@@ -16,7 +16,6 @@ import io.schism.results.NodeEvent;
 import io.schism.results.logs.LogFormat;
 import io.schism.results.logs.LogLine;
 import io.schism.workloads.Workload;
-import io.schism.workloads.internal.pipeline.PipelineWorkload;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -143,7 +142,7 @@ public final class RatisProvider
 
     @Override
     public Optional<String> defaultWorkload(Map<String, String> settings) {
-        return usesLibrary(settings) ? Optional.of(PipelineWorkload.NAME) : Optional.empty();
+        return usesLibrary(settings) ? Optional.of("pipeline") : Optional.empty();
     }
 
     /** Uses three nodes to test the client, because they restart sooner than five. */

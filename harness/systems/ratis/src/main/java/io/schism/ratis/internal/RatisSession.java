@@ -1,7 +1,7 @@
 package io.schism.ratis.internal;
 
 import io.schism.api.system.ClientContext;
-import io.schism.grpc.internal.PinnedChannel;
+import io.schism.grpc.spi.PinnedChannel;
 import io.schism.ratis.internal.store.NodeReport;
 import io.schism.statemachine.Route;
 import io.schism.statemachine.StateMachineClient;

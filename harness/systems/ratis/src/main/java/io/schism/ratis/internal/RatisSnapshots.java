@@ -1,9 +1,9 @@
 package io.schism.ratis.internal;
 
 import io.schism.api.environment.Provisioning;
-import io.schism.api.internal.admin.OperatorClient;
-import io.schism.api.internal.admin.SnapshotFile;
-import io.schism.grpc.internal.PinnedChannel;
+import io.schism.api.spi.admin.OperatorClient;
+import io.schism.api.spi.admin.SnapshotFile;
+import io.schism.grpc.spi.PinnedChannel;
 import io.schism.nemesis.FaultException;
 import io.schism.nemesis.control.Node;
 import io.schism.nemesis.control.SnapshotControl;

@@ -1,8 +1,8 @@
 package io.schism.ratis.internal;
 
-import static io.schism.api.internal.admin.DurationText.LOGGED;
+import static io.schism.api.spi.admin.DurationText.LOGGED;
 
-import io.schism.api.internal.admin.DurationText;
+import io.schism.api.spi.admin.DurationText;
 import io.schism.api.system.timeouts.LogEvent;
 import io.schism.api.system.timeouts.TimeoutModel;
 import io.schism.api.system.timeouts.Timeouts;

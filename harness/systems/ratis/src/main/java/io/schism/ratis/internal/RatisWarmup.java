@@ -1,8 +1,8 @@
 package io.schism.ratis.internal;
 
 import io.schism.api.system.Warmup;
-import io.schism.grpc.internal.PinnedChannel;
-import io.schism.platform.internal.DaemonThread;
+import io.schism.grpc.spi.PinnedChannel;
+import io.schism.nemesis.spi.thread.DaemonThread;
 import io.schism.ratis.internal.node.NodeOptions;
 import io.schism.ratis.internal.node.RatisNode;
 import io.schism.workloads.client.KeyValue;

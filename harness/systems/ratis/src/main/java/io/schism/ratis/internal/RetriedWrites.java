@@ -3,18 +3,18 @@ package io.schism.ratis.internal;
 import io.schism.api.bugs.Symptom;
 import io.schism.api.bugs.Violation;
 import io.schism.checkers.history.FaultPeriod.Family;
-import io.schism.checkers.internal.pipeline.PipelineOrder;
-import io.schism.checkers.internal.pipeline.PipelineOrder.InFlight;
 import io.schism.results.NodeEvent;
 import io.schism.results.RoleChange;
 import io.schism.results.RunRecord;
+import io.schism.workloads.spi.LibraryAnomalies;
+import io.schism.workloads.spi.LibraryAnomalies.InFlight;
 
 /** The ways in which the retries of {@code RaftClient} are known to go wrong at a leader that is elected meanwhile. */
 enum RetriedWrites implements Symptom {
     /** The new leader restarted or installed a snapshot after the first attempt, so its retry cache may lack it. */
-    APPLIED_TWICE(PipelineOrder.DUPLICATE),
+    APPLIED_TWICE(LibraryAnomalies.DUPLICATE_WRITE),
     /** Any new leader rejects writes until it is ready. */
-    REORDERED(PipelineOrder.REORDERED);
+    REORDERED(LibraryAnomalies.REORDERED_WRITES);
 
     private final String anomaly;
 

@@ -8,7 +8,7 @@ import io.schism.api.system.Database;
 import io.schism.checkers.replay.StoreRequest.Append;
 import io.schism.checkers.replay.StoreRequest.Put;
 import io.schism.checkers.replay.StoreRequest.Txn;
-import io.schism.grpc.internal.PinnedChannel;
+import io.schism.grpc.spi.PinnedChannel;
 import io.schism.local.SystemContract;
 import io.schism.nemesis.control.Node;
 import io.schism.workloads.client.KeyValue;

@@ -1,8 +1,9 @@
 package io.schism.tune.internal;
 
 import io.schism.api.environment.EnvironmentException;
-import io.schism.api.internal.admin.ImpairmentProbe;
-import io.schism.api.internal.admin.LatencyProbe;
+import io.schism.api.spi.admin.ImpairmentProbe;
+import io.schism.api.spi.admin.LatencyProbe;
+import io.schism.api.spi.file.ScratchFiles;
 import io.schism.api.system.Binaries;
 import io.schism.api.system.Database;
 import io.schism.api.system.DatabaseProvider;
@@ -10,11 +11,10 @@ import io.schism.api.system.SystemOptions;
 import io.schism.api.system.timeouts.TimeoutModel;
 import io.schism.api.system.timeouts.Timeouts;
 import io.schism.api.system.timeouts.Tunable;
-import io.schism.checkers.internal.raft.ProtocolMode;
+import io.schism.checkers.spi.raft.ProtocolMode;
 import io.schism.core.internal.plugin.Plugins;
 import io.schism.core.internal.run.RunOptions;
-import io.schism.platform.internal.DirectoryTree;
-import io.schism.platform.internal.ScratchFiles;
+import io.schism.results.spi.file.DirectoryTree;
 import io.schism.simulation.ClusterModel;
 import io.schism.simulation.Delay;
 import io.schism.simulation.FailoverStatistics.Way;

@@ -2,7 +2,7 @@ package io.schism.tune.internal;
 
 import io.schism.api.system.timeouts.TimeoutModel;
 import io.schism.api.system.timeouts.Timeouts;
-import io.schism.checkers.internal.Formats;
+import io.schism.checkers.spi.Formats;
 import io.schism.tune.internal.Check.Result;
 import io.schism.tune.internal.KeepAliveClients.Disruption;
 import io.schism.tune.internal.KeepAliveClients.Expirations;

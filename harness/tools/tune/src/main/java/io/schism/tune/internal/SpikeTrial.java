@@ -2,7 +2,7 @@ package io.schism.tune.internal;
 
 import io.schism.api.environment.EnvironmentException;
 import io.schism.api.system.timeouts.Timeouts;
-import io.schism.checkers.internal.Formats;
+import io.schism.checkers.spi.Formats;
 import io.schism.nemesis.control.Node;
 import io.schism.simulation.StallForecast;
 import io.schism.tune.internal.Measurement.Consistency;

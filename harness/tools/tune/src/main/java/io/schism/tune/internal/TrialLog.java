@@ -1,7 +1,7 @@
 package io.schism.tune.internal;
 
 import io.schism.api.system.timeouts.Timeouts;
-import io.schism.nemesis.internal.Uninterrupted;
+import io.schism.nemesis.spi.thread.Uninterrupted;
 import io.schism.results.RoleChange;
 import io.schism.results.RoleChange.Role;
 import io.schism.results.internal.store.JsonLines;

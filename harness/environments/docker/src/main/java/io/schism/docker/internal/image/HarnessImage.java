@@ -1,10 +1,9 @@
 package io.schism.docker.internal.image;
 
-import io.schism.linux.internal.image.ImageSpec;
-import io.schism.linux.internal.image.RootFilesystem;
-import io.schism.process.internal.JvmOptions;
-import io.schism.process.internal.Programs;
-import io.schism.process.internal.SearchPath;
+import io.schism.linux.spi.image.ImageSpec;
+import io.schism.linux.spi.image.RootFilesystem;
+import io.schism.process.spi.JvmOptions;
+import io.schism.process.spi.SearchPath;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -49,9 +48,9 @@ final class HarnessImage {
      */
     static ImageSpec spec(Class<?> main, Map<String, Path> systems, Map<String, String> variables) {
         Map<String, Path> programs = new TreeMap<>(systems);
-        programs.put("/bin/sh", Programs.require("bash", "bash"));
+        programs.put("/bin/sh", SearchPath.require("bash", "bash"));
         for (String tool : TOOLS) {
-            programs.put("/usr/bin/" + tool, Programs.require(tool, "coreutils util-linux procps"));
+            programs.put("/usr/bin/" + tool, SearchPath.require(tool, "coreutils util-linux procps"));
         }
         for (String tool : OPTIONAL_TOOLS) {
             SearchPath.find(tool).ifPresent(program -> programs.put("/usr/bin/" + tool, program));

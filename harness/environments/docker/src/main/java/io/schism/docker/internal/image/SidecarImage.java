@@ -2,12 +2,11 @@ package io.schism.docker.internal.image;
 
 import io.schism.api.environment.EnvironmentException;
 import io.schism.docker.internal.tunnel.Tunnel;
-import io.schism.linux.internal.image.ImageSpec;
-import io.schism.linux.internal.image.RootFilesystem;
-import io.schism.linux.internal.shaper.Shaper;
-import io.schism.process.internal.JvmOptions;
-import io.schism.process.internal.Programs;
-import io.schism.process.internal.SearchPath;
+import io.schism.linux.spi.image.ImageSpec;
+import io.schism.linux.spi.image.RootFilesystem;
+import io.schism.linux.spi.network.ContainerNetwork;
+import io.schism.process.spi.JvmOptions;
+import io.schism.process.spi.SearchPath;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -27,7 +26,7 @@ import java.util.stream.Stream;
 import java.util.zip.ZipEntry;
 
 /**
- * Defines the helper image: a shell, network tools, a Java runtime, the {@link Shaper} and the {@link Tunnel}. These two
+ * Defines the helper image: a shell, network tools, a Java runtime, the shaper and the {@link Tunnel}. These two
  * are the only Schism code in it, so other code changes do not trigger a rebuild.
  */
 final class SidecarImage {
@@ -38,10 +37,10 @@ final class SidecarImage {
     private static final Pattern LIBRARY = Pattern.compile("(jnr-ffi|jffi|asm|jnr-a64asm|jnr-x86asm)-\\w.*\\.jar");
     private static final Pattern EXTENSION = Pattern.compile("libxt_(NFQUEUE|mark|standard)\\.so");
 
-    /** The command that runs the {@link Shaper}. Its JVM heap is sized for traffic of ten packets per millisecond. */
+    /** The command that runs the shaper. Its JVM heap is sized for traffic of ten packets per millisecond. */
     static final String SHAPER = "java -Xmx48m -Xss256k -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -XX:-UsePerfData "
             + JvmOptions.ALLOW_NATIVE_ACCESS + " " + JvmOptions.ALLOW_UNSAFE + " -cp " + CLASSES
-            + ":" + JARS + "/* " + Shaper.class.getName();
+            + ":" + JARS + "/* " + ContainerNetwork.shaper().getName();
 
     /** The command that runs the far end of the {@link Tunnel}. The JVM itself must not write to standard output. */
     static final String TUNNEL =
@@ -97,22 +96,22 @@ final class SidecarImage {
 
     private static RootFilesystem localPrograms() {
         List<Path> programs = new ArrayList<>(List.of(
-                Programs.require("bash", "bash"),
-                Programs.require("sleep", "coreutils"),
-                Programs.require("cat", "coreutils"),
-                Programs.require("timeout", "coreutils"),
-                Programs.require("dd", "coreutils"),
-                Programs.require("base64", "coreutils"),
-                Programs.require("du", "coreutils"),
-                Programs.require("mv", "coreutils"),
-                Programs.require("rm", "coreutils"),
-                Programs.require("cp", "coreutils"),
-                Programs.require("mkdir", "coreutils"),
-                Programs.require("rmdir", "coreutils"),
-                Programs.require("nft", "nftables"),
-                Programs.require("ip", "iproute2"),
-                Programs.require("tc", "iproute2"),
-                Programs.require("ss", "iproute2")));
+                SearchPath.require("bash", "bash"),
+                SearchPath.require("sleep", "coreutils"),
+                SearchPath.require("cat", "coreutils"),
+                SearchPath.require("timeout", "coreutils"),
+                SearchPath.require("dd", "coreutils"),
+                SearchPath.require("base64", "coreutils"),
+                SearchPath.require("du", "coreutils"),
+                SearchPath.require("mv", "coreutils"),
+                SearchPath.require("rm", "coreutils"),
+                SearchPath.require("cp", "coreutils"),
+                SearchPath.require("mkdir", "coreutils"),
+                SearchPath.require("rmdir", "coreutils"),
+                SearchPath.require("nft", "nftables"),
+                SearchPath.require("ip", "iproute2"),
+                SearchPath.require("tc", "iproute2"),
+                SearchPath.require("ss", "iproute2")));
         // Fallback for kernels whose nftables cannot queue packets; the sidecar probes for that at run time.
         SearchPath.findAnywhere("iptables-legacy").ifPresent(programs::add);
         SearchPath.findAnywhere("iptables-legacy-restore").ifPresent(programs::add);
@@ -150,7 +149,7 @@ final class SidecarImage {
             for (Path jar : libraries) {
                 files.put(JARS + "/" + jar.getFileName(), Files.readAllBytes(jar));
             }
-            for (Class<?> program : List.of(Shaper.class, Tunnel.class)) {
+            for (Class<?> program : List.of(ContainerNetwork.shaper(), Tunnel.class)) {
                 String directory = program.getPackageName().replace('.', '/') + "/";
                 Path origin = Path.of(program.getProtectionDomain()
                         .getCodeSource()

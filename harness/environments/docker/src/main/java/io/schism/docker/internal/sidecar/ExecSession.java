@@ -3,7 +3,7 @@ package io.schism.docker.internal.sidecar;
 import com.github.dockerjava.api.DockerClient;
 import com.github.dockerjava.api.async.ResultCallback;
 import com.github.dockerjava.api.model.Frame;
-import io.schism.linux.internal.machine.ProgramSession;
+import io.schism.linux.spi.machine.ProgramSession;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 

@@ -1,9 +1,9 @@
 package io.schism.docker.internal.sidecar;
 
 import com.github.dockerjava.api.DockerClient;
-import io.schism.linux.internal.machine.Machine;
-import io.schism.linux.internal.machine.MachineShell;
-import io.schism.linux.internal.machine.ProgramSession;
+import io.schism.linux.spi.machine.Machine;
+import io.schism.linux.spi.machine.MachineShell;
+import io.schism.linux.spi.machine.ProgramSession;
 import io.schism.nemesis.control.Node;
 import java.util.List;
 

@@ -1,6 +1,8 @@
 package io.schism.linux.internal.clock;
 
-import io.schism.linux.internal.clock.TargetProcess.AddressRange;
+import io.schism.linux.spi.clock.LocalProcess;
+import io.schism.linux.spi.clock.TargetProcess;
+import io.schism.linux.spi.clock.TargetProcess.AddressRange;
 import io.schism.nemesis.control.ClockControl.Skew;
 import java.io.IOException;
 import java.time.Duration;
@@ -20,7 +22,7 @@ import java.util.Optional;
  * <p>The location of the jump and the order of the steps follow Chaos Mesh's TimeChaos. Schism adds the drift, and
  * places the stub in the padding, which needs neither ptrace nor a new memory mapping.
  */
-final class SkewedProcess {
+public final class SkewedProcess {
     private static final int MAX_ATTEMPTS = 50;
 
     private final TargetProcess process;
@@ -60,7 +62,7 @@ final class SkewedProcess {
      *
      * @throws IOException if the vDSO is unreadable, has an unsupported format, or has no room for the stub
      */
-    static SkewedProcess of(TargetProcess process) throws IOException {
+    public static SkewedProcess of(TargetProcess process) throws IOException {
         AddressRange range = process.vdso();
         byte[] mapped = process.read(range.start(), Math.toIntExact(range.end() - range.start()));
         try {
@@ -90,12 +92,12 @@ final class SkewedProcess {
     }
 
     /** Returns whether the process still runs the same program. After an exec, the vDSO has a different address. */
-    boolean current() throws IOException {
+    public boolean current() throws IOException {
         return process.vdso().equals(range);
     }
 
     /** Skews both clocks from now on, replacing any previous skew. */
-    void skew(Skew wall, Skew monotonic) throws IOException {
+    public void skew(Skew wall, Skew monotonic) throws IOException {
         whileOutsideTheVdso(() -> {
             byte[] code = stub.code();
             byte[] parameters = ClockParameters.of(wall, wallNow(), monotonic, monotonicNow())
@@ -109,18 +111,18 @@ final class SkewedProcess {
     }
 
     /** Restores the true time. */
-    void restore() throws IOException {
+    public void restore() throws IOException {
         whileOutsideTheVdso(() -> process.write(range.start(), Arrays.copyOf(original, stubOffset)));
     }
 
     /** Returns the wall clock offset, as read back from the memory of the process. */
-    Duration offset() throws IOException {
+    public Duration offset() throws IOException {
         Optional<ClockParameters> parameters = readParameters();
         return parameters.isEmpty() ? Duration.ZERO : parameters.get().wall().offsetAt(wallNow());
     }
 
     /** Returns the monotonic clock offset, as read back from the memory of the process. */
-    Duration monotonicOffset() throws IOException {
+    public Duration monotonicOffset() throws IOException {
         Optional<ClockParameters> parameters = readParameters();
         return parameters.isEmpty()
                 ? Duration.ZERO

@@ -1,6 +1,6 @@
 package io.schism.linux.internal.clock;
 
-import io.schism.platform.internal.ResourceText;
+import io.schism.results.spi.file.ResourceText;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.HexFormat;

@@ -1,7 +1,9 @@
 package io.schism.linux.internal.clock;
 
+import io.schism.linux.spi.clock.LocalProcess;
+import io.schism.linux.spi.clock.TargetProcess;
+import io.schism.nemesis.Polling;
 import io.schism.nemesis.control.ClockControl.Skew;
-import io.schism.platform.Polling;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Locale;

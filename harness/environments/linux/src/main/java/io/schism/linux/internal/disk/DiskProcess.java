@@ -6,8 +6,8 @@ import io.schism.nemesis.control.DiskControl.FileListener;
 import io.schism.nemesis.control.DiskControl.Interest;
 import io.schism.nemesis.control.DiskControl.Subscription;
 import io.schism.nemesis.control.Node;
-import io.schism.process.internal.JvmOptions;
-import io.schism.process.internal.LineProcess;
+import io.schism.process.spi.JvmOptions;
+import io.schism.process.spi.LineProcess;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -21,7 +21,7 @@ import java.util.Optional;
  * The helper process that mounts and serves the disks of one run. It unmounts them and exits when the harness exits,
  * even after {@code kill -9}. Thread-safe; commands run one at a time.
  */
-final class DiskProcess implements AutoCloseable {
+public final class DiskProcess implements AutoCloseable {
     private static final Duration EXIT_TIMEOUT = Duration.ofSeconds(10);
     /** Ignores terminal signals, so that Ctrl-C does not unmount the disks before the nodes have stopped. */
     private static final String SCRIPT = "trap '' INT HUP TERM QUIT TSTP; exec \"$@\"";
@@ -39,7 +39,7 @@ final class DiskProcess implements AutoCloseable {
      * @param log the file that receives libfuse's output
      * @throws FaultException if the disks cannot be mounted; nothing is left behind
      */
-    DiskProcess(boolean allowOther, List<String> disks, Path log) throws IOException {
+    public DiskProcess(boolean allowOther, List<String> disks, Path log) throws IOException {
         feed = new FeedReceiver();
         List<String> command = new ArrayList<>(List.of(
                 "sh",
@@ -84,7 +84,7 @@ final class DiskProcess implements AutoCloseable {
      * @return the command's result, such as an impairment ID
      * @throws FaultException if the command failed
      */
-    synchronized String execute(String line) {
+    public synchronized String execute(String line) {
         try {
             process.send(line);
         } catch (IOException e) {
@@ -94,7 +94,7 @@ final class DiskProcess implements AutoCloseable {
     }
 
     /** See {@link io.schism.nemesis.control.DiskControl#listen}. */
-    Subscription listen(Node node, Interest interest, FileListener listener) {
+    public Subscription listen(Node node, Interest interest, FileListener listener) {
         Runnable remove = feed.add(node, interest, listener);
         selectReported(node);
         return () -> {
@@ -111,7 +111,7 @@ final class DiskProcess implements AutoCloseable {
         }
     }
 
-    Optional<InternalFailure> feedFailure() {
+    public Optional<InternalFailure> feedFailure() {
         return feed.failure();
     }
 

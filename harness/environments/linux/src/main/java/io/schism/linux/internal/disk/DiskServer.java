@@ -3,7 +3,7 @@ package io.schism.linux.internal.disk;
 import io.schism.nemesis.control.DiskControl.Loss;
 import io.schism.nemesis.control.DiskImpairment;
 import io.schism.nemesis.control.Node;
-import io.schism.platform.internal.DaemonThread;
+import io.schism.nemesis.spi.thread.DaemonThread;
 import java.io.BufferedReader;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
@@ -219,7 +219,7 @@ public final class DiskServer {
      * Encodes an impairment for the {@code impair} command: its kind, then its delay in milliseconds, its writes per
      * second, or 0.
      */
-    static String encode(DiskImpairment impairment) {
+    public static String encode(DiskImpairment impairment) {
         long number = 0;
         if (impairment instanceof DiskImpairment.SlowSync slow) {
             number = slow.delay().toMillis();
@@ -241,7 +241,7 @@ public final class DiskServer {
         return words.toString();
     }
 
-    static Loss decodeLoss(String response) {
+    public static Loss decodeLoss(String response) {
         Map<String, Long> files = new LinkedHashMap<>();
         List<String> undone = new ArrayList<>();
         for (String word : response.split(" ", -1)) {

@@ -6,7 +6,7 @@ import io.schism.nemesis.control.DiskControl.FileListener.Decision;
 import io.schism.nemesis.control.DiskControl.FileOperation;
 import io.schism.nemesis.control.DiskControl.Interest;
 import io.schism.nemesis.control.Node;
-import io.schism.platform.internal.DaemonThread;
+import io.schism.nemesis.spi.thread.DaemonThread;
 import java.io.BufferedInputStream;
 import java.io.DataInputStream;
 import java.io.IOException;

@@ -1,6 +1,6 @@
 package io.schism.linux.internal.disk;
 
-import io.schism.process.internal.Subprocess;
+import io.schism.process.spi.Subprocess;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -70,7 +70,7 @@ public final class FuseMounts {
      * Returns whether {@code allow_other} is permitted: always for root, otherwise only if {@code /etc/fuse.conf}
      * enables it.
      */
-    static boolean allowOtherPermitted() {
+    public static boolean allowOtherPermitted() {
         if (isRoot()) {
             return true;
         }

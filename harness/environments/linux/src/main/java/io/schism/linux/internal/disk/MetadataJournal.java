@@ -2,7 +2,7 @@ package io.schism.linux.internal.disk;
 
 import static java.nio.file.LinkOption.NOFOLLOW_LINKS;
 
-import io.schism.platform.internal.DirectoryTree;
+import io.schism.results.spi.file.DirectoryTree;
 import java.io.IOException;
 import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;

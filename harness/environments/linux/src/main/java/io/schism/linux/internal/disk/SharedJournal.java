@@ -1,6 +1,6 @@
 package io.schism.linux.internal.disk;
 
-import io.schism.api.internal.tap.Tappable;
+import io.schism.api.spi.tap.Tappable;
 import io.schism.nemesis.control.DiskControl.FileOperation;
 import java.io.ByteArrayInputStream;
 import java.io.DataInputStream;
@@ -20,7 +20,7 @@ import java.nio.file.StandardOpenOption;
  * FeedReceiver}, an append makes no system call and never waits. If the ring is full, the journal ends. Thread-safe,
  * with one reader.
  */
-final class SharedJournal implements Tappable.Journal {
+public final class SharedJournal implements Tappable.Journal {
     private static final VarHandle COUNTER =
             MethodHandles.byteBufferViewVarHandle(long[].class, ByteOrder.nativeOrder());
     private static final int WRITTEN = 0;
@@ -41,7 +41,7 @@ final class SharedJournal implements Tappable.Journal {
     }
 
     /** Creates an empty journal. The file has no holes, because filling one on a full disk would crash the writer. */
-    static SharedJournal create(Path file, int mebibytes) throws IOException {
+    public static SharedJournal create(Path file, int mebibytes) throws IOException {
         byte[] zeros = new byte[1 << 20];
         try (OutputStream out = Files.newOutputStream(file)) {
             for (int i = 0; i < mebibytes; i++) {

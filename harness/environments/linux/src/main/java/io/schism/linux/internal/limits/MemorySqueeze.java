@@ -3,7 +3,7 @@ package io.schism.linux.internal.limits;
 import io.schism.nemesis.FaultException;
 import io.schism.nemesis.control.MemoryControl.MemoryLimit;
 import io.schism.nemesis.control.Node;
-import io.schism.nemesis.internal.RecurringTask;
+import io.schism.nemesis.spi.thread.RecurringTask;
 import java.time.Duration;
 import java.util.function.LongPredicate;
 

@@ -17,7 +17,7 @@ import java.util.function.Function;
 import java.util.function.ToLongFunction;
 
 /** The addresses and shells of a run's machines, as used by network faults. Thread-safe. */
-final class Machines {
+public final class Machines {
     /** The prefix of error messages from {@code tc} and {@code ip}. */
     private static final String ERROR = "Error: ";
 
@@ -37,12 +37,13 @@ final class Machines {
      * @param gateway the source address of clients on the host
      * @param executor runs commands on several machines concurrently
      */
-    Machines(List<Node> nodes, Function<Node, String> addresses, Shells shells, String gateway, Executor executor) {
+    public Machines(
+            List<Node> nodes, Function<Node, String> addresses, Shells shells, String gateway, Executor executor) {
         this(nodes, node -> List.of(node.equals(Node.CLIENTS) ? gateway : addresses.apply(node)), shells, executor);
     }
 
     /** Creates a view in which each node, and {@link Node#CLIENTS}, can have several addresses. */
-    Machines(List<Node> nodes, Function<Node, List<String>> addresses, Shells shells, Executor executor) {
+    public Machines(List<Node> nodes, Function<Node, List<String>> addresses, Shells shells, Executor executor) {
         this.nodes = List.copyOf(nodes);
         this.addresses = addresses;
         this.shells = shells;
@@ -51,7 +52,7 @@ final class Machines {
 
     /** Runs commands in the network namespaces of nodes. Thread-safe. */
     @FunctionalInterface
-    interface Shells {
+    public interface Shells {
         /**
          * Runs a command and returns its output.
          *
@@ -67,7 +68,7 @@ final class Machines {
      * @param remote the node at the other end of the link, or {@link Node#CLIENTS}
      * @param address the address of the remote end
      */
-    record LinkEnd(boolean outgoing, Node remote, String address) {}
+    public record LinkEnd(boolean outgoing, Node remote, String address) {}
 
     /** Returns all nodes, sorted by name. */
     List<Node> nodes() {

@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  * run's packets through dedicated ifb devices. One device holds the {@link NetemBands}. Packets selected for
  * duplication or corruption use separate devices, as in {@link NetemLanes}, and bypass the bands. Thread-safe.
  */
-final class NetemRedirects {
+public final class NetemRedirects {
     private static final String BANDS_DEVICE = "schism0";
     private static final int PERMYRIAD = 10_000;
 
@@ -41,12 +41,12 @@ final class NetemRedirects {
      */
     private final CopyOnWriteArrayList<String> bandAddresses = new CopyOnWriteArrayList<>();
 
-    NetemRedirects(Machines machines) {
+    public NetemRedirects(Machines machines) {
         this.machines = machines;
     }
 
     /** Returns why netem is unsupported on some host, or empty if all hosts support it. Each host is probed once. */
-    Optional<String> unsupportedReason() {
+    public Optional<String> unsupportedReason() {
         return machines.nodes().stream()
                 .flatMap(node -> unsupportedReasons.computeIfAbsent(node, this::probe).stream())
                 .findFirst();
@@ -68,7 +68,7 @@ final class NetemRedirects {
      *
      * @throws FaultException if the setup fails; any partial changes are rolled back
      */
-    ActiveLinkImpairment impose(Netem netem, Collection<Link> links) {
+    public ActiveLinkImpairment impose(Netem netem, Collection<Link> links) {
         if (links.stream()
                 .anyMatch(link -> link.from().equals(Node.CLIENTS) || link.to().equals(Node.CLIENTS))) {
             throw new FaultException("over SSH, client links support only packet loss; omit the links parameter");

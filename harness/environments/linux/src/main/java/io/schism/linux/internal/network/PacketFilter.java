@@ -1,8 +1,8 @@
 package io.schism.linux.internal.network;
 
-import io.schism.linux.internal.machine.Machine;
-import io.schism.linux.internal.machine.ProgramSession;
 import io.schism.linux.internal.network.Machines.LinkEnd;
+import io.schism.linux.spi.machine.Machine;
+import io.schism.linux.spi.machine.ProgramSession;
 import io.schism.nemesis.FaultException;
 import io.schism.nemesis.control.Link;
 import io.schism.nemesis.control.NetworkControl.ActiveLinkImpairment;
@@ -25,7 +25,7 @@ import java.util.regex.Pattern;
  * rather than the 25 ms needed to start nft, which adds up when five containers share two CPUs. If the session does not
  * work, nft is started for each change.
  */
-final class PacketFilter {
+public final class PacketFilter {
     private static final String TABLE = "schism";
     private static final Pattern PACKETS = Pattern.compile("counter packets (\\d+)");
 
@@ -40,7 +40,7 @@ final class PacketFilter {
      *
      * @param matchers returns mutually exclusive nftables match expressions for the packets of a link
      */
-    PacketFilter(
+    public PacketFilter(
             Function<Node, ? extends Machine> machine, Machines machines, Function<LinkEnd, List<String>> matchers) {
         this.machine = machine;
         this.machines = machines;
@@ -48,7 +48,7 @@ final class PacketFilter {
     }
 
     /** Opens a machine's nft session ahead of time, so that the first rule change is as fast as later ones. */
-    void prepare(Node node) {
+    public void prepare(Node node) {
         var unused = session(node);
     }
 
@@ -58,7 +58,7 @@ final class PacketFilter {
      * @param rule the nftables statement for matching packets, such as {@code counter drop}
      * @throws FaultException if the setup fails; any partial changes are rolled back
      */
-    ActiveLinkImpairment impose(String rule, Collection<Link> links) {
+    public ActiveLinkImpairment impose(String rule, Collection<Link> links) {
         String chain = "i" + nextId.incrementAndGet();
         Map<Node, List<LinkEnd>> ends = machines.ends(links);
         return machines.impose(
@@ -94,7 +94,7 @@ final class PacketFilter {
     }
 
     /** Matches all packets from or to the remote address of the link. */
-    static List<String> matchAddress(LinkEnd end) {
+    public static List<String> matchAddress(LinkEnd end) {
         return List.of((end.outgoing() ? "ip daddr " : "ip saddr ") + end.address());
     }
 
@@ -130,12 +130,12 @@ final class PacketFilter {
     }
 
     /** Closes a node's session. The next change opens another. */
-    void forget(Node node) {
+    public void forget(Node node) {
         Optional.ofNullable(sessions.remove(node)).flatMap(nft -> nft).ifPresent(NftSession::close);
     }
 
     /** Closes the sessions. The rules are removed when the machines are cleaned up. */
-    void close() {
+    public void close() {
         sessions.values().forEach(nft -> nft.ifPresent(NftSession::close));
     }
 

@@ -1,6 +1,6 @@
 /**
- * Network faults for containers ({@link io.schism.linux.internal.network.ContainerNetwork}) and SSH hosts
- * ({@link io.schism.linux.internal.network.SshNetwork}). Links are impaired with nftables, netem or a userspace
+ * Network faults for containers ({@link io.schism.linux.spi.network.ContainerNetwork}) and SSH hosts
+ * ({@link io.schism.linux.spi.network.SshNetwork}). Links are impaired with nftables, netem or a userspace
  * shaper, and verified with probes. {@link io.schism.linux.internal.network.PacketImpairment} maps each impairment
  * to these mechanisms.
  */

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.schism.linux.Requires;
+import io.schism.linux.spi.disk.NodeDisks;
 import io.schism.nemesis.control.Node;
 import java.nio.file.Files;
 import java.nio.file.Path;

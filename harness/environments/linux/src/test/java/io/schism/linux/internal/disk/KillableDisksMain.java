@@ -1,5 +1,6 @@
 package io.schism.linux.internal.disk;
 
+import io.schism.linux.spi.disk.NodeDisks;
 import io.schism.nemesis.control.DiskControl.FileListener.Decision;
 import io.schism.nemesis.control.DiskControl.Interest;
 import io.schism.nemesis.control.Node;

@@ -5,8 +5,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.schism.api.Await;
-import io.schism.api.internal.tap.Tappable;
+import io.schism.api.spi.tap.Tappable;
 import io.schism.linux.Requires;
+import io.schism.linux.spi.disk.NodeDisks;
 import io.schism.nemesis.control.DiskControl.ActiveDiskImpairment;
 import io.schism.nemesis.control.DiskControl.FileListener.Decision;
 import io.schism.nemesis.control.DiskControl.FileOperation;

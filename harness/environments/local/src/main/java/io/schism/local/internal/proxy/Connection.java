@@ -1,6 +1,6 @@
 package io.schism.local.internal.proxy;
 
-import io.schism.api.internal.tap.Tappable;
+import io.schism.api.spi.tap.Tappable;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.StandardProtocolFamily;

@@ -1,7 +1,7 @@
 package io.schism.local.internal.proxy;
 
 import io.schism.api.environment.InternalFailure;
-import io.schism.platform.internal.DaemonThread;
+import io.schism.nemesis.spi.thread.DaemonThread;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;

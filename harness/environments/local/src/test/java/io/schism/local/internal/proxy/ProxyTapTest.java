@@ -3,7 +3,7 @@ package io.schism.local.internal.proxy;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.schism.api.internal.tap.Tappable;
+import io.schism.api.spi.tap.Tappable;
 import io.schism.nemesis.control.Link;
 import io.schism.nemesis.control.LinkImpairment;
 import io.schism.nemesis.control.Node;

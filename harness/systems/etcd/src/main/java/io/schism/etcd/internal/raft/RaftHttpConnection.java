@@ -13,7 +13,7 @@ import io.netty.handler.codec.http.HttpResponseDecoder;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import io.netty.handler.codec.http.HttpUtil;
 import io.netty.util.ReferenceCountUtil;
-import io.schism.api.internal.tap.FrameBuffer;
+import io.schism.api.spi.tap.FrameBuffer;
 import io.schism.api.system.RaftProtocol;
 import io.schism.checkers.raft.RaftMessage;
 import io.schism.checkers.raft.RaftMessage.LogEntry;
@@ -59,7 +59,8 @@ final class RaftHttpConnection implements RaftProtocol.ConnectionDecoder {
     private static final class Half {
         final EmbeddedChannel http;
 
-        @Nullable FrameBuffer body;
+        @Nullable
+        FrameBuffer body;
 
         boolean skipped;
 

@@ -1,6 +1,6 @@
 package io.schism.etcd.internal.raft;
 
-import io.schism.api.internal.tap.FrameBuffer;
+import io.schism.api.spi.tap.FrameBuffer;
 import io.schism.api.system.RaftProtocol;
 import io.schism.nemesis.control.Node;
 import java.io.IOException;

@@ -1,6 +1,6 @@
 package io.schism.maelstrom.internal.bus;
 
-import io.schism.platform.internal.DaemonThread;
+import io.schism.nemesis.spi.thread.DaemonThread;
 import java.io.IOException;
 import java.util.concurrent.DelayQueue;
 import java.util.concurrent.Delayed;

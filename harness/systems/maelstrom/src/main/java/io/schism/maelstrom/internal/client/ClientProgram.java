@@ -5,7 +5,7 @@ import io.schism.checkers.Budget;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Checker;
 import io.schism.checkers.history.History;
-import io.schism.checkers.internal.Formats;
+import io.schism.checkers.spi.Formats;
 import io.schism.nemesis.control.Node;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;

@@ -1,8 +1,8 @@
 package io.schism.maelstrom.internal.client;
 
 import io.schism.api.environment.Endpoint;
-import io.schism.api.internal.client.ClientProgramProvider;
-import io.schism.api.internal.client.Specification;
+import io.schism.api.spi.client.ClientProgramProvider;
+import io.schism.api.spi.client.ClientWorkloads;
 import io.schism.api.system.Attachable;
 import io.schism.api.system.Binaries;
 import io.schism.api.system.Database;
@@ -13,7 +13,7 @@ import io.schism.api.system.TestDefaults;
 import io.schism.checkers.catalog.CheckerOptions;
 import io.schism.maelstrom.internal.Scripts;
 import io.schism.nemesis.schedule.Parameter;
-import io.schism.process.internal.SearchPath;
+import io.schism.process.spi.SearchPath;
 import io.schism.workloads.SessionWorkload;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -47,7 +47,7 @@ public final class CustomProvider
     public List<SessionWorkload> workloads() {
         String prefix = "schism-" + UUID.randomUUID().toString().substring(0, 8) + "-";
         return Stream.of("register", "set", "append")
-                .map(name -> Specification.named(name).workload(prefix))
+                .map(name -> ClientWorkloads.operation(name, prefix))
                 .toList();
     }
 

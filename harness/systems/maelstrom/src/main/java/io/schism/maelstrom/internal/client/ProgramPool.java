@@ -2,7 +2,7 @@ package io.schism.maelstrom.internal.client;
 
 import io.schism.api.cluster.NotAppliedException;
 import io.schism.nemesis.control.Node;
-import io.schism.platform.internal.DaemonThread;
+import io.schism.nemesis.spi.thread.DaemonThread;
 import io.schism.workloads.client.StoreException;
 import java.net.InetSocketAddress;
 import java.time.Duration;

@@ -1,9 +1,9 @@
 package io.schism.maelstrom.internal.client;
 
-import io.schism.checkers.internal.Formats;
+import io.schism.checkers.spi.Formats;
 import io.schism.maelstrom.internal.bus.ProtocolViolations;
-import io.schism.platform.internal.DaemonThread;
-import io.schism.process.internal.Shell;
+import io.schism.nemesis.spi.thread.DaemonThread;
+import io.schism.process.spi.Shell;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;

@@ -1,9 +1,9 @@
 package io.schism.maelstrom.internal.workload;
 
 import io.schism.checkers.Checker;
+import io.schism.checkers.catalog.CheckerCatalog;
 import io.schism.checkers.catalog.CheckerOptions;
 import io.schism.checkers.history.Operation;
-import io.schism.checkers.internal.ids.UniqueIds;
 import io.schism.maelstrom.internal.bus.NodeClient;
 import io.schism.maelstrom.internal.bus.ResponseSchema;
 import io.schism.workloads.FinalPhase;
@@ -56,6 +56,6 @@ final class GeneratedIdsWorkload implements MaelstromWorkload {
 
     @Override
     public List<Checker> checkers(CheckerOptions options) {
-        return List.of(new UniqueIds());
+        return List.of(CheckerCatalog.incremental("unique-ids"));
     }
 }

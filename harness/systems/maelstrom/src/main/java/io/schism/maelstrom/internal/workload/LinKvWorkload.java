@@ -7,9 +7,9 @@ import io.schism.maelstrom.internal.bus.ResponseSchema;
 import io.schism.maelstrom.internal.bus.ResponseSchema.FieldType;
 import io.schism.workloads.DerivedWorkload;
 import io.schism.workloads.SessionWorkload;
+import io.schism.workloads.catalog.Workloads;
 import io.schism.workloads.client.Client;
 import io.schism.workloads.client.Outcome;
-import io.schism.workloads.internal.register.RegisterWorkload;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -23,7 +23,7 @@ final class LinKvWorkload implements MaelstromWorkload, DerivedWorkload {
 
     @Override
     public SessionWorkload original() {
-        return new RegisterWorkload();
+        return Workloads.named("register");
     }
 
     @Override

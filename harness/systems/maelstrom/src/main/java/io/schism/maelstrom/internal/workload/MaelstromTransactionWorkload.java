@@ -3,15 +3,15 @@ package io.schism.maelstrom.internal.workload;
 import io.schism.checkers.Checker;
 import io.schism.checkers.catalog.CheckerOptions;
 import io.schism.checkers.history.Operation;
-import io.schism.checkers.internal.Formats;
+import io.schism.checkers.spi.Formats;
 import io.schism.maelstrom.internal.bus.NodeClient;
 import io.schism.maelstrom.internal.bus.ResponseSchema;
 import io.schism.maelstrom.internal.bus.ResponseSchema.FieldType;
 import io.schism.workloads.DerivedWorkload;
 import io.schism.workloads.SessionWorkload;
 import io.schism.workloads.WorkloadOptions;
+import io.schism.workloads.catalog.Workloads;
 import io.schism.workloads.client.Outcome;
-import io.schism.workloads.internal.txn.TransactionWorkload;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -31,11 +31,11 @@ record MaelstromTransactionWorkload(String name, SessionWorkload original)
     private static final ResponseSchema RESPONSE_SCHEMA = ResponseSchema.of("txn_ok", "txn", FieldType.LIST);
 
     static MaelstromTransactionWorkload append() {
-        return new MaelstromTransactionWorkload("txn-list-append", TransactionWorkload.append());
+        return new MaelstromTransactionWorkload("txn-list-append", Workloads.named("append"));
     }
 
     static MaelstromTransactionWorkload wr() {
-        return new MaelstromTransactionWorkload("txn-rw-register", TransactionWorkload.wr());
+        return new MaelstromTransactionWorkload("txn-rw-register", Workloads.named("wr"));
     }
 
     @Override

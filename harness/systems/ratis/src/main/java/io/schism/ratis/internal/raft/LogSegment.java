@@ -1,6 +1,6 @@
 package io.schism.ratis.internal.raft;
 
-import io.schism.api.internal.tap.FrameBuffer;
+import io.schism.api.spi.tap.FrameBuffer;
 import io.schism.api.system.RaftProtocol;
 import io.schism.checkers.raft.RaftMessage.Change;
 import io.schism.checkers.raft.RaftMessage.LogEntry;

@@ -1,11 +1,11 @@
 package io.schism.ratis.internal.raft;
 
-import static io.schism.api.internal.tap.DecoderFixture.concat;
-import static io.schism.api.internal.tap.DecoderFixture.feed;
-import static io.schism.api.internal.tap.DecoderFixture.fuzz;
+import static io.schism.api.spi.tap.DecoderFixture.concat;
+import static io.schism.api.spi.tap.DecoderFixture.feed;
+import static io.schism.api.spi.tap.DecoderFixture.fuzz;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.schism.api.internal.tap.DecoderFixture;
+import io.schism.api.spi.tap.DecoderFixture;
 import io.schism.api.system.RaftProtocol;
 import io.schism.api.system.RaftProtocol.ConnectionDecoder;
 import io.schism.checkers.raft.RaftEvent.HardState;

@@ -1,12 +1,12 @@
 package io.schism.learn.internal.command;
 
 import io.schism.api.environment.EnvironmentException;
-import io.schism.cli.internal.console.ExitCode;
-import io.schism.cli.internal.console.HelpPosition;
-import io.schism.cli.internal.console.Interrupts;
-import io.schism.cli.internal.console.Subcommand;
-import io.schism.cli.internal.console.UsageException;
-import io.schism.cli.internal.console.Wrapping;
+import io.schism.api.spi.file.HomeDirectory;
+import io.schism.cli.spi.console.ExitCode;
+import io.schism.cli.spi.console.HelpPosition;
+import io.schism.cli.spi.console.Interrupts;
+import io.schism.cli.spi.console.Subcommand;
+import io.schism.cli.spi.console.UsageException;
 import io.schism.learn.internal.lessons.Lesson;
 import io.schism.learn.internal.lessons.LessonCatalog;
 import io.schism.learn.internal.lessons.Phrases;
@@ -14,7 +14,6 @@ import io.schism.learn.internal.lessons.Playthrough;
 import io.schism.learn.internal.lessons.Scores;
 import io.schism.learn.internal.lessons.WebLessons;
 import io.schism.learn.internal.play.Stage;
-import io.schism.platform.internal.HomeDirectory;
 import io.schism.results.internal.report.CommandLine;
 import java.io.BufferedReader;
 import java.io.IOException;

@@ -2,9 +2,9 @@ package io.schism.learn.internal.command;
 
 import io.schism.api.environment.EnvironmentException;
 import io.schism.cli.Main;
-import io.schism.cli.internal.console.Interrupts;
-import io.schism.cli.internal.console.ProgressLine;
-import io.schism.cli.internal.console.Terminal;
+import io.schism.cli.spi.console.Interrupts;
+import io.schism.cli.spi.console.ProgressLine;
+import io.schism.cli.spi.console.Terminal;
 import io.schism.core.internal.run.RunConfiguration;
 import io.schism.core.internal.run.RunOptions;
 import io.schism.core.internal.run.RunProgress;

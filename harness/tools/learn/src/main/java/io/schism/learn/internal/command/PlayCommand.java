@@ -4,13 +4,12 @@ import io.schism.api.environment.provider.OwnEnvironment;
 import io.schism.api.system.DatabaseProvider;
 import io.schism.api.system.TestDefaults;
 import io.schism.checkers.Verdict;
-import io.schism.cli.internal.console.ExitCode;
-import io.schism.cli.internal.console.HelpPosition;
-import io.schism.cli.internal.console.Interrupts;
-import io.schism.cli.internal.console.SafeWriter;
-import io.schism.cli.internal.console.Subcommand;
-import io.schism.cli.internal.console.Terminal;
-import io.schism.cli.internal.console.UsageException;
+import io.schism.cli.spi.console.ExitCode;
+import io.schism.cli.spi.console.HelpPosition;
+import io.schism.cli.spi.console.Interrupts;
+import io.schism.cli.spi.console.Subcommand;
+import io.schism.cli.spi.console.Terminal;
+import io.schism.cli.spi.console.UsageException;
 import io.schism.core.spi.verdict.RunOutcome;
 import io.schism.learn.internal.play.PlayOptions;
 import io.schism.learn.internal.play.PlayRun;
@@ -152,13 +151,8 @@ public final class PlayCommand extends Subcommand {
 
     private void print(RunOutcome outcome) {
         verdict = outcome.result().verdict();
-        PrintWriter out = out();
         // Bypass escaping: the summary contains its own color codes and sanitizes the text that it quotes.
-        SafeWriter.printTrusted(
-                out,
-                "\n"
-                        + ConsoleSummary.of(
-                                outcome.record(), outcome.directory().toString(), Terminal.OUT.supportsColor()));
-        out.flush();
+        printTrusted("\n"
+                + ConsoleSummary.of(outcome.record(), outcome.directory().toString(), Terminal.OUT.supportsColor()));
     }
 }

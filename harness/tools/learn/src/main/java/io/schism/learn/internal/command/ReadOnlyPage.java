@@ -1,6 +1,6 @@
 package io.schism.learn.internal.command;
 
-import io.schism.cli.internal.console.LivePage;
+import io.schism.cli.spi.console.LivePage;
 import io.schism.core.internal.run.TestRun;
 import io.schism.core.spi.verdict.RunOutcome;
 import io.schism.learn.internal.play.Stage;

@@ -9,7 +9,7 @@ import io.schism.learn.internal.lessons.Phrases.Phrase;
 import io.schism.learn.internal.lessons.SteeredCluster.DerailedException;
 import io.schism.learn.internal.play.PlayOptions;
 import io.schism.learn.internal.play.PlayRun;
-import io.schism.platform.internal.DaemonThread;
+import io.schism.nemesis.spi.thread.DaemonThread;
 import io.schism.results.internal.replay.RaftReplay;
 import io.schism.results.internal.replay.RaftReplay.Member;
 import java.time.Duration;

@@ -2,7 +2,7 @@ package io.schism.learn.internal.lessons;
 
 import com.fasterxml.jackson.core.type.TypeReference;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.schism.platform.internal.DirectoryTree;
+import io.schism.results.spi.file.DirectoryTree;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;

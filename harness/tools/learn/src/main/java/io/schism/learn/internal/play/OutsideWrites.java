@@ -8,7 +8,7 @@ import io.schism.checkers.IncrementalChecker;
 import io.schism.checkers.history.ErrorKind;
 import io.schism.checkers.history.HistoryArchive;
 import io.schism.checkers.history.Operation;
-import io.schism.checkers.internal.Formats;
+import io.schism.checkers.spi.Formats;
 import io.schism.workloads.client.Client;
 import io.schism.workloads.client.KeyValue;
 import io.schism.workloads.client.Outcome;

@@ -2,9 +2,9 @@ package io.schism.learn.internal.play;
 
 import io.schism.core.internal.run.TestRun;
 import io.schism.core.spi.verdict.RunOutcome;
-import io.schism.platform.Polling;
-import io.schism.platform.internal.ResourceText;
+import io.schism.nemesis.Polling;
 import io.schism.results.internal.page.Page;
+import io.schism.results.spi.file.ResourceText;
 import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;

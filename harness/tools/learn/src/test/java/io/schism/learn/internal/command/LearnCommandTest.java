@@ -3,8 +3,7 @@ package io.schism.learn.internal.command;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.schism.cli.CommandRun;
-import io.schism.cli.internal.console.ExitCode;
-import io.schism.cli.internal.console.Wrapping;
+import io.schism.cli.spi.console.ExitCode;
 import io.schism.learn.internal.lessons.Lesson;
 import io.schism.learn.internal.lessons.LessonCatalog;
 import io.schism.results.internal.report.CommandLine;

@@ -3,7 +3,7 @@ package io.schism.learn.internal.command;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.schism.cli.CommandRun;
-import io.schism.process.internal.Subprocess;
+import io.schism.process.spi.Subprocess;
 import java.io.IOException;
 import org.junit.jupiter.api.Test;
 

@@ -3,8 +3,8 @@ package io.schism.learn.internal.command;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.schism.cli.CommandRun;
-import io.schism.cli.internal.console.ExitCode;
-import io.schism.cli.internal.console.LivePage;
+import io.schism.cli.spi.console.ExitCode;
+import io.schism.cli.spi.console.LivePage;
 import java.util.ServiceLoader;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;

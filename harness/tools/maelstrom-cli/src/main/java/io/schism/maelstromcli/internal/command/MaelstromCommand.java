@@ -2,8 +2,8 @@ package io.schism.maelstromcli.internal.command;
 
 import io.schism.cli.RunSeries;
 import io.schism.cli.ServeCommand;
-import io.schism.cli.internal.console.HelpPosition;
-import io.schism.cli.internal.console.Subcommand;
+import io.schism.cli.spi.console.HelpPosition;
+import io.schism.cli.spi.console.Subcommand;
 import io.schism.core.internal.run.RunOptions;
 import io.schism.results.internal.report.CommandLine;
 import java.math.BigDecimal;

@@ -5,7 +5,7 @@ import io.schism.api.system.Binaries;
 import io.schism.api.system.DatabaseProvider;
 import io.schism.api.system.SystemOptions;
 import io.schism.checkers.Verdict;
-import io.schism.checkers.internal.Formats;
+import io.schism.checkers.spi.Formats;
 import io.schism.core.internal.plugin.Plugins;
 import io.schism.nightly.internal.campaign.NoisyBisection.Trial;
 import io.schism.nightly.internal.campaign.RunProcess.Outcome;

@@ -1,6 +1,6 @@
 package io.schism.nightly.internal.campaign;
 
-import io.schism.checkers.internal.Formats;
+import io.schism.checkers.spi.Formats;
 import io.schism.core.internal.plugin.Plugins;
 import io.schism.nemesis.schedule.FaultLabel;
 import java.util.ArrayDeque;

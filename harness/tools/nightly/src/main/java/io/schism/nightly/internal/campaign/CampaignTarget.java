@@ -10,7 +10,7 @@ import io.schism.api.system.Settings;
 import io.schism.api.system.SystemOptions;
 import io.schism.api.system.SystemWorkloads;
 import io.schism.api.system.TestDefaults;
-import io.schism.checkers.internal.Formats;
+import io.schism.checkers.spi.Formats;
 import io.schism.core.internal.plugin.Plugins;
 import io.schism.core.internal.run.Doctor;
 import io.schism.core.internal.run.RunOptions;

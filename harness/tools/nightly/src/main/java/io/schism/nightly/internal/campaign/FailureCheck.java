@@ -1,6 +1,6 @@
 package io.schism.nightly.internal.campaign;
 
-import io.schism.checkers.internal.Formats;
+import io.schism.checkers.spi.Formats;
 import io.schism.results.internal.store.JsonLines;
 import java.nio.file.Path;
 import java.util.ArrayList;

@@ -5,7 +5,7 @@ import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import io.schism.api.environment.provider.EnvironmentProvider;
 import io.schism.api.environment.provider.Placement;
-import io.schism.api.internal.client.ClientProgramProvider;
+import io.schism.api.spi.client.ClientProgramProvider;
 import io.schism.api.system.Spelling;
 import io.schism.core.internal.plugin.Plugins;
 import io.schism.core.spi.verdict.Baseline;

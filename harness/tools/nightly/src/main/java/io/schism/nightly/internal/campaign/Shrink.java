@@ -5,7 +5,7 @@ import io.schism.checkers.CheckResult;
 import io.schism.checkers.Evidence;
 import io.schism.checkers.Verdict;
 import io.schism.checkers.history.Operation;
-import io.schism.checkers.internal.Formats;
+import io.schism.checkers.spi.Formats;
 import io.schism.core.internal.plugin.Plugins;
 import io.schism.core.internal.run.PlanFile;
 import io.schism.nemesis.catalog.FaultCatalog;

@@ -2,7 +2,7 @@ package io.schism.nightly.internal.campaign;
 
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Verdict;
-import io.schism.checkers.internal.IsolationDetails;
+import io.schism.checkers.txn.IsolationDetails;
 import io.schism.results.Failure;
 import io.schism.results.internal.store.RunDirectory;
 import io.schism.results.internal.store.RunStore;

@@ -1,10 +1,10 @@
 package io.schism.nightly.internal.campaign;
 
 import io.schism.api.environment.EnvironmentException;
-import io.schism.checkers.internal.Formats;
+import io.schism.checkers.spi.Formats;
+import io.schism.nemesis.Polling;
 import io.schism.nightly.internal.report.CampaignDirectory;
 import io.schism.nightly.internal.report.CampaignRun;
-import io.schism.platform.Polling;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.LongSupplier;

@@ -4,7 +4,7 @@ import io.schism.api.bugs.KnownBug;
 import io.schism.api.bugs.KnownBug.Expected;
 import io.schism.api.bugs.KnownBug.Measured;
 import io.schism.cli.Main;
-import io.schism.cli.internal.console.ExitCode;
+import io.schism.cli.spi.console.ExitCode;
 import io.schism.results.Failure;
 import io.schism.results.internal.store.Json;
 import io.schism.results.internal.store.RunStore;

@@ -1,6 +1,6 @@
 package io.schism.nightly.internal.command;
 
-import io.schism.cli.internal.console.UsageException;
+import io.schism.cli.spi.console.UsageException;
 import io.schism.nightly.internal.kubernetes.JobOptions;
 import io.schism.nightly.internal.kubernetes.PortableCommand;
 import java.nio.file.Files;

@@ -1,8 +1,8 @@
 package io.schism.nightly.internal.command;
 
-import io.schism.cli.internal.console.ExitCode;
-import io.schism.cli.internal.console.Subcommand;
-import io.schism.cli.internal.console.UsageException;
+import io.schism.cli.spi.console.ExitCode;
+import io.schism.cli.spi.console.Subcommand;
+import io.schism.cli.spi.console.UsageException;
 import io.schism.core.spi.verdict.Baseline;
 import io.schism.core.spi.verdict.Fingerprint;
 import io.schism.nemesis.schedule.FaultLabel;

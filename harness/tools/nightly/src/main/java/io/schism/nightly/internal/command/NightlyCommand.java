@@ -1,11 +1,11 @@
 package io.schism.nightly.internal.command;
 
 import io.schism.cli.Main;
-import io.schism.cli.internal.console.ExitCode;
-import io.schism.cli.internal.console.HelpPosition;
-import io.schism.cli.internal.console.Interrupts;
-import io.schism.cli.internal.console.Subcommand;
-import io.schism.cli.internal.console.UsageException;
+import io.schism.cli.spi.console.ExitCode;
+import io.schism.cli.spi.console.HelpPosition;
+import io.schism.cli.spi.console.Interrupts;
+import io.schism.cli.spi.console.Subcommand;
+import io.schism.cli.spi.console.UsageException;
 import io.schism.core.internal.run.Sizes;
 import io.schism.core.spi.verdict.Baseline;
 import io.schism.nightly.internal.campaign.Campaign;

@@ -1,7 +1,7 @@
 package io.schism.nightly.internal.command;
 
-import io.schism.cli.internal.console.Subcommand;
-import io.schism.cli.internal.console.UsageException;
+import io.schism.cli.spi.console.Subcommand;
+import io.schism.cli.spi.console.UsageException;
 import io.schism.nightly.internal.campaign.MergedCampaign;
 import io.schism.nightly.internal.report.CampaignDirectory;
 import io.schism.nightly.internal.report.CampaignReport;

@@ -1,9 +1,9 @@
 package io.schism.nightly.internal.command;
 
 import io.schism.cli.Main;
-import io.schism.cli.internal.console.ExitCode;
-import io.schism.cli.internal.console.Interrupts;
-import io.schism.cli.internal.console.Subcommand;
+import io.schism.cli.spi.console.ExitCode;
+import io.schism.cli.spi.console.Interrupts;
+import io.schism.cli.spi.console.Subcommand;
 import io.schism.nightly.internal.kubernetes.PodAgent;
 import io.schism.nightly.internal.kubernetes.PodSession;
 import java.io.FileDescriptor;

@@ -1,10 +1,10 @@
 package io.schism.nightly.internal.kubernetes;
 
 import io.schism.api.environment.EnvironmentException;
-import io.schism.checkers.internal.Formats;
+import io.schism.checkers.spi.Formats;
+import io.schism.nemesis.Polling;
 import io.schism.nightly.internal.campaign.RemoteShards;
 import io.schism.nightly.internal.report.CampaignReport;
-import io.schism.platform.Polling;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.List;

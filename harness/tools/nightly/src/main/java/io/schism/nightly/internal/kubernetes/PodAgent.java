@@ -1,8 +1,8 @@
 package io.schism.nightly.internal.kubernetes;
 
 import io.schism.api.environment.EnvironmentException;
-import io.schism.platform.Polling;
-import io.schism.platform.internal.DaemonThread;
+import io.schism.nemesis.Polling;
+import io.schism.nemesis.spi.thread.DaemonThread;
 import io.schism.results.internal.store.AtomicFile;
 import io.schism.results.internal.store.Json;
 import java.io.BufferedReader;

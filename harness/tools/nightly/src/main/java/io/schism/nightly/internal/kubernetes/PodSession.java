@@ -7,7 +7,7 @@ import io.schism.nightly.internal.kubernetes.PodProtocol.Kind;
 import io.schism.nightly.internal.kubernetes.PodProtocol.Message;
 import io.schism.nightly.internal.kubernetes.PodProtocol.Stamp;
 import io.schism.nightly.internal.report.CampaignDirectory;
-import io.schism.process.internal.Subprocess;
+import io.schism.process.spi.Subprocess;
 import io.schism.results.internal.store.AtomicFile;
 import io.schism.results.internal.store.Json;
 import java.io.EOFException;

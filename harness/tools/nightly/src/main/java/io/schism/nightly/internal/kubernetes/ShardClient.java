@@ -2,6 +2,7 @@ package io.schism.nightly.internal.kubernetes;
 
 import io.schism.api.environment.EnvironmentException;
 import io.schism.core.internal.run.Version;
+import io.schism.nemesis.Polling;
 import io.schism.nightly.internal.campaign.RemoteShards;
 import io.schism.nightly.internal.kubernetes.PodProtocol.Kind;
 import io.schism.nightly.internal.kubernetes.PodProtocol.Message;
@@ -9,7 +10,6 @@ import io.schism.nightly.internal.kubernetes.PodProtocol.Stamp;
 import io.schism.nightly.internal.report.CampaignDirectory;
 import io.schism.nightly.internal.report.CampaignRun;
 import io.schism.nightly.internal.report.EarlierCampaigns;
-import io.schism.platform.Polling;
 import io.schism.results.internal.store.AtomicFile;
 import io.schism.results.internal.store.Json;
 import java.io.IOException;

@@ -1,7 +1,7 @@
 package io.schism.nightly.internal.report;
 
 import io.schism.checkers.Verdict;
-import io.schism.checkers.internal.Formats;
+import io.schism.checkers.spi.Formats;
 import io.schism.results.Assessment;
 import io.schism.results.internal.report.Headline;
 import io.schism.results.internal.store.Json;

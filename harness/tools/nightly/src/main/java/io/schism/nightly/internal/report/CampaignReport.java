@@ -2,7 +2,7 @@ package io.schism.nightly.internal.report;
 
 import io.schism.checkers.Guarantee;
 import io.schism.checkers.Verdict;
-import io.schism.checkers.internal.Formats;
+import io.schism.checkers.spi.Formats;
 import io.schism.core.spi.verdict.Baseline;
 import io.schism.core.spi.verdict.Limits;
 import io.schism.results.Assessment;

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Verdict;
-import io.schism.checkers.internal.IsolationDetails;
-import io.schism.checkers.internal.Records;
+import io.schism.checkers.spi.Records;
+import io.schism.checkers.txn.IsolationDetails;
 import io.schism.results.Classification;
 import io.schism.results.Failure;
 import io.schism.results.internal.store.RunDirectory;

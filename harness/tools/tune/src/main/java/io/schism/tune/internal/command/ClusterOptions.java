@@ -1,6 +1,6 @@
 package io.schism.tune.internal.command;
 
-import io.schism.cli.internal.console.UsageException;
+import io.schism.cli.spi.console.UsageException;
 import io.schism.core.internal.plugin.Plugins;
 import io.schism.core.internal.run.RunConfiguration;
 import io.schism.tune.internal.Conditions;

@@ -1,7 +1,7 @@
 package io.schism.tune.internal.command;
 
 import io.schism.api.system.timeouts.Timeouts;
-import io.schism.checkers.internal.Formats;
+import io.schism.checkers.spi.Formats;
 import io.schism.simulation.StallForecast;
 import io.schism.tune.internal.Advice;
 import io.schism.tune.internal.Advisor;

@@ -1,6 +1,6 @@
 package io.schism.tune.internal.command;
 
-import io.schism.cli.internal.console.Columns;
+import io.schism.cli.spi.console.Columns;
 import java.util.List;
 import java.util.function.Function;
 import java.util.stream.IntStream;

@@ -1,6 +1,6 @@
 package io.schism.tune.internal.command;
 
-import io.schism.platform.internal.DirectoryTree;
+import io.schism.results.spi.file.DirectoryTree;
 import io.schism.simulation.FailoverStatistics.Way;
 import io.schism.tune.internal.Conditions;
 import io.schism.tune.internal.Goals;

@@ -3,7 +3,7 @@ package io.schism.tune.internal.command;
 import io.schism.api.system.timeouts.TimeoutModel.Snippet;
 import io.schism.api.system.timeouts.Timeouts;
 import io.schism.checkers.Verdict;
-import io.schism.checkers.internal.Formats;
+import io.schism.checkers.spi.Formats;
 import io.schism.results.internal.page.Page;
 import io.schism.results.internal.store.Json;
 import io.schism.simulation.FailoverStatistics.Way;

@@ -2,7 +2,7 @@ package io.schism.tune.internal.observation;
 
 import io.schism.api.system.timeouts.LogEvent;
 import io.schism.api.system.timeouts.TimeoutModel;
-import io.schism.checkers.internal.Formats;
+import io.schism.checkers.spi.Formats;
 import io.schism.tune.internal.input.LogEnvelopes;
 import io.schism.tune.internal.observation.LogTimeline.Entry;
 import java.io.IOException;

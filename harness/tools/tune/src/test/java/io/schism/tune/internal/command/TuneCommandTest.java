@@ -3,7 +3,7 @@ package io.schism.tune.internal.command;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.schism.cli.CommandRun;
-import io.schism.cli.internal.console.ExitCode;
+import io.schism.cli.spi.console.ExitCode;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

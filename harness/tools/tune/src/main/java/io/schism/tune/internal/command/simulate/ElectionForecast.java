@@ -1,6 +1,6 @@
 package io.schism.tune.internal.command.simulate;
 
-import io.schism.checkers.internal.Formats;
+import io.schism.checkers.spi.Formats;
 import io.schism.results.internal.store.Json;
 import io.schism.simulation.ClusterModel;
 import io.schism.simulation.FailoverStatistics;

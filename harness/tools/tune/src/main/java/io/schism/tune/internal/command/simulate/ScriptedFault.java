@@ -1,6 +1,6 @@
 package io.schism.tune.internal.command.simulate;
 
-import io.schism.cli.internal.console.UsageException;
+import io.schism.cli.spi.console.UsageException;
 import io.schism.nemesis.control.Link;
 import io.schism.nemesis.schedule.Durations;
 import io.schism.simulation.Simulation;

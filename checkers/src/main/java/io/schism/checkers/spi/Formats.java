@@ -1,0 +1,90 @@
+package io.schism.checkers.spi;
+
+import java.math.BigDecimal;
+import java.math.RoundingMode;
+import java.util.Locale;
+import org.jspecify.annotations.Nullable;
+
+/** Formats numbers and durations for messages and reports. Thread-safe. */
+public final class Formats {
+    private static final double MICRO = 1e3;
+    private static final double MILLI = 1e6;
+    private static final double SECOND = 1e9;
+    private static final double MINUTE = 60 * SECOND;
+
+    private Formats() {}
+
+    /** Formats a number with thousands separators: {@code 6,214}. */
+    public static String count(long number) {
+        // String.format would load locale data, which is a noticeable part of checking a short history.
+        StringBuilder digits = new StringBuilder(Long.toString(number));
+        for (int at = digits.length() - 3; at > (number < 0 ? 1 : 0); at -= 3) {
+            digits.insert(at, ',');
+        }
+        return digits.toString();
+    }
+
+    /** Formats a count and its noun, adding "s" for the plural: {@code 1 fault}, {@code 6,214 operations}. */
+    public static String count(long number, String noun) {
+        return count(number) + " " + noun + (number == 1 ? "" : "s");
+    }
+
+    /** Formats a finite number with a fixed number of decimals, rounding half up: {@code 2.30}. */
+    public static String decimal(double number, int decimals) {
+        return BigDecimal.valueOf(number)
+                .setScale(decimals, RoundingMode.HALF_UP)
+                .toPlainString();
+    }
+
+    /** Formats a duration with up to three significant digits: {@code 340 µs}, {@code 2.31 s}, {@code 4 min 7 s}. */
+    public static String duration(long nanos) {
+        if (nanos < MICRO) {
+            return nanos + " ns";
+        }
+        if (nanos < MILLI) {
+            return Math.round(nanos / MICRO) + " µs";
+        }
+        if (nanos < SECOND) {
+            return digits(nanos / MILLI) + " ms";
+        }
+        if (nanos < 2 * MINUTE) {
+            return digits(nanos / SECOND) + " s";
+        }
+        long seconds = Math.round(nanos / SECOND);
+        if (nanos >= 120 * MINUTE) {
+            return seconds / 3600 + " h " + seconds % 3600 / 60 + " min";
+        }
+        return seconds / 60 + " min " + seconds % 60 + " s";
+    }
+
+    /** Formats a duration given in milliseconds, or returns a dash for null. */
+    public static String millis(@Nullable Double millis) {
+        return millis == null ? "–" : duration(Math.round(millis * MILLI));
+    }
+
+    /** Formats a time since the start of the run: {@code 12.345 s}. */
+    public static String timestamp(long nanos) {
+        return String.format(Locale.ROOT, "%.3f s", nanos / SECOND);
+    }
+
+    /** Formats a rate: {@code 205/s}, {@code 4.3/s}. */
+    public static String rate(double perSecond) {
+        return (perSecond < 10 ? String.format(Locale.ROOT, "%.1f", perSecond) : count(Math.round(perSecond))) + "/s";
+    }
+
+    /** Returns {@code " at 4.124 s"} for use in a message, or an empty string if the history has no timestamps. */
+    public static String at(long nanos) {
+        return nanos < MILLI ? "" : " at " + timestamp(nanos);
+    }
+
+    /** Formats a size with three significant digits and a decimal unit: {@code 512 B}, {@code 1.50 GB}. */
+    public static String bytes(long bytes) {
+        int unit = Math.min(4, (Long.toString(Math.max(0, bytes)).length() - 1) / 3);
+        return unit == 0 ? bytes + " B" : digits(bytes / Math.pow(1000, unit)) + " " + " kMGT".charAt(unit) + "B";
+    }
+
+    private static String digits(double amount) {
+        int decimals = amount < 10 ? 2 : amount < 100 ? 1 : 0;
+        return String.format(Locale.ROOT, "%." + decimals + "f", amount);
+    }
+}

@@ -1,0 +1,41 @@
+package io.schism.checkers.spi.raft;
+
+import java.util.Locale;
+import java.util.stream.Stream;
+
+/** How the check of the Raft protocol affects the verdict of a run. */
+public enum ProtocolMode {
+    /** Nothing is observed. */
+    OFF,
+    /** Violations and gaps are shown, but leave the verdict alone. */
+    ADVISORY,
+    /** A violation is invalid, unless it is a known deviation. What cannot be checked is shown. The default. */
+    AUTO,
+    /** Like {@link #AUTO}, but a gap is unknown. */
+    ENFORCE,
+    /** Like {@link #ENFORCE}, but known deviations are invalid too. */
+    STRICT;
+
+    /** Returns whether a run whose protocol was not checked from start to end cannot be valid. */
+    public boolean requiresCheck() {
+        return this == ENFORCE || this == STRICT;
+    }
+
+    /** Returns the value of {@code --protocol}. */
+    public String id() {
+        return name().toLowerCase(Locale.ROOT);
+    }
+
+    /**
+     * Returns the mode with this id.
+     *
+     * @throws IllegalArgumentException if there is none
+     */
+    public static ProtocolMode parse(String id) {
+        return Stream.of(values())
+                .filter(mode -> mode.id().equals(id))
+                .findFirst()
+                .orElseThrow(() -> new IllegalArgumentException(
+                        "--protocol (" + id + ") must be off, advisory, auto, enforce or strict"));
+    }
+}

@@ -1,0 +1,140 @@
+package io.schism.checkers.spi.raft;
+
+import io.schism.checkers.CheckResult;
+import io.schism.checkers.Evidence;
+import io.schism.checkers.Verdict;
+import io.schism.checkers.spi.Formats;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Collectors;
+
+/**
+ * What a {@link RaftChecker} checked and found: the details of the result {@value #NAME}. Immutable.
+ *
+ * @param elections the number of elections that produced a leader
+ * @param cases how often each rule was applied, by id
+ * @param excused the cases in which a member relied on an unsynced write that may have survived a power failure
+ * @param findings the broken rules, in the order of their first violations
+ * @param notChecked why the trace, or a part of it, was not checked
+ */
+public record ProtocolReport(
+        long messages,
+        long syncs,
+        long elections,
+        long restarts,
+        Map<String, Long> cases,
+        long excused,
+        List<Finding> findings,
+        List<String> notChecked) {
+    /** The name of the result. */
+    public static final String NAME = "protocol";
+
+    /**
+     * The violations of one rule that are all new, or all belong to one known deviation.
+     *
+     * @param message describes the first violation
+     * @param steps the events that prove it; the last one completes it
+     */
+    public record Finding(
+            String rule,
+            String statement,
+            Optional<String> deviation,
+            long count,
+            String message,
+            List<SequenceDiagram.Step> steps) {
+        public Finding withCount(long total) {
+            return new Finding(rule, statement, deviation, total, message, steps);
+        }
+
+        long time() {
+            return steps.get(steps.size() - 1).time();
+        }
+
+        /** Returns the first violation as one sentence. */
+        public String describe() {
+            return "Raft rule " + rule + " broken: " + message + (time() > 0 ? ", at " + Formats.timestamp(time()) : "")
+                    + ".";
+        }
+
+        /** Returns whether the finding makes a run invalid. */
+        public boolean fails(ProtocolMode mode) {
+            return mode == ProtocolMode.STRICT || (mode != ProtocolMode.ADVISORY && deviation.isEmpty());
+        }
+
+        private Evidence evidence() {
+            String events = steps.stream().map(SequenceDiagram.Step::describe).collect(Collectors.joining("\n"));
+            return new Evidence(
+                    rule,
+                    describe(),
+                    statement + "\n" + events,
+                    List.of(),
+                    new Details(deviation, time()),
+                    SequenceDiagram.svg(steps));
+        }
+    }
+
+    /** The details of a violation's evidence. */
+    public record Details(Optional<String> deviation, long firstViolationNanos) {}
+
+    private record Setting(String mode) {}
+
+    /** Returns the report of a run whose protocol cannot be observed. */
+    public static ProtocolReport notChecked(String reason) {
+        return new ProtocolReport(0, 0, 0, 0, Map.of(), 0, List.of(), List.of(reason));
+    }
+
+    /** Returns the mode that a {@link #result} was created with. */
+    public static ProtocolMode modeOf(CheckResult result) {
+        return result.details(Setting.class)
+                .map(setting -> ProtocolMode.parse(setting.mode()))
+                .orElse(ProtocolMode.ADVISORY);
+    }
+
+    /** Returns the result, whose verdict is its effect on the run: always valid in the advisory mode. */
+    public CheckResult result(ProtocolMode mode) {
+        CheckResult result = CheckResult.of(NAME, Verdict.VALID, describe(), new Setting(mode.id()))
+                .withDetails(this);
+        List<Finding> failures =
+                findings.stream().filter(finding -> finding.fails(mode)).toList();
+        if (!failures.isEmpty()) {
+            Map<String, Long> counts = new LinkedHashMap<>();
+            failures.forEach(failure -> counts.merge(failure.rule(), failure.count(), Long::sum));
+            result = result.withVerdict(Verdict.INVALID, failures.get(0).describe())
+                    .withEvidence(failures.stream().map(Finding::evidence).toList())
+                    .withDetails(new CheckResult.Counts(counts))
+                    .withDetails(new CheckResult.FirstViolation(failures.get(0).time()));
+        }
+        return mode.requiresCheck()
+                ? result.withUnchecked(
+                        notChecked.stream().map(gap -> "not checked: " + gap).toList())
+                : result;
+    }
+
+    /** Describes a result that does not fail the run. */
+    private String describe() {
+        List<String> parts = new ArrayList<>();
+        Optional<Finding> alarm = findings.stream()
+                .filter(finding -> finding.deviation().isEmpty())
+                .findFirst();
+        if (alarm.isPresent()) {
+            parts.add(alarm.get().describe() + " With --protocol advisory, this leaves the verdict alone");
+        } else if (elections > 0) {
+            parts.add((findings.isEmpty() ? "no violation in " : "no new violation in ")
+                    + Formats.count(messages, "message") + ", " + Formats.count(elections, "election")
+                    + (syncs == 0 ? " (syncs not seen)" : ", " + Formats.count(syncs, "sync"))
+                    + (excused == 0 ? "" : ", " + Formats.count(excused, "case") + " excused"));
+        }
+        List<String> known = findings.stream()
+                .flatMap(finding -> finding.deviation().stream())
+                .distinct()
+                .toList();
+        if (!known.isEmpty()) {
+            parts.add("known: " + String.join(", ", known));
+        }
+        notChecked.stream().findFirst().ifPresent(gap -> parts.add("not checked: " + gap));
+        return String.join("; ", parts);
+    }
+}

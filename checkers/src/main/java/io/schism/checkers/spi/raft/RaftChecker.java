@@ -1,0 +1,57 @@
+package io.schism.checkers.spi.raft;
+
+import io.schism.checkers.internal.raft.RaftEpoch;
+import io.schism.checkers.internal.raft.RuleTally;
+import io.schism.checkers.internal.raft.Traced;
+import io.schism.checkers.raft.RaftEvent;
+import io.schism.checkers.raft.RaftEvent.Bootstrapped;
+import io.schism.checkers.raft.RaftEvent.Gap;
+import io.schism.checkers.raft.RaftEvent.Sent;
+import io.schism.checkers.raft.RaftEvent.Started;
+import io.schism.checkers.raft.RaftEvent.Synced;
+import io.schism.checkers.raft.RaftRule;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Checks the {@linkplain RaftRule rules of Raft} in one pass over a trace. It never looks ahead, so a violation is
+ * final. Memory is bounded by the number of members: only recent terms, entries and reads are kept, and messages
+ * about older ones are not checked. Not thread-safe.
+ */
+public final class RaftChecker implements Consumer<RaftEvent> {
+    private final RuleTally tally = new RuleTally();
+    private @Nullable RaftEpoch epoch;
+    private long position;
+    private long messages;
+    private long syncs;
+    private long restarts;
+
+    @Override
+    public void accept(RaftEvent event) {
+        if (event instanceof Bootstrapped cluster) {
+            if (epoch == null || epoch.number != cluster.epoch()) {
+                epoch = new RaftEpoch(cluster, tally);
+            }
+        } else if (event instanceof Gap gap) {
+            tally.suspend(gap.time(), gap.reason());
+        } else if (epoch == null) {
+            tally.suspend(0, "the trace does not begin with the event bootstrapped");
+        } else if (!tally.suspended()) {
+            messages += event instanceof Sent ? 1 : 0;
+            syncs += event instanceof Synced ? 1 : 0;
+            restarts += event instanceof Started start && epoch.hasStarted(start.member()) ? 1 : 0;
+            epoch.accept(new Traced(position++, event));
+        }
+    }
+
+    /** Returns what has been checked and found so far. */
+    public ProtocolReport report() {
+        Map<String, Long> cases = tally.cases();
+        long elections = cases.getOrDefault(RaftRule.ELECTED_BY_QUORUM.id(), 0L);
+        List<String> gaps =
+                elections == 0 && tally.gaps().isEmpty() ? List.of("the trace has no election") : tally.gaps();
+        return new ProtocolReport(messages, syncs, elections, restarts, cases, tally.excused(), tally.findings(), gaps);
+    }
+}

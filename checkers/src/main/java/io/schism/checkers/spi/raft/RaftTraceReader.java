@@ -1,0 +1,221 @@
+package io.schism.checkers.spi.raft;
+
+import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.core.JsonToken;
+import io.schism.checkers.raft.RaftEvent;
+import io.schism.checkers.raft.RaftEvent.Bootstrapped;
+import io.schism.checkers.raft.RaftEvent.DataLost;
+import io.schism.checkers.raft.RaftEvent.Delivered;
+import io.schism.checkers.raft.RaftEvent.Gap;
+import io.schism.checkers.raft.RaftEvent.HardState;
+import io.schism.checkers.raft.RaftEvent.PowerLost;
+import io.schism.checkers.raft.RaftEvent.Sent;
+import io.schism.checkers.raft.RaftEvent.Started;
+import io.schism.checkers.raft.RaftEvent.Synced;
+import io.schism.checkers.raft.RaftEvent.Written;
+import io.schism.checkers.raft.RaftMessage;
+import io.schism.checkers.raft.RaftMessage.Change;
+import io.schism.checkers.raft.RaftMessage.LogEntry;
+import io.schism.checkers.raft.RaftMessage.MessageType;
+import io.schism.checkers.raft.RaftRule;
+import io.schism.checkers.raft.RaftRule.Circumstance;
+import io.schism.checkers.raft.RaftRule.Deviation;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.stream.Stream;
+import java.util.zip.GZIPInputStream;
+
+/** Reads the JSON lines of {@code docs/reference/raft-trace.md}. */
+public final class RaftTraceReader {
+    /** The name of a trace that the nodes write themselves. */
+    public static final String FILE = "raft.jsonl";
+    /** The name of a trace that the harness has decoded. */
+    public static final String COMPRESSED_FILE = FILE + ".gz";
+
+    private RaftTraceReader() {}
+
+    /** Checks a stored trace. */
+    public static ProtocolReport check(Path file) {
+        RaftChecker checker = new RaftChecker();
+        read(file, checker);
+        return checker.report();
+    }
+
+    /** Passes on the events of a file. The first that cannot be read or checked becomes a final {@link Gap}. */
+    public static void read(Path file, Consumer<RaftEvent> events) {
+        long line = 1;
+        try (InputStream in = Files.newInputStream(file);
+                JsonParser json = new JsonFactory()
+                        .createParser(file.toString().endsWith(".gz") ? new GZIPInputStream(in) : in)) {
+            for (; json.nextToken() != null; line++) {
+                events.accept(Fields.convert(value(json), RaftTraceReader::event));
+            }
+        } catch (IOException | IllegalArgumentException e) {
+            String problem = e instanceof JsonProcessingException syntax ? syntax.getOriginalMessage() : e.getMessage();
+            events.accept(new Gap(0, "line " + line + " of " + file.getFileName() + " cannot be read: " + problem));
+        } catch (RuntimeException e) {
+            // The nodes may write any trace, and it must not cost their run its verdict.
+            events.accept(new Gap(0, "checking line " + line + " of " + file.getFileName() + " failed: " + e));
+        }
+    }
+
+    private static RaftEvent event(Fields line) {
+        long time = line.number("time");
+        String event = line.text("event");
+        return switch (event) {
+            case "bootstrapped" ->
+                new Bootstrapped(
+                        time,
+                        line.number("epoch"),
+                        line.names("voters"),
+                        line.flag("changesOnApply"),
+                        line.objects("deviations", RaftTraceReader::deviation));
+            case "sent" -> new Sent(time, message(line), line.number("incarnation"));
+            case "delivered" ->
+                new Delivered(
+                        time, message(line), line.take("sentTime", Long.class).orElse(time));
+            case "written" ->
+                new Written(
+                        time,
+                        line.text("member"),
+                        line.number("file"),
+                        line.objects("entries", RaftTraceReader::entry),
+                        line.take("term", Long.class)
+                                .map(term -> new HardState(
+                                        term, line.take("vote", String.class).orElse(""), line.number("commit")))
+                                .orElse(null),
+                        line.number("snapshot"));
+            case "synced" -> new Synced(time, line.text("member"), line.number("file"));
+            case "started" -> new Started(time, line.text("member"));
+            case "power-lost" -> new PowerLost(time, line.text("member"));
+            case "data-lost" -> new DataLost(time, line.text("member"));
+            case "gap" -> new Gap(time, line.text("reason"));
+            default -> throw new IllegalArgumentException("unknown event " + event);
+        };
+    }
+
+    private static Deviation deviation(Fields fields) {
+        return new Deviation(
+                fields.text("name"),
+                fields.choice("rule", RaftRule.values(), RaftRule::id),
+                fields.choice("circumstance", Circumstance.values(), Circumstance::id));
+    }
+
+    private static RaftMessage message(Fields line) {
+        return new RaftMessage(
+                line.choice("type", MessageType.values(), MessageType::id),
+                line.text("from"),
+                line.text("to"),
+                line.number("term"),
+                line.number("index"),
+                line.number("logTerm"),
+                line.number("commit"),
+                line.flag("rejected"),
+                line.objects("entries", RaftTraceReader::entry),
+                line.number("request"));
+    }
+
+    private static LogEntry entry(Fields fields) {
+        Optional<Change> change =
+                fields.take("change", Fields.class).map(object -> Fields.convert(object, RaftTraceReader::change));
+        return new LogEntry(
+                fields.number("term"), fields.number("index"), fields.number("digest"), change.orElse(null));
+    }
+
+    private static Change change(Fields fields) {
+        return new Change(
+                fields.names("add"), fields.names("remove"), fields.names("voters"), fields.names("oldVoters"));
+    }
+
+    private static Object value(JsonParser json) throws IOException {
+        return switch (json.currentToken()) {
+            case START_OBJECT -> {
+                Map<Object, Object> members = new HashMap<>();
+                while (json.nextValue() != JsonToken.END_OBJECT) {
+                    if (json.currentToken() != JsonToken.VALUE_NULL) {
+                        members.put(json.currentName(), value(json));
+                    }
+                }
+                yield new Fields(members);
+            }
+            case START_ARRAY -> {
+                List<Object> elements = new ArrayList<>();
+                while (json.nextToken() != JsonToken.END_ARRAY) {
+                    elements.add(value(json));
+                }
+                yield elements;
+            }
+            case VALUE_NUMBER_INT -> json.getNumberValue().longValue(); // wraps unsigned 64-bit hashes
+            case VALUE_TRUE, VALUE_FALSE -> json.getBooleanValue();
+            default -> json.getText();
+        };
+    }
+
+    /** The unread members of a JSON object. A misspelled one must be an error, because its default could break a rule. */
+    private record Fields(Map<?, ?> unread) {
+        static <T> T convert(Object object, Function<Fields, T> conversion) {
+            if (!(object instanceof Fields fields)) {
+                throw new IllegalArgumentException("expected a JSON object");
+            }
+            T value = conversion.apply(fields);
+            if (!fields.unread.isEmpty()) {
+                throw new IllegalArgumentException(
+                        "unknown field " + fields.unread.keySet().iterator().next());
+            }
+            return value;
+        }
+
+        <T> Optional<T> take(String name, Class<T> type) {
+            Object value = unread.remove(name);
+            if (value != null && !type.isInstance(value)) {
+                throw new IllegalArgumentException(name + " has the wrong type");
+            }
+            return Optional.ofNullable(value).map(type::cast);
+        }
+
+        long number(String name) {
+            return take(name, Long.class).orElse(0L);
+        }
+
+        boolean flag(String name) {
+            return take(name, Boolean.class).orElse(false);
+        }
+
+        String text(String name) {
+            return take(name, String.class).orElseThrow(() -> new IllegalArgumentException(name + " is missing"));
+        }
+
+        <T> T choice(String name, T[] values, Function<T, String> id) {
+            String text = text(name);
+            return Stream.of(values)
+                    .filter(value -> id.apply(value).equals(text))
+                    .findFirst()
+                    .orElseThrow(() -> new IllegalArgumentException("unknown " + name + " " + text));
+        }
+
+        List<String> names(String name) {
+            return list(name).stream().map(Object::toString).toList();
+        }
+
+        <T> List<T> objects(String name, Function<Fields, T> conversion) {
+            return list(name).stream()
+                    .map(object -> convert(object, conversion))
+                    .toList();
+        }
+
+        private List<?> list(String name) {
+            return take(name, List.class).orElse(List.of());
+        }
+    }
+}

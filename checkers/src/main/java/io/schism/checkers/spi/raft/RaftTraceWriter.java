@@ -1,0 +1,157 @@
+package io.schism.checkers.spi.raft;
+
+import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.JsonGenerator;
+import io.schism.checkers.raft.RaftEvent;
+import io.schism.checkers.raft.RaftEvent.Bootstrapped;
+import io.schism.checkers.raft.RaftEvent.DataLost;
+import io.schism.checkers.raft.RaftEvent.Delivered;
+import io.schism.checkers.raft.RaftEvent.Gap;
+import io.schism.checkers.raft.RaftEvent.HardState;
+import io.schism.checkers.raft.RaftEvent.PowerLost;
+import io.schism.checkers.raft.RaftEvent.Sent;
+import io.schism.checkers.raft.RaftEvent.Started;
+import io.schism.checkers.raft.RaftEvent.Synced;
+import io.schism.checkers.raft.RaftEvent.Written;
+import io.schism.checkers.raft.RaftMessage;
+import io.schism.checkers.raft.RaftMessage.Change;
+import io.schism.checkers.raft.RaftMessage.LogEntry;
+import io.schism.checkers.raft.RaftRule.Deviation;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.util.List;
+
+/** Writes Raft events as the JSON lines of {@code docs/reference/raft-trace.md}. Not thread-safe. */
+public final class RaftTraceWriter implements AutoCloseable {
+    private final JsonGenerator json;
+
+    /** Creates a writer that buffers its output, and closes the stream when it is closed. */
+    public RaftTraceWriter(OutputStream out) throws IOException {
+        json = new JsonFactory().setRootValueSeparator(null).createGenerator(out);
+    }
+
+    /** Writes one line, without the fields that are 0, false or empty. */
+    public void write(RaftEvent event) throws IOException {
+        json.writeStartObject();
+        if (event instanceof Sent sent) {
+            message("sent", sent.message());
+            number("incarnation", sent.incarnation());
+        } else if (event instanceof Delivered delivered) {
+            message("delivered", delivered.message());
+            if (delivered.sentTime() != delivered.time()) {
+                json.writeNumberField("sentTime", delivered.sentTime());
+            }
+        } else if (event instanceof Written write) {
+            written(write);
+        } else if (event instanceof Synced sync) {
+            local("synced", sync.member());
+            number("file", sync.file());
+        } else if (event instanceof Started start) {
+            local("started", start.member());
+        } else if (event instanceof PowerLost loss) {
+            local("power-lost", loss.member());
+        } else if (event instanceof DataLost loss) {
+            local("data-lost", loss.member());
+        } else if (event instanceof Gap gap) {
+            json.writeStringField("event", "gap");
+            json.writeStringField("reason", gap.reason());
+        } else {
+            bootstrapped((Bootstrapped) event);
+        }
+        number("time", event.time());
+        json.writeEndObject();
+        json.writeRaw('\n');
+    }
+
+    private void bootstrapped(Bootstrapped cluster) throws IOException {
+        json.writeStringField("event", "bootstrapped");
+        number("epoch", cluster.epoch());
+        names("voters", cluster.voters());
+        json.writeBooleanField("changesOnApply", cluster.changesOnApply());
+        json.writeArrayFieldStart("deviations");
+        for (Deviation deviation : cluster.deviations()) {
+            json.writeStartObject();
+            json.writeStringField("name", deviation.name());
+            json.writeStringField("rule", deviation.rule().id());
+            json.writeStringField("circumstance", deviation.circumstance().id());
+            json.writeEndObject();
+        }
+        json.writeEndArray();
+    }
+
+    private void message(String event, RaftMessage message) throws IOException {
+        json.writeStringField("event", event);
+        json.writeStringField("type", message.type().id());
+        json.writeStringField("from", message.from());
+        json.writeStringField("to", message.to());
+        number("term", message.term());
+        number("index", message.index());
+        number("logTerm", message.logTerm());
+        number("commit", message.commit());
+        number("request", message.request());
+        if (message.rejected()) {
+            json.writeBooleanField("rejected", true);
+        }
+        entries(message.entries());
+    }
+
+    private void written(Written write) throws IOException {
+        local("written", write.member());
+        number("file", write.file());
+        entries(write.entries());
+        number("snapshot", write.snapshot());
+        HardState state = write.state();
+        if (state != null) {
+            json.writeNumberField("term", state.term());
+            json.writeStringField("vote", state.vote());
+            number("commit", state.commit());
+        }
+    }
+
+    private void entries(List<LogEntry> entries) throws IOException {
+        if (entries.isEmpty()) {
+            return;
+        }
+        json.writeArrayFieldStart("entries");
+        for (LogEntry entry : entries) {
+            json.writeStartObject();
+            number("term", entry.term());
+            number("index", entry.index());
+            number("digest", entry.digest());
+            Change change = entry.change();
+            if (change != null) {
+                json.writeObjectFieldStart("change");
+                names("add", change.add());
+                names("remove", change.remove());
+                names("voters", change.voters());
+                names("oldVoters", change.oldVoters());
+                json.writeEndObject();
+            }
+            json.writeEndObject();
+        }
+        json.writeEndArray();
+    }
+
+    private void local(String event, String member) throws IOException {
+        json.writeStringField("event", event);
+        json.writeStringField("member", member);
+    }
+
+    private void names(String field, List<String> names) throws IOException {
+        if (!names.isEmpty()) {
+            json.writeFieldName(field);
+            json.writeArray(names.toArray(String[]::new), 0, names.size());
+        }
+    }
+
+    private void number(String field, long value) throws IOException {
+        if (value != 0) {
+            json.writeNumberField(field, value);
+        }
+    }
+
+    @Override
+    public void close() throws IOException {
+        json.close();
+    }
+}

@@ -1,0 +1,5 @@
+/** Reads, writes and checks traces of the Raft protocol. */
+@NullMarked
+package io.schism.checkers.spi.raft;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,5 @@
+/** Compares the states of replicas. */
+@NullMarked
+package io.schism.checkers.spi.replica;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,8 +1,0 @@
-package io.schism.api.internal.admin;
-
-/** An environment provider that can tell, without a cluster, what this machine permits. May start a process. */
-public interface ImpairmentProbe {
-    boolean canDropPackets();
-
-    boolean canDelaySyncs();
-}

@@ -1,9 +1,0 @@
-package io.schism.api.internal.client;
-
-import io.schism.api.system.DatabaseProvider;
-
-/** The system that {@code --client} selects. */
-public interface ClientProgramProvider extends DatabaseProvider {
-    /** The setting that holds the value of {@code --client}, so that replays and campaigns pass it on. */
-    String SETTING = "program";
-}

@@ -1,5 +1,0 @@
-/** The container images that Schism builds. */
-@NullMarked
-package io.schism.api.internal.image;
-
-import org.jspecify.annotations.NullMarked;

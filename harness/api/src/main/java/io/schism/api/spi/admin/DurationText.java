@@ -1,0 +1,91 @@
+package io.schism.api.spi.admin;
+
+import java.time.Duration;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/** Finds durations in log lines and configuration text. Thread-safe. */
+public final class DurationText {
+    /** Separates a JSON key from its string value. A log collector may have escaped the quotes. */
+    public static final String JSON_VALUE = "\\\\*\"\\s*:\\s*\\\\*\"";
+
+    /** Captures a duration in a log line. */
+    public static final String LOGGED = "(\\d[0-9hmsµun.,]*[hms])";
+
+    /** Separates a key from its value in a flag, a variable, YAML, XML, or a list of name and value pairs. */
+    private static final String SEPARATOR = "[\"']?(?:\\s+value:|</name>\\s*<value>|\\s*[=:]|\\s)\\s*[\"']?";
+
+    private static final String DURATION_PART = "(\\d{1,18}(?:[.,]\\d+)?)(h|ms|m|s|µs|us|ns)";
+    private static final Pattern PART = Pattern.compile(DURATION_PART);
+    private static final Pattern DURATION = Pattern.compile("(?:" + DURATION_PART + "){1,3}");
+
+    private DurationText() {}
+
+    /**
+     * Returns the sum of the durations in the pattern's capture groups; empty if the line does not match or a group is
+     * not a duration.
+     */
+    public static Optional<Duration> logged(Pattern pattern, String line) {
+        Matcher matcher = pattern.matcher(line);
+        if (!matcher.find()) {
+            return Optional.empty();
+        }
+        Duration sum = Duration.ZERO;
+        for (int group = 1; group <= matcher.groupCount(); group++) {
+            Optional<Duration> part = parse(matcher.group(group));
+            if (part.isEmpty()) {
+                return part;
+            }
+            sum = sum.plus(part.get());
+        }
+        return Optional.of(sum);
+    }
+
+    /**
+     * Returns the last value of a key, ignoring case and lines that are commented out. A number without a unit is in
+     * milliseconds.
+     *
+     * @param key a regular expression without capture groups
+     * @throws IllegalArgumentException if the value is not a positive duration
+     */
+    public static Optional<Duration> configured(String key, String configuration) {
+        Matcher matcher = Pattern.compile("(?i)(" + key + ")" + SEPARATOR + "([^\\s\"',<]*)")
+                .matcher(configuration.replaceAll("(?m)^\\s*#.*", ""));
+        Optional<Duration> last = Optional.empty();
+        while (matcher.find()) {
+            String value = matcher.group(2);
+            last = parse(value.matches("\\d+") ? value + "ms" : value).filter(time -> !time.isZero());
+            if (last.isEmpty()) {
+                throw new IllegalArgumentException(
+                        matcher.group(1) + " (" + value + ") must be a positive number of milliseconds");
+            }
+        }
+        return last;
+    }
+
+    /** Parses a duration in Go's format, such as {@code 1m2.5s}. Also accepts the decimal comma of some JVM locales. */
+    public static Optional<Duration> parse(String text) {
+        if (!DURATION.matcher(text).matches()) {
+            return Optional.empty();
+        }
+        double nanos = 0;
+        Matcher part = PART.matcher(text);
+        while (part.find()) {
+            double unit =
+                    switch (part.group(2)) {
+                        case "h" -> 3600e9;
+                        case "m" -> 60e9;
+                        case "s" -> 1e9;
+                        case "ms" -> 1e6;
+                        case "ns" -> 1;
+                        default -> 1e3;
+                    };
+            nanos += Double.parseDouble(part.group(1).replace(',', '.')) * unit;
+        }
+        // A duration of more than a year indicates a corrupt line, and would overflow later arithmetic.
+        return nanos > Duration.ofDays(365).toNanos()
+                ? Optional.empty()
+                : Optional.of(Duration.ofNanos(Math.round(nanos)));
+    }
+}

@@ -1,0 +1,166 @@
+package io.schism.api.spi.admin;
+
+import io.schism.api.environment.Environment;
+import io.schism.api.environment.EnvironmentException;
+import io.schism.api.system.ClientContext;
+import io.schism.api.system.Database;
+import io.schism.api.system.Leadership;
+import io.schism.api.system.Lifecycle;
+import io.schism.nemesis.Polling;
+import io.schism.nemesis.control.Node;
+import io.schism.nemesis.control.ProcessControl;
+import io.schism.nemesis.control.ProcessControl.State;
+import io.schism.nemesis.spi.thread.DaemonThread;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+
+/** Waits for a cluster to become ready. */
+public final class Readiness {
+    private static final Duration PROBE_TIMEOUT = Duration.ofSeconds(1);
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(50);
+    private static final Duration EXIT_GRACE = Duration.ofSeconds(2);
+    private static final int LOG_TAIL_LINES = 15;
+
+    private Readiness() {}
+
+    /**
+     * Blocks until every node is healthy and a leader is known.
+     *
+     * @return the leader
+     * @throws EnvironmentException if the timeout expires or a node exits; the message names the node and includes the
+     *     tail of its log
+     */
+    public static Node await(Environment environment, Database system, Duration deadline) {
+        long end = System.nanoTime() + deadline.toNanos();
+        DeadNodeDetector detector = new DeadNodeDetector(environment.processes(), PROBE_TIMEOUT);
+        while (true) {
+            Map<Node, Boolean> healthy = NodePoll.query(
+                    environment.nodes(),
+                    node -> Optional.of(system.ready(ClientContext.of(environment, node, PROBE_TIMEOUT)))
+                            .filter(yes -> yes));
+            boolean all = healthy.size() == environment.nodes().size();
+            Optional<Node> leader = all ? Leadership.of(system).leader(environment, PROBE_TIMEOUT) : Optional.empty();
+            if (leader.isPresent()) {
+                return leader.get();
+            }
+            List<Node> missing = environment.nodes().stream()
+                    .filter(node -> !healthy.containsKey(node))
+                    .toList();
+            missing.forEach(node -> failOnFatalError(environment, system, node));
+            Optional<Node> dead = detector.first(missing);
+            if (dead.isPresent()) {
+                // The operating system reports the exit before the JVM does, so the system may need a moment to know
+                // why.
+                long explainBy = System.nanoTime() + (system instanceof Lifecycle ? EXIT_GRACE.toNanos() : 0);
+                failOnFatalError(environment, system, dead.get());
+                while (System.nanoTime() < explainBy) {
+                    pause();
+                    failOnFatalError(environment, system, dead.get());
+                }
+                throw new EnvironmentException(dead.get() + " exited before " + system.name()
+                        + " was ready\nlast lines of its log:\n" + environment.logTail(dead.get(), LOG_TAIL_LINES));
+            }
+            if (System.nanoTime() > end) {
+                throw notReady(environment, system, deadline, missing);
+            }
+            pause();
+        }
+    }
+
+    private static void failOnFatalError(Environment environment, Database system, Node node) {
+        Lifecycle.of(system).fatalError(node).ifPresent(reason -> {
+            boolean ofClient = Lifecycle.of(system)
+                    .clientFailure(node, Duration.ofMinutes(1))
+                    .isPresent();
+            String log = ofClient ? "" : environment.logTail(node, LOG_TAIL_LINES);
+            throw new EnvironmentException(log.isBlank() ? reason : reason + "\nlast lines of its log:\n" + log);
+        });
+    }
+
+    private static EnvironmentException notReady(
+            Environment environment, Database system, Duration deadline, List<Node> missing) {
+        if (missing.isEmpty()) {
+            Node node = environment.nodes().get(0);
+            return new EnvironmentException(system.name() + " has no leader after " + deadline.toSeconds()
+                    + " s although every node responds; if a node did become leader, check the adapter's roles()"
+                    + " or leader()\nlast lines of " + node + "'s log:\n" + environment.logTail(node, LOG_TAIL_LINES));
+        }
+        Node first = missing.get(0);
+        return new EnvironmentException(
+                system.name() + " is not ready after " + deadline.toSeconds() + " s: no response from "
+                        + String.join(", ", missing.stream().map(Node::name).toList()) + "\nlast lines of " + first
+                        + "'s log:\n" + environment.logTail(first, LOG_TAIL_LINES));
+    }
+
+    private static void pause() {
+        if (!Polling.sleep(POLL_INTERVAL)) {
+            throw new EnvironmentException("interrupted while waiting for the nodes");
+        }
+    }
+
+    /**
+     * Detects dead nodes in an environment that may hang, such as an unresponsive Docker engine. A node whose state is
+     * unknown is not considered dead. At most one query per node is in flight. Not thread-safe.
+     */
+    private static final class DeadNodeDetector {
+        private final ProcessControl processes;
+        private final Duration limit;
+        private final Map<Node, CompletableFuture<State>> pendingQueries = new HashMap<>();
+
+        /** Creates a detector that waits at most {@code limit} in total for each round of queries. */
+        DeadNodeDetector(ProcessControl processes, Duration limit) {
+            this.processes = processes;
+            this.limit = limit;
+        }
+
+        /** Returns the first of these nodes that is known to be dead. */
+        Optional<Node> first(List<Node> nodes) {
+            nodes.forEach(node -> pendingQueries.computeIfAbsent(node, this::queryState));
+            long end = System.nanoTime() + limit.toNanos();
+            Optional<Node> dead = Optional.empty();
+            for (Node node : nodes) {
+                Optional<State> state = awaitState(node, end - System.nanoTime());
+                if (dead.isEmpty() && state.equals(Optional.of(State.DEAD))) {
+                    dead = Optional.of(node);
+                }
+            }
+            return dead;
+        }
+
+        private CompletableFuture<State> queryState(Node node) {
+            CompletableFuture<State> future = new CompletableFuture<>();
+            DaemonThread.start("state of " + node, () -> {
+                try {
+                    future.complete(processes.state(node));
+                } catch (RuntimeException | Error e) {
+                    future.completeExceptionally(e); // a failed query does not mean that the node is dead
+                }
+            });
+            return future;
+        }
+
+        private Optional<State> awaitState(Node node, long nanos) {
+            CompletableFuture<State> future = pendingQueries.getOrDefault(node, new CompletableFuture<>());
+            try {
+                State state = future.get(Math.max(nanos, 1), TimeUnit.NANOSECONDS);
+                pendingQueries.remove(node);
+                return Optional.of(state);
+            } catch (TimeoutException e) {
+                return Optional.empty();
+            } catch (ExecutionException e) {
+                pendingQueries.remove(node);
+                return Optional.empty();
+            } catch (InterruptedException e) {
+                Thread.currentThread().interrupt();
+                return Optional.empty();
+            }
+        }
+    }
+}

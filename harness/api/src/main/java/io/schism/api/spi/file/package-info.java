@@ -1,0 +1,5 @@
+/** Schism's own directories outside a run. */
+@NullMarked
+package io.schism.api.spi.file;
+
+import org.jspecify.annotations.NullMarked;

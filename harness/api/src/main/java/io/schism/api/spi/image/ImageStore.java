@@ -1,0 +1,50 @@
+package io.schism.api.spi.image;
+
+import io.schism.api.system.Packaging;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
+
+/** The images that Schism builds from local programs, as {@code doctor --images} manages them. Thread-safe. */
+public interface ImageStore {
+    /** An environment provider that builds images. */
+    interface Provider {
+        /**
+         * Connects to the container engine.
+         *
+         * @param progress receives one-line progress messages
+         * @throws io.schism.api.environment.EnvironmentException if no engine is available
+         */
+        ImageStore images(Consumer<String> progress);
+    }
+
+    /**
+     * An image that exists in the engine.
+     *
+     * @param reference the repository and tag, such as {@code schism/store:1.2.3-0123456789ab}
+     * @param bytes the size of the image
+     */
+    record ImageInfo(String reference, long bytes) {}
+
+    /** Returns the image of a system's nodes, building it if necessary. */
+    String node(String system, Packaging packaging);
+
+    /** Returns the sidecar image, building it if necessary. */
+    String sidecar();
+
+    /**
+     * Returns the image of Schism itself, building it if necessary.
+     *
+     * @param main the main class that the image's {@code schism} command runs
+     * @param systems local binaries of the systems under test, keyed by their paths in the image
+     * @param variables the environment variables with which the systems find these binaries
+     */
+    String harness(Class<?> main, Map<String, Path> systems, Map<String, String> variables);
+
+    /** Lists the Schism images in the engine. */
+    List<ImageInfo> list();
+
+    /** Removes all Schism images that no container uses, and returns the removed images. */
+    List<ImageInfo> removeAll();
+}

@@ -1,0 +1,124 @@
+package io.schism.api.spi.tap;
+
+import io.schism.nemesis.control.DiskControl.FileOperation;
+import io.schism.nemesis.control.Node;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.Map;
+import java.util.regex.Pattern;
+
+/** An environment that carries the traffic between its nodes, and can show it to a tap. */
+public interface Tappable {
+    /** Installs the tap. Call this before the first node starts. */
+    void tap(Tap tap);
+
+    /**
+     * Starts recording the writes and syncs of the nodes that have mounted disks. Call this once, before they start.
+     *
+     * @param files matches the paths to record, relative to the data directory
+     * @throws IOException if the journal cannot be created
+     */
+    Journal journal(Pattern files) throws IOException;
+
+    /** The completed writes and syncs of all nodes. Each is recorded before its system call returns. */
+    interface Journal {
+        /** Stays empty. */
+        Journal NONE = new Journal() {};
+
+        /** Returns the position after all that has been recorded. Cheap and thread-safe. */
+        default long position() {
+            return 0;
+        }
+
+        /** Passes on the unread operations before a position. Returns false if some were lost for lack of room. */
+        default boolean readTo(long position, Handler handler) throws IOException {
+            return true;
+        }
+
+        /** Receives operations. */
+        interface Handler {
+            /** Receives an operation that completed the given number of nanoseconds ago. */
+            void accept(long ageNanos, FileOperation operation) throws IOException;
+        }
+    }
+
+    /** Observes the nodes. Called on the environment's threads, so it must be thread-safe, and never block or throw. */
+    interface Tap {
+        /** Observes nothing. */
+        Tap NONE = new Tap() {};
+
+        /** Returns variables to add to the environment of every node. */
+        default Map<String, String> variables() {
+            return Map.of();
+        }
+
+        /** Reports a change before the node can act on it. */
+        default void changed(Node node, NodeChange change) {}
+
+        /** Reports a connection attempt, and returns the observer of what the client sends. */
+        default Flow connecting(Node client, Node server) {
+            return Flow.NONE;
+        }
+    }
+
+    /** What happened to a node that is not running. */
+    enum NodeChange {
+        STARTING,
+        POWER_LOST,
+        /** Its files were deleted or corrupted. */
+        DATA_LOST,
+        /** Its files were replaced with those of a new cluster. */
+        RESTORED
+    }
+
+    /**
+     * Observes one direction of a connection, on one thread. Sending and delivery are separate steps, between which a
+     * link may hold the bytes for any time, or lose them.
+     */
+    interface Flow {
+        /** Observes nothing. */
+        Flow NONE = new Flow() {};
+
+        /** Reports that the server has accepted the connection, and returns the observer of the opposite direction. */
+        default Flow accepted() {
+            return NONE;
+        }
+
+        /** Reports the next bytes of the sender. The observer must neither change nor keep the buffer. */
+        default void sent(ByteBuffer bytes) {}
+
+        /** Returns whether the next bytes must be passed to {@link #intercepted} instead of {@link #sent}. */
+        default boolean intercepts() {
+            return false;
+        }
+
+        /** Takes the next bytes of the sender. Called for all bytes until every piece has been handed back. */
+        default void intercepted(Piece piece) {
+            piece.forward();
+        }
+
+        /**
+         * Reports that the first {@code total} bytes of the flow may reach the receiver from now on. Intercepted bytes
+         * count in the order in which they were forwarded.
+         */
+        default void delivering(long total) {}
+    }
+
+    /**
+     * Bytes that were taken out of a connection. Exactly one of the three actions hands them back, from any thread;
+     * the actions of one flow take effect in the order of their calls.
+     */
+    interface Piece {
+        /** Returns the bytes, which must not be changed. */
+        byte[] bytes();
+
+        /** Sends the bytes on over the link. */
+        void forward();
+
+        /** Leaves the bytes out of the stream. */
+        void discard();
+
+        /** Resets the connection after what has been forwarded so far. */
+        void resetConnection();
+    }
+}

@@ -1,0 +1,5 @@
+/** Observes the bytes that nodes send and store. */
+@NullMarked
+package io.schism.api.spi.tap;
+
+import org.jspecify.annotations.NullMarked;

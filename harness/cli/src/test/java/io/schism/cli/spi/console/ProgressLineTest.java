@@ -1,0 +1,52 @@
+package io.schism.cli.spi.console;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.schism.core.internal.event.EventBus;
+import io.schism.core.internal.run.RunProgress;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.time.Duration;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+class ProgressLineTest {
+    private static final Duration LIMIT = Duration.ofSeconds(30);
+
+    private final StringWriter written = new StringWriter();
+
+    @Test
+    void beginsANewLineBelowWhatItHasRewrittenInATerminal() {
+        try (ProgressLine line = new ProgressLine(new PrintWriter(written), true)) {
+            line.println("first");
+            line.show(new RunProgress(new EventBus(LIMIT)), LIMIT);
+            line.show(new RunProgress(new EventBus(LIMIT)), LIMIT);
+            line.println("second");
+            line.show(new RunProgress(new EventBus(LIMIT)), LIMIT);
+        }
+
+        assertThat(screen()).isEqualTo("first\nsecond\n");
+        assertThat(written.toString()).contains("starting (0 s elapsed)");
+    }
+
+    @Test
+    void writesNoControlCharactersWithoutTerminal() {
+        try (ProgressLine line = new ProgressLine(new PrintWriter(written), false)) {
+            line.println("first");
+            line.show(new RunProgress(new EventBus(LIMIT)), LIMIT);
+        }
+
+        assertThat(written.toString().lines()).hasSize(2).noneMatch(shown -> shown.matches(".*\\p{Cntrl}.*"));
+    }
+
+    @Test
+    void countsActiveFaultsOfTheSameName() {
+        assertThat(ProgressLine.summarize(List.of("delay around n1", "kill n2", "delay around n1")))
+                .isEqualTo("delay around n1 × 2, kill n2");
+    }
+
+    /** Returns the text left on the screen after erased lines are removed. */
+    private String screen() {
+        return written.toString().replace(System.lineSeparator(), "\n").replaceAll("[^\n]*\r\u001b\\[K", "");
+    }
+}

@@ -1,0 +1,348 @@
+package io.schism.linux.spi.disk;
+
+import io.schism.api.environment.InternalFailure;
+import io.schism.api.spi.tap.Tappable;
+import io.schism.api.system.DataFiles;
+import io.schism.linux.internal.disk.DiskProcess;
+import io.schism.linux.internal.disk.DiskServer;
+import io.schism.linux.internal.disk.FileCorruption;
+import io.schism.linux.internal.disk.FuseMounts;
+import io.schism.linux.internal.disk.SharedJournal;
+import io.schism.nemesis.FaultException;
+import io.schism.nemesis.control.Damage;
+import io.schism.nemesis.control.DiskControl;
+import io.schism.nemesis.control.DiskImpairment;
+import io.schism.nemesis.control.Node;
+import io.schism.results.spi.file.DirectoryTree;
+import java.io.IOException;
+import java.net.URLEncoder;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.FileSystems;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.PathMatcher;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Gives every node of a run its own FUSE file system, backed by the node's data directory. If mounting is not possible,
+ * nodes use their directories directly and disk faults are reported as unsupported; file corruption still works. Create
+ * it before the nodes start and close it after they have stopped. Thread-safe.
+ */
+public final class NodeDisks implements DiskControl, AutoCloseable {
+    private static final int JOURNAL_MEBIBYTES_PER_NODE = 8;
+
+    private static final Path DEVICE = Path.of("/dev/fuse");
+
+    private final Map<Node, Path> backingDirectories;
+    private final Map<Node, Path> mounts;
+    private volatile Tappable.Tap tap = Tappable.Tap.NONE;
+    private final @Nullable DiskProcess process;
+    private final Optional<String> mountUnsupportedReason;
+    private final Optional<String> refusal;
+    private volatile DataFiles files = DataFiles.UNKNOWN;
+    private volatile List<PathMatcher> logFiles = List.of();
+    private volatile long lastResponse = System.nanoTime();
+
+    private NodeDisks(
+            Map<Node, Path> backingDirectories,
+            Map<Node, Path> mounts,
+            @Nullable DiskProcess process,
+            Optional<String> mountUnsupportedReason,
+            Optional<String> refusal) {
+        this.backingDirectories = backingDirectories;
+        this.mounts = mounts;
+        this.process = process;
+        this.mountUnsupportedReason = mountUnsupportedReason;
+        this.refusal = refusal;
+    }
+
+    /** Returns an instance that reports disk faults and file corruption as unsupported for the given reason. */
+    public static NodeDisks unsupported(String reason) {
+        return new NodeDisks(Map.of(), Map.of(), null, Optional.of(reason), Optional.of(reason));
+    }
+
+    /**
+     * Creates the data directories and mounts the disks.
+     *
+     * @param nodes the cluster members
+     * @param run the run directory; data is stored in {@code data/} and disks are mounted in {@code disks/}
+     * @param allowOther whether processes of other users, such as those in containers, need access
+     */
+    public static NodeDisks create(List<Node> nodes, Path run, boolean allowOther) {
+        Map<Node, Path> backingDirectories = new LinkedHashMap<>();
+        Map<Node, Path> mounts = new LinkedHashMap<>();
+        List<String> arguments = new ArrayList<>();
+        try {
+            for (Node node : nodes) {
+                Path data = Files.createDirectories(
+                        run.resolve("data").resolve(node.name()).toAbsolutePath());
+                Path mount = Files.createDirectories(
+                        run.resolve("disks").resolve(node.name()).toAbsolutePath());
+                backingDirectories.put(node, data);
+                mounts.put(node, mount);
+                arguments.addAll(List.of(node.name(), data.toString(), mount.toString()));
+            }
+        } catch (IOException e) {
+            return unsupported("cannot create the data directories (" + e + "); choose another --runs directory");
+        }
+        Optional<String> mountProblem = mountProblem(allowOther);
+        if (mountProblem.isEmpty()) {
+            try {
+                Path log = Files.createDirectories(run.resolve("nodes")).resolve("disks.log");
+                DiskProcess process = new DiskProcess(allowOther, arguments, log);
+                return new NodeDisks(backingDirectories, mounts, process, Optional.empty(), Optional.empty());
+            } catch (FaultException | IOException e) {
+                mountProblem = Optional.of("cannot mount a disk (" + e.getMessage()
+                        + "); install libfuse2, and run as root or install fusermount"
+                        + " (Debian: apt-get install libfuse2 fuse3)");
+            }
+        }
+        NodeDisks unmounted = new NodeDisks(backingDirectories, Map.of(), null, mountProblem, Optional.empty());
+        removeMountPoints(mounts);
+        return unmounted;
+    }
+
+    private static Optional<String> mountProblem(boolean allowOther) {
+        if (!Files.isReadable(DEVICE) || !Files.isWritable(DEVICE)) {
+            return Optional.of(
+                    "cannot mount a disk (" + DEVICE + " is missing or not accessible); load the fuse kernel module,"
+                            + " or start Schism's container with --device /dev/fuse --cap-add SYS_ADMIN");
+        }
+        if (allowOther && !FuseMounts.allowOtherPermitted()) {
+            return Optional.of("containers cannot access this user's FUSE mounts; run as root, or add the line"
+                    + " user_allow_other to /etc/fuse.conf");
+        }
+        return Optional.empty();
+    }
+
+    /**
+     * Returns the data directory for a node's process: its mount point if mounted, otherwise the backing directory.
+     * Empty if neither disk faults nor file corruption are supported.
+     */
+    public Optional<Path> data(Node node) {
+        return Optional.ofNullable(mounts.getOrDefault(node, backingDirectories.get(node)))
+                .filter(path -> refusal.isEmpty());
+    }
+
+    /** Sets the patterns of the log and snapshot files, once the system under test is known. */
+    public void files(DataFiles dataFiles) {
+        files = dataFiles;
+        logFiles = dataFiles.log().stream()
+                .map(FileSystems.getDefault()::getPathMatcher)
+                .toList();
+        String patterns = dataFiles.log().stream()
+                .map(pattern -> URLEncoder.encode(pattern, StandardCharsets.UTF_8))
+                .collect(Collectors.joining(" "));
+        mounts.keySet().forEach(node -> execute("log " + node + " " + patterns));
+    }
+
+    @Override
+    public Optional<String> unsupportedReason(DiskImpairment impairment) {
+        return mountUnsupportedReason;
+    }
+
+    @Override
+    public Optional<String> unsupportedReason(Damage damage) {
+        return refusal.isPresent() || !files.of(damage.part()).isEmpty()
+                ? refusal
+                : Optional.of("the system does not declare which files are its "
+                        + (damage.part() == Damage.Part.WAL ? "log" : "snapshots")
+                        + "; implement logFiles and snapshotFiles in ProcessCluster");
+    }
+
+    @Override
+    public Optional<String> lossUnsupportedReason() {
+        return mountUnsupportedReason;
+    }
+
+    @Override
+    public boolean isLog(String path) {
+        return logFiles.stream().anyMatch(pattern -> pattern.matches(Path.of(path)));
+    }
+
+    @Override
+    public ActiveDiskImpairment impair(Node node, DiskImpairment impairment) {
+        return new ImpairmentHandle(node, execute("impair " + node + " " + DiskServer.encode(impairment)));
+    }
+
+    @Override
+    public Damage.Result damage(Node node, Damage damage, long seed) {
+        Path directory = backingDirectories.get(node);
+        if (directory == null) {
+            throw new FaultException(node + " has no disk in this run");
+        }
+        tap.changed(node, Tappable.NodeChange.DATA_LOST);
+        return FileCorruption.corrupt(directory, files, damage, seed);
+    }
+
+    @Override
+    public Loss loseUnsynced(Node node, double undoneShare) {
+        tap.changed(node, Tappable.NodeChange.POWER_LOST);
+        return DiskServer.decodeLoss(server().execute("lose " + node + " " + undoneShare));
+    }
+
+    /** See {@link Tappable#journal}. */
+    public Tappable.Journal journal(Pattern paths) throws IOException {
+        if (lossUnsupportedReason().isPresent()) {
+            return Tappable.Journal.NONE;
+        }
+        Path file = Files.createTempFile("schism-journal", "");
+        try {
+            SharedJournal journal = SharedJournal.create(file, JOURNAL_MEBIBYTES_PER_NODE * mounts.size());
+            String arguments = URLEncoder.encode(file.toString(), StandardCharsets.UTF_8) + " "
+                    + URLEncoder.encode(paths.pattern(), StandardCharsets.UTF_8);
+            mounts.keySet().forEach(node -> execute("journal " + node + " " + arguments));
+            return journal;
+        } catch (FaultException e) {
+            throw new IOException(e.getMessage(), e);
+        } finally {
+            Files.delete(file);
+        }
+    }
+
+    /** Reports corruption and power failures to the tap. */
+    public void tap(Tappable.Tap newTap) {
+        tap = newTap;
+    }
+
+    /** Makes the directory changes on a node's disk durable, so that no power failure undoes those of the harness. */
+    public void commit(Node node) {
+        if (mounts.containsKey(node)) {
+            execute("commit " + node);
+        }
+    }
+
+    @Override
+    public Subscription listen(Node node, Interest interest, FileListener listener) {
+        return server().listen(node, interest, listener);
+    }
+
+    /** Returns the first error that a node got from its disk although no fault injected it. Call before {@link #close}. */
+    public Optional<InternalFailure> internalFailure() {
+        List<InternalFailure> failures = new ArrayList<>();
+        if (process != null) {
+            process.feedFailure().ifPresent(failures::add);
+        }
+        try {
+            for (Node node : mounts.keySet()) {
+                long now = System.nanoTime();
+                long age = execute("defect " + node);
+                if (age >= 0) {
+                    failures.add(new InternalFailure(
+                            "the disk of " + node + " failed without a fault; see nodes/disks.log", now - age));
+                }
+                lastResponse = now;
+            }
+        } catch (FaultException e) {
+            failures.add(new InternalFailure(String.valueOf(e.getMessage()), lastResponse));
+        }
+        return failures.stream().min(Comparator.comparingLong(InternalFailure::nanoTime));
+    }
+
+    private long execute(String line) {
+        return Long.parseLong(server().execute(line));
+    }
+
+    private DiskProcess server() {
+        if (process == null) {
+            throw new FaultException(mountUnsupportedReason.orElse("there are no disks in this run"));
+        }
+        return process;
+    }
+
+    /** Unmounts all disks and keeps their data. */
+    @Override
+    public void close() {
+        if (process != null) {
+            process.close();
+        }
+        removeMountPoints(mounts);
+    }
+
+    /**
+     * Unmounts all disks and deletes their data.
+     *
+     * @throws FaultException if a mount or directory cannot be removed
+     */
+    public void discard() {
+        close();
+        for (Path directory : backingDirectories.values()) {
+            try {
+                DirectoryTree.remove(directory);
+                deleteIfEmpty(Objects.requireNonNull(directory.getParent()));
+            } catch (IOException e) {
+                throw new FaultException("could not delete the data in " + directory + " (" + e + ")", e);
+            }
+        }
+    }
+
+    private static void removeMountPoints(Map<Node, Path> mounts) {
+        List<String> errors = new ArrayList<>();
+        for (Path mount : mounts.values()) {
+            if (!FuseMounts.detach(mount)) {
+                errors.add(mount + " is still mounted; run umount -l " + mount);
+                continue;
+            }
+            deleteIfEmpty(mount);
+            deleteIfEmpty(Objects.requireNonNull(mount.getParent()));
+        }
+        if (!errors.isEmpty()) {
+            throw new FaultException(String.join("; ", errors));
+        }
+    }
+
+    private static void deleteIfEmpty(Path directory) {
+        try {
+            Files.deleteIfExists(directory);
+        } catch (IOException notEmpty) {
+            return; // the directory still has other entries
+        }
+    }
+
+    private final class ImpairmentHandle implements ActiveDiskImpairment {
+        private final Node node;
+        private final long id;
+        private long lastAffected;
+        private boolean healed;
+
+        ImpairmentHandle(Node node, long id) {
+            this.node = node;
+            this.id = id;
+        }
+
+        @Override
+        public synchronized long affected() {
+            if (!healed) {
+                lastAffected = execute("affected " + node + " " + id);
+            }
+            return lastAffected;
+        }
+
+        @Override
+        public synchronized void close() {
+            if (!healed) {
+                execute("heal " + node + " " + id);
+                healed = true;
+            }
+        }
+    }
+
+    /** Returns the mount points of all runs on this machine, including those left behind by killed runs. */
+    public static List<Path> mounts() {
+        return FuseMounts.all();
+    }
+
+    /** Unmounts one of the {@link #mounts}, even if it is busy. Returns whether it is gone. */
+    public static boolean detach(Path mount) {
+        return FuseMounts.detach(mount);
+    }
+}

@@ -1,0 +1,117 @@
+package io.schism.linux.spi.machine;
+
+import io.schism.linux.spi.clock.TargetProcess;
+import io.schism.nemesis.FaultException;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.List;
+
+/**
+ * A process whose memory is read and written through a shell on its machine. Uses shell builtins where possible,
+ * because they are faster than starting a program.
+ */
+public abstract class ShellProcess implements TargetProcess {
+    private final MachineShell shell;
+    private final String procDirectory;
+
+    /** Creates a handle for the process with the given PID, as seen from the shell's PID namespace. */
+    protected ShellProcess(MachineShell shell, long pid) {
+        this.shell = shell;
+        this.procDirectory = "/proc/" + pid;
+    }
+
+    /**
+     * Runs a command. Reports failure as an {@link IOException}, like a direct read of {@code /proc}, so that callers
+     * can handle a process that has died.
+     */
+    protected final String run(String command) throws IOException {
+        try {
+            return shell.run(command);
+        } catch (FaultException e) {
+            throw new IOException(e.getMessage(), e);
+        }
+    }
+
+    @Override
+    public AddressRange vdso() throws IOException {
+        String line = run("while read -r line; do case $line in *'[vdso]') echo \"$line\";; esac; done <"
+                + procDirectory + "/maps");
+        if (!line.endsWith("[vdso]")) {
+            throw new IOException(this + " has no vDSO; the kernel was booted with vdso=0");
+        }
+        String[] bounds = line.substring(0, line.indexOf(' ')).split("-", 2);
+        return new AddressRange(Long.parseUnsignedLong(bounds[0], 16), Long.parseUnsignedLong(bounds[1], 16));
+    }
+
+    @Override
+    public byte[] read(long address, int length) throws IOException {
+        String output = run("(set -o pipefail; dd if=" + procDirectory + "/mem bs=" + length + " count=1 skip="
+                + address + " iflag=skip_bytes,fullblock status=none | base64 -w 0)");
+        byte[] bytes = decode(output);
+        if (bytes.length != length) {
+            throw new IOException("read " + bytes.length + " of " + length + " bytes at " + Long.toHexString(address)
+                    + " of " + this);
+        }
+        return bytes;
+    }
+
+    private byte[] decode(String output) throws IOException {
+        try {
+            return Base64.getDecoder().decode(output);
+        } catch (IllegalArgumentException e) {
+            throw new IOException("cannot read the memory of " + this + ": " + output, e);
+        }
+    }
+
+    @Override
+    public void write(long address, byte[] bytes) throws IOException {
+        run(writeCommand(address, bytes));
+    }
+
+    /** Returns the shell command that writes to the memory of the process. */
+    protected final String writeCommand(long address, byte[] bytes) {
+        return "(set -o pipefail; base64 -d <<<'" + Base64.getEncoder().encodeToString(bytes)
+                + "' | dd of=" + procDirectory + "/mem bs=" + bytes.length + " seek=" + address
+                + " iflag=fullblock oflag=seek_bytes conv=notrunc status=none)";
+    }
+
+    /** Returns a handle to the stopped process that runs {@code release} when closed. */
+    protected final Stopped stoppedUntil(Runnable release) {
+        return new StoppedUntilReleased(release);
+    }
+
+    private final class StoppedUntilReleased implements Stopped {
+        private final Runnable release;
+
+        StoppedUntilReleased(Runnable release) {
+            this.release = release;
+        }
+
+        @Override
+        public List<Long> programCounters() throws IOException {
+            List<Long> counters = new ArrayList<>();
+            for (String line : run("for task in " + procDirectory
+                            + "/task/*/syscall; do read -r line <$task || break; echo \"$line\"; done")
+                    .lines()
+                    .toList()) {
+                counters.add(parseProgramCounter(line));
+            }
+            return counters;
+        }
+
+        @Override
+        public void close() {
+            release.run();
+        }
+    }
+
+    private long parseProgramCounter(String line) throws IOException {
+        try {
+            return Long.decode(line.substring(line.lastIndexOf(' ') + 1));
+        } catch (NumberFormatException e) {
+            throw new IOException(
+                    "a thread of " + this + " is still running after the process was stopped: " + line, e);
+        }
+    }
+}

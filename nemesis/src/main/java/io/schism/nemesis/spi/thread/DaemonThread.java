@@ -1,0 +1,27 @@
+package io.schism.nemesis.spi.thread;
+
+import java.util.concurrent.ThreadFactory;
+
+/** Creates daemon threads, which do not keep the JVM alive. */
+public final class DaemonThread {
+    private DaemonThread() {}
+
+    /** Creates and starts a daemon thread. */
+    public static Thread start(String name, Runnable work) {
+        Thread thread = of(name, work);
+        thread.start();
+        return thread;
+    }
+
+    /** Creates a daemon thread without starting it. */
+    public static Thread of(String name, Runnable work) {
+        Thread thread = new Thread(work, name);
+        thread.setDaemon(true);
+        return thread;
+    }
+
+    /** Returns a factory for daemon threads that all have the given name. */
+    public static ThreadFactory named(String name) {
+        return work -> of(name, work);
+    }
+}

@@ -1,0 +1,5 @@
+/** Reads, writes and removes files. */
+@NullMarked
+package io.schism.results.spi.file;
+
+import org.jspecify.annotations.NullMarked;
