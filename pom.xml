@@ -50,7 +50,6 @@
     <netty.version>4.1.141.Final</netty.version>
     <jnr-ffi.version>2.2.16</jnr-ffi.version>
     <commons-compress.version>1.28.0</commons-compress.version>
-    <jnr-fuse.version>0.5.8</jnr-fuse.version>
     <picocli.version>4.7.7</picocli.version>
     <jackson.version>2.22.4</jackson.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
@@ -337,11 +336,6 @@
         <groupId>org.bouncycastle</groupId>
         <artifactId>bcpkix-jdk18on</artifactId>
         <version>${bouncycastle.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>com.github.serceman</groupId>
-        <artifactId>jnr-fuse</artifactId>
-        <version>${jnr-fuse.version}</version>
       </dependency>
       <dependency>
         <groupId>com.github.jnr</groupId>

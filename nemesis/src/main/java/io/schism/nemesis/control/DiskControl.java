@@ -127,8 +127,8 @@ public interface DiskControl {
     }
 
     /**
-     * A system call that changes a node's disk. An operation that fails, and the unlink of an open file, have no phase
-     * {@code AFTER}. A write with {@code O_SYNC} is a write and a sync. The kernel's periodic write-back is not reported.
+     * A system call that changes a node's disk. An operation that fails has no phase {@code AFTER}, and changes to an
+     * unlinked file are not reported. A write with {@code O_SYNC} is a write and a sync. The kernel's periodic write-back is not reported.
      *
      * @param path the path, relative to the node's data directory
      * @param target the new path of a rename or link, otherwise empty

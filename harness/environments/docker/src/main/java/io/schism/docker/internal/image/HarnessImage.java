@@ -23,9 +23,6 @@ final class HarnessImage {
     /** The tools that are included if this machine has them: for the CronJob of campaigns, and for disk faults. */
     private static final List<String> OPTIONAL_TOOLS = List.of("kubectl", "umount");
 
-    /** The library of the FUSE disks, which a privileged container can mount. */
-    private static final List<String> OPTIONAL_LIBRARIES = List.of("libfuse.so.2");
-
     /** The users. Pods run as 10001, as does the image of the {@code Dockerfile}. */
     private static final String USERS = """
             root:x:0:0:root:/:/bin/sh
@@ -74,7 +71,6 @@ final class HarnessImage {
                 "Schism with " + (systems.isEmpty() ? "no further binaries" : String.join(", ", systems.keySet())),
                 () -> {
                     RootFilesystem files = ImageSpec.withClassPath(classPath)
-                            .besideLibc(OPTIONAL_LIBRARIES)
                             .content("/etc/passwd", USERS.getBytes(StandardCharsets.UTF_8));
                     programs.forEach((imagePath, program) -> files.programAt(program, imagePath));
                     return files.script("/usr/bin/schism", launcher);

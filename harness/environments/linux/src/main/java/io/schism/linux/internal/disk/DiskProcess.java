@@ -36,7 +36,7 @@ public final class DiskProcess implements AutoCloseable {
      *
      * @param allowOther whether processes of other users need access
      * @param disks the name, backing directory and mount point of each disk
-     * @param log the file that receives libfuse's output
+     * @param log the file that receives the server's errors
      * @throws FaultException if the disks cannot be mounted; nothing is left behind
      */
     public DiskProcess(boolean allowOther, List<String> disks, Path log) throws IOException {

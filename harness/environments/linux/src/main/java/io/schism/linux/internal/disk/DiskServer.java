@@ -60,12 +60,8 @@ public final class DiskServer {
      */
     static final long WRITE_BACK_SECONDS = 5;
 
-    /**
-     * A generous timeout that only prevents hangs: on a busy machine, a new JVM needs many seconds for its first mount.
-     */
-    private static final long MOUNT_TIMEOUT_SECONDS = 120;
-
     private final Map<String, Disk> disks = new LinkedHashMap<>();
+    private final List<FuseDevice> mounts = new ArrayList<>();
     private @Nullable SharedJournal journal;
 
     private record Disk(Volume volume, FeedSender feed, ReportingVolume changes, VolumeFileSystem files) {}
@@ -75,13 +71,10 @@ public final class DiskServer {
     /** Serves commands until stdin closes. */
     public static void main(String[] arguments) throws IOException {
         DiskServer server = new DiskServer();
-        Map<Path, VolumeFileSystem> mounts = new LinkedHashMap<>();
         try (FileOutputStream out = new FileOutputStream(FileDescriptor.out)) {
             writeLine(
                     out,
-                    server.mount(arguments, mounts)
-                            .map(reason -> "failed " + reason)
-                            .orElse("ready"));
+                    server.mount(arguments).map(reason -> "failed " + reason).orElse("ready"));
             BufferedReader commands = new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));
             for (String line = commands.readLine(); line != null; line = commands.readLine()) {
                 writeLine(out, server.handle(line));
@@ -92,10 +85,10 @@ public final class DiskServer {
                 disk.feed().select(0);
                 disk.volume().healAll();
             }
-            mounts.keySet().forEach(FuseMounts::detach);
+            server.mounts.forEach(FuseDevice::unmount);
             FeedReceiver.remove(Path.of(arguments[1]));
         }
-        // Use halt() instead of exit(), because libfuse threads may still be inside a call.
+        // A normal exit would wait a moment for the threads that are blocked on /dev/fuse.
         Runtime.getRuntime().halt(0);
     }
 
@@ -105,61 +98,29 @@ public final class DiskServer {
     }
 
     /** Mounts all disks. Returns the reason for a failure, or empty on success. */
-    private Optional<String> mount(String[] arguments, Map<Path, VolumeFileSystem> mounts) {
+    private Optional<String> mount(String[] arguments) {
         ScheduledExecutorService writeBackTimer =
                 Executors.newSingleThreadScheduledExecutor(DaemonThread.named("schism-disk"));
-        String[] options = options(arguments[0].equals(ALLOW_OTHER));
         for (int i = 2; i + 2 < arguments.length; i += 3) {
             Volume volume = new Volume(Path.of(arguments[i + 1]));
-            Path point = Path.of(arguments[i + 2]);
+            FeedSender feed = new FeedSender(new Node(arguments[i]), Path.of(arguments[1]));
+            ReportingVolume changes = new ReportingVolume(volume, feed);
+            VolumeFileSystem files = new VolumeFileSystem(volume, changes);
+            disks.put(arguments[i], new Disk(volume, feed, changes, files));
+            var unused = writeBackTimer.scheduleWithFixedDelay(
+                    files::writeBack, WRITE_BACK_SECONDS, WRITE_BACK_SECONDS, TimeUnit.SECONDS);
             try {
-                FeedSender feed = new FeedSender(new Node(arguments[i]), Path.of(arguments[1]));
-                ReportingVolume changes = new ReportingVolume(volume, feed);
-                VolumeFileSystem files = new VolumeFileSystem(volume, changes);
-                disks.put(arguments[i], new Disk(volume, feed, changes, files));
-                mounts.put(point, files);
-                var unused = writeBackTimer.scheduleWithFixedDelay(
-                        files::writeBack, WRITE_BACK_SECONDS, WRITE_BACK_SECONDS, TimeUnit.SECONDS);
-                Thread loop = DaemonThread.of("schism-disk", () -> files.mount(point, true, false, options));
-                loop.start();
-                if (!awaitMounted(files, loop)) {
-                    return Optional.of(
-                            loop.isAlive()
-                                    ? "the mount did not complete within " + MOUNT_TIMEOUT_SECONDS + " s"
-                                    : "the kernel denied the mount");
-                }
-            } catch (UnsatisfiedLinkError missing) {
-                return Optional.of("libfuse.so.2 is not installed");
+                FuseDevice device = FuseDevice.mount(Path.of(arguments[i + 2]), arguments[0].equals(ALLOW_OTHER));
+                mounts.add(device);
+                FuseSession.start(device, files);
+            } catch (IOException e) {
+                return Optional.of(String.valueOf(e.getMessage()));
+            } catch (LinkageError e) {
+                return Optional.of(
+                        "cannot call the C library: " + String.valueOf(e).replace('\n', ' '));
             }
         }
         return Optional.empty();
-    }
-
-    private static boolean awaitMounted(VolumeFileSystem files, Thread loop) {
-        long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(MOUNT_TIMEOUT_SECONDS);
-        try {
-            while (!files.mountedLatch().await(10, TimeUnit.MILLISECONDS)) {
-                if (!loop.isAlive() || System.nanoTime() > deadline) {
-                    return false;
-                }
-            }
-            return true;
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            return false;
-        }
-    }
-
-    /**
-     * Returns the mount options. The kernel may cache file contents but not attributes, because discarding unsynced
-     * writes changes file sizes. Containers run as other users and need {@code allow_other}. The kernel must then check
-     * permissions too, because this server does all I/O with its own privileges.
-     */
-    private static String[] options(boolean allowOther) {
-        String others = allowOther ? ",allow_other,default_permissions" : "";
-        return new String[] {
-            "-o", "fsname=schism,subtype=schism,big_writes,attr_timeout=0,entry_timeout=0,negative_timeout=0" + others
-        };
     }
 
     private String handle(String line) {

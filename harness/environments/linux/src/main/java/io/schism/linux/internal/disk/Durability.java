@@ -79,6 +79,10 @@ final class Durability {
         return id;
     }
 
+    synchronized long size() {
+        return size;
+    }
+
     synchronized int write(FileChannel file, ByteBuffer bytes, long offset) throws IOException {
         int length = bytes.remaining();
         int end = pages(offset + length);

@@ -11,7 +11,7 @@ import java.util.List;
 /** Lists and unmounts Schism's FUSE mounts on this machine. Stateless. */
 public final class FuseMounts {
     /** The file system type in {@code /proc/self/mounts}. */
-    private static final String TYPE = "fuse.schism";
+    static final String TYPE = "fuse.schism";
 
     private static final Path FUSE_CONF = Path.of("/etc/fuse.conf");
     /** A generous limit that only prevents hangs. */
@@ -48,7 +48,7 @@ public final class FuseMounts {
 
     /** Unmounts lazily, even if the mount is busy. Returns whether the mount is gone. */
     public static boolean detach(Path mount) {
-        for (String program : List.of("fusermount -u -z", "fusermount3 -u -z", "umount -l")) {
+        for (String program : List.of("fusermount3 -u -z", "fusermount -u -z", "umount -l")) {
             if (!all().contains(mount)) {
                 return true;
             }

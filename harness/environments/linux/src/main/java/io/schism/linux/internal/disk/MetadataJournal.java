@@ -73,34 +73,17 @@ final class MetadataJournal {
     }
 
     synchronized void remove(Path path) throws IOException {
-        if (Volume.isHidden(path.toString())) {
-            unlink(path, () -> Files.delete(path));
-            return;
-        }
         addOrCommit(preserving(path, () -> unlink(path, () -> Files.delete(path))));
     }
 
     synchronized void rename(Path from, Path to) throws IOException {
         Volume.Change move = () -> Files.move(from, to, StandardCopyOption.ATOMIC_MOVE);
-        if (Volume.isHidden(to.toString())) {
-            addOrCommit(preserving(from, move));
-        } else if (Files.exists(to, NOFOLLOW_LINKS)) {
+        if (Files.exists(to, NOFOLLOW_LINKS)) {
             Removed replaced = preserving(to, () -> unlink(to, move));
             addOrCommit(replaced == null ? null : new Renamed(from, to, replaced));
         } else {
             move.apply();
             add(new Renamed(from, to, null));
-        }
-    }
-
-    /** Gives a hidden file its name back, as if it had never been removed. */
-    synchronized void unhide(Path hidden, Path path) throws IOException {
-        Files.createLink(path, hidden);
-        for (int i = entries.size() - 1; i >= 0; i--) {
-            if (entries.get(i) instanceof Removed removed && removed.path().equals(path)) {
-                release(entries.remove(i));
-                return;
-            }
         }
     }
 

@@ -10,26 +10,15 @@ import java.nio.file.FileSystems;
 import java.nio.file.Path;
 import java.nio.file.PathMatcher;
 import java.util.List;
-import java.util.Map;
-import java.util.concurrent.ConcurrentHashMap;
 
-/**
- * Changes a volume, and reports each change to the harness before and after it is made. Thread-safe.
- *
- * <p>libfuse does not delete an open file but hides it: it renames it to {@code .fuse_hidden*}, and deletes that on
- * close. A rename over an open file thus arrives as two renames, and no fault may expose the state between them. The
- * first looks the same as an unlink, so it is reported as one, but only before it happens. It is reverted as soon
- * as the second arrives.
- */
+/** Changes a volume, and reports each change to the harness before and after it is made. Thread-safe. */
 final class ReportingVolume {
+    /** The path of an open file that has been removed. No restart can see changes to it, so they are not reported. */
+    static final String UNLINKED = "";
+
     private final Volume volume;
     private final FeedSender feed;
-    /** The file that each calling thread has hidden in its current system call. */
-    private final Map<Caller, Hidden> justHidden = new ConcurrentHashMap<>();
-
     private volatile List<PathMatcher> logFiles = List.of();
-
-    private record Hidden(String path, String hiddenPath) {}
 
     ReportingVolume(Volume volume, FeedSender feed) {
         this.volume = volume;
@@ -40,11 +29,6 @@ final class ReportingVolume {
     void logFiles(List<String> patterns) {
         logFiles =
                 patterns.stream().map(FileSystems.getDefault()::getPathMatcher).toList();
-    }
-
-    /** Notes that the caller has started another system call, since each starts by looking up its paths. */
-    void lookedUp(Caller caller) {
-        justHidden.remove(caller);
     }
 
     long create(String path, int mode, boolean synchronous, Caller caller) throws IOException {
@@ -68,7 +52,7 @@ final class ReportingVolume {
     }
 
     void sync(String path, long handle, boolean dataOnly, Caller caller) throws IOException {
-        Path file = Path.of(path.substring(1));
+        Path file = Path.of(path.equals(UNLINKED) ? path : path.substring(1));
         Operation operation =
                 logFiles.stream().anyMatch(log -> log.matches(file)) ? Operation.SYNC : Operation.SYNC_STATE;
         Call call = Call.of(Kind.SYNC, path, volume.fileId(handle), 0);
@@ -114,21 +98,11 @@ final class ReportingVolume {
 
     void rename(String from, String to, Caller caller) throws IOException {
         long file = volume.fileId(from);
-        if (Volume.isHidden(to)) {
-            feed.report(Call.of(Kind.UNLINK, from, file, 0), Phase.BEFORE, caller);
-            volume.rename(from, to, caller);
-            justHidden.put(caller, new Hidden(from, to));
-            return;
-        }
-        Hidden replaced = justHidden.remove(caller);
-        if (replaced != null && replaced.path().equals(to)) {
-            volume.unhide(replaced.hiddenPath(), to);
-        }
         report(Call.of(Kind.RENAME, from, file, 0).to(to), caller, () -> volume.rename(from, to, caller));
     }
 
     private void report(Call call, Caller caller, Volume.Change change) throws IOException {
-        if (Volume.isHidden(call.path())) {
+        if (call.path().equals(UNLINKED)) {
             change.apply();
             return;
         }

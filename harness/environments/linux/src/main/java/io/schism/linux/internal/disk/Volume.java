@@ -20,6 +20,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.ReadWriteLock;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
+import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 
 /**
@@ -42,8 +43,7 @@ final class Volume {
     private final AtomicLong ids = new AtomicLong();
     /**
      * Keeps files from appearing or disappearing during a power failure or write-back, which affect all files and hold
-     * the write lock. Changes to single files and directories hold the read lock. Even a dead node's disk can change,
-     * because the kernel deletes some files shortly after the node that had them open was killed.
+     * the write lock. Changes to single files and directories hold the read lock.
      */
     private final ReadWriteLock volumeLock = new ReentrantReadWriteLock();
 
@@ -115,7 +115,7 @@ final class Volume {
             Map<String, Long> lost = new HashMap<>();
             try (Stream<Path> files = Files.walk(root)) {
                 for (Path file : (Iterable<Path>) files::iterator) {
-                    if (Files.isRegularFile(file, LinkOption.NOFOLLOW_LINKS) && !isHidden(file.toString())) {
+                    if (Files.isRegularFile(file, LinkOption.NOFOLLOW_LINKS)) {
                         lost.put(
                                 root.relativize(file).toString(),
                                 journal.durability(file).restore(file));
@@ -184,14 +184,9 @@ final class Volume {
                 : 0;
     }
 
-    /** Returns whether the path is libfuse's name for a file that was deleted while open. */
-    static boolean isHidden(String path) {
-        return path.startsWith(".fuse_hidden", path.lastIndexOf('/') + 1);
-    }
-
-    /** Gives a hidden file its name back. The hidden name stays, because libfuse uses it for open handles. */
-    void unhide(String hiddenPath, String path) throws IOException {
-        change(() -> journal.unhide(backingPath(hiddenPath), backingPath(path)));
+    /** Returns a view of the size of an open file, which stays valid after the file is unlinked or closed. */
+    LongSupplier size(long handle) throws IOException {
+        return openFile(handle).durability()::size;
     }
 
     /** Closes a handle. */
@@ -384,7 +379,7 @@ final class Volume {
      */
     private record OpenFile(FileChannel channel, Durability durability, boolean synchronous) {}
 
-    /** Thrown when a fault rejects an operation. */
+    /** Thrown when an operation is rejected although the disk has no defect. */
     static final class RefusedException extends IOException {
         private static final long serialVersionUID = 1L;
 
@@ -395,7 +390,9 @@ final class Volume {
             READ_ONLY,
             IO_ERROR,
             /** The caller was killed while the operation was blocked. */
-            INTERRUPTED
+            INTERRUPTED,
+            /** The operation needs a path, but another one has just removed the file. */
+            UNLINKED
         }
 
         RefusedException(Reason reason) {

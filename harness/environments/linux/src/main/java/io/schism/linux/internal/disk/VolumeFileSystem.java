@@ -1,12 +1,13 @@
 package io.schism.linux.internal.disk;
 
+import io.schism.linux.internal.disk.Inodes.Inode;
+import io.schism.linux.internal.disk.Inodes.Name;
 import io.schism.linux.internal.disk.Volume.RefusedException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.DirectoryNotEmptyException;
-import java.nio.file.DirectoryStream;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.FileStore;
 import java.nio.file.Files;
@@ -17,58 +18,61 @@ import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
-import jnr.constants.platform.Errno;
-import jnr.constants.platform.OpenFlags;
-import jnr.ffi.Pointer;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import ru.serce.jnrfuse.FuseFillDir;
-import ru.serce.jnrfuse.FuseStubFS;
-import ru.serce.jnrfuse.struct.FileStat;
-import ru.serce.jnrfuse.struct.FuseFileInfo;
-import ru.serce.jnrfuse.struct.Statvfs;
-import ru.serce.jnrfuse.struct.Timespec;
 
 /**
- * Exposes a volume through libfuse, translating calls, handles and errors. Public because the libfuse binding finds its
- * methods by reflection. Called concurrently by libfuse threads.
+ * Translates the kernel's FUSE requests into operations on a volume, and their results into replies. The offsets are
+ * those of the structures in {@code linux/fuse.h}. The kernel may cache the contents of open files, but neither names
+ * nor attributes, because a power failure changes them behind its back. Thread-safe.
  */
-public final class VolumeFileSystem extends FuseStubFS {
+final class VolumeFileSystem {
     private static final String ATTRIBUTES = "unix:mode,ino,nlink,uid,gid,size,lastAccessTime,lastModifiedTime,ctime";
+    private static final int BLOCK_BYTES = 4096;
+    private static final int NANOS_PER_SECOND = 1_000_000_000;
+
+    private static final int O_ACCMODE = 3;
     /** The {@code O_DSYNC} flag of open(2) on x86-64 and aarch64. {@code O_SYNC} includes this bit. */
     private static final int O_DSYNC = 0x1000;
 
     /** All mode bits except setuid and setgid, which would let others run programs as the owner of this process. */
     private static final int PERMISSIONS = 01777;
 
-    private static final int FALLOCATE_KEEP_SIZE = 1;
-    /** {@code UTIME_NOW} and {@code UTIME_OMIT} of utimensat(2). */
-    private static final long NOW = (1L << 30) - 1;
+    private static final int FALLOC_FL_KEEP_SIZE = 1;
+    private static final int FSYNC_FDATASYNC = 1;
 
-    private static final long OMIT = (1L << 30) - 2;
+    private static final int FATTR_MODE = 1;
+    private static final int FATTR_UID = 1 << 1;
+    private static final int FATTR_GID = 1 << 2;
+    private static final int FATTR_SIZE = 1 << 3;
+    private static final int FATTR_ATIME = 1 << 4;
+    private static final int FATTR_MTIME = 1 << 5;
+    private static final int FATTR_FH = 1 << 6;
+
+    private static final int DIRENT_HEADER_BYTES = 24;
+    /** Stands for any inode number in a directory entry. Programs skip entries with the number 0. */
+    private static final long UNKNOWN_INODE = 0xffffffffL;
 
     private final Volume volume;
     private final ReportingVolume changes;
+    private final Inodes inodes = new Inodes();
+    /** The names in each open directory when it was last read from the start. */
+    private final Map<Long, List<String>> listings = new ConcurrentHashMap<>();
+
+    private final AtomicLong directoryHandles = new AtomicLong();
     private final AtomicReference<@Nullable Long> firstDefect = new AtomicReference<>();
-    private final CountDownLatch mountedLatch = new CountDownLatch(1);
 
     VolumeFileSystem(Volume volume, ReportingVolume changes) {
         this.changes = changes;
         this.volume = volume;
-    }
-
-    /** Returns a latch that opens when the kernel has mounted the file system. */
-    CountDownLatch mountedLatch() {
-        return mountedLatch;
-    }
-
-    /** A file operation that returns a FUSE result code. */
-    @FunctionalInterface
-    private interface FileOperation {
-        int run() throws IOException;
     }
 
     /** Returns the age in nanoseconds of the first error that no fault injected, or -1 if there was none. */
@@ -93,354 +97,329 @@ public final class VolumeFileSystem extends FuseStubFS {
         }
     }
 
-    private int withErrno(FileOperation fileOperation) {
+    /** Executes a request and appends the body of its reply to {@code out}. Returns 0 or an {@link Errno}. */
+    int serve(FuseRequest request, ByteBuffer out) {
         try {
-            return fileOperation.run();
+            return dispatch(request, out);
         } catch (RefusedException e) {
             return switch (e.reason()) {
-                case NO_SPACE -> -Errno.ENOSPC.intValue();
-                case READ_ONLY -> -Errno.EROFS.intValue();
-                case IO_ERROR -> -Errno.EIO.intValue();
-                case INTERRUPTED -> -Errno.EINTR.intValue();
+                case NO_SPACE -> Errno.ENOSPC;
+                case READ_ONLY -> Errno.EROFS;
+                case IO_ERROR -> Errno.EIO;
+                case INTERRUPTED -> Errno.EINTR;
+                // The kernel then looks the path up again.
+                case UNLINKED -> Errno.ESTALE;
             };
         } catch (NoSuchFileException e) {
-            return -Errno.ENOENT.intValue();
+            return Errno.ENOENT;
         } catch (FileAlreadyExistsException e) {
-            return -Errno.EEXIST.intValue();
+            return Errno.EEXIST;
         } catch (DirectoryNotEmptyException e) {
-            return -Errno.ENOTEMPTY.intValue();
+            return Errno.ENOTEMPTY;
         } catch (NotDirectoryException e) {
-            return -Errno.ENOTDIR.intValue();
+            return Errno.ENOTDIR;
         } catch (AccessDeniedException e) {
-            return -Errno.EACCES.intValue();
+            return Errno.EACCES;
         } catch (IOException | RuntimeException | Error e) {
-            // The caller is a C library, which cannot handle exceptions.
             recordDefect(e);
-            return String.valueOf(e.getMessage()).contains("No space left")
-                    ? -Errno.ENOSPC.intValue()
-                    : -Errno.EIO.intValue();
+            return String.valueOf(e.getMessage()).contains("No space left") ? Errno.ENOSPC : Errno.EIO;
         }
     }
 
-    private Caller caller() {
-        return Caller.thread(getContext().pid.longValue());
+    private int dispatch(FuseRequest request, ByteBuffer out) throws IOException {
+        ByteBuffer in = request.body();
+        Caller caller = request.caller();
+        switch (request.opcode()) {
+            case FuseRequest.LOOKUP -> putEntry(request, request.nameAt(0), out, path -> {});
+            case FuseRequest.FORGET -> inodes.forget(request.inode(), in.getLong(0));
+            case FuseRequest.BATCH_FORGET -> {
+                for (int i = 0; i < in.getInt(0); i++) {
+                    inodes.forget(in.getLong(8 + 16 * i), in.getLong(16 + 16 * i));
+                }
+            }
+            case FuseRequest.GETATTR -> getAttributes(request, out);
+            case FuseRequest.SETATTR -> {
+                setAttributes(request);
+                getAttributes(request, out);
+            }
+            case FuseRequest.READLINK ->
+                withPath(
+                        request,
+                        path -> out.put(bytes(
+                                Files.readSymbolicLink(volume.backingPath(path)).toString())));
+            case FuseRequest.SYMLINK -> {
+                String name = request.nameAt(0);
+                String target = request.nextName();
+                putEntry(request, name, out, path -> volume.symlink(target, path, caller));
+            }
+            case FuseRequest.MKNOD ->
+                putEntry(
+                        request,
+                        request.nameAt(16),
+                        out,
+                        path -> volume.close(changes.create(path, in.getInt(0) & PERMISSIONS, false, caller)));
+            case FuseRequest.MKDIR ->
+                putEntry(
+                        request,
+                        request.nameAt(8),
+                        out,
+                        path -> changes.createDirectory(path, in.getInt(0) & PERMISSIONS, caller));
+            case FuseRequest.UNLINK -> remove(request, path -> changes.unlink(path, caller));
+            case FuseRequest.RMDIR -> remove(request, path -> changes.removeDirectory(path, caller));
+            case FuseRequest.RENAME -> rename(request);
+            case FuseRequest.LINK -> link(request, out);
+            case FuseRequest.CREATE -> create(request, out);
+            case FuseRequest.OPEN -> open(request, out);
+            case FuseRequest.READ ->
+                volume.read(request.handle(), out.limit(out.position() + in.getInt(16)), in.getLong(8), caller);
+            case FuseRequest.WRITE -> {
+                byte[] data = new byte[in.getInt(16)];
+                in.get(40, data);
+                changes.write(currentPath(request), request.handle(), data, in.getLong(8), caller);
+                out.putInt(data.length).putInt(0);
+            }
+            case FuseRequest.FSYNC ->
+                changes.sync(currentPath(request), request.handle(), (in.getInt(8) & FSYNC_FDATASYNC) != 0, caller);
+            case FuseRequest.FALLOCATE -> {
+                int mode = in.getInt(24);
+                if (mode != 0 && mode != FALLOC_FL_KEEP_SIZE) {
+                    return Errno.EOPNOTSUPP;
+                }
+                long size = mode == 0 ? in.getLong(8) + in.getLong(16) : 0;
+                changes.allocate(currentPath(request), request.handle(), size, caller);
+            }
+            case FuseRequest.RELEASE -> volume.close(request.handle());
+            case FuseRequest.OPENDIR ->
+                out.putLong(directoryHandles.incrementAndGet()).putLong(0);
+            case FuseRequest.READDIR -> readDirectory(request, out);
+            case FuseRequest.FSYNCDIR -> changes.syncDirectory(currentPath(request), caller);
+            case FuseRequest.RELEASEDIR -> listings.remove(request.handle());
+            case FuseRequest.STATFS -> putStatistics(out);
+            default -> {
+                // The kernel stops sending such requests, among them FLUSH, ACCESS, GETXATTR and INTERRUPT.
+                return Errno.ENOSYS;
+            }
+        }
+        return 0;
     }
 
-    private static boolean has(FuseFileInfo info, OpenFlags flag) {
-        return (info.flags.intValue() & flag.intValue()) != 0;
+    /** An operation on one path. */
+    @FunctionalInterface
+    private interface FileOperation {
+        void run(String path) throws IOException;
     }
 
-    private static boolean synchronous(FuseFileInfo info) {
-        return (info.flags.intValue() & O_DSYNC) != 0;
+    private void withPath(FuseRequest request, FileOperation operation) throws IOException {
+        withPath(request, Name.of(request.inode()), operation);
     }
 
-    @Override
-    public Pointer init(Pointer connection) {
-        mountedLatch.countDown();
-        return connection;
+    private void withPath(FuseRequest request, Name name, FileOperation operation) throws IOException {
+        inodes.withPaths(request.caller(), List.of(name), paths -> operation.run(paths.get(0)));
     }
 
-    /** Does nothing. {@link DiskServer} unmounts instead, because the libfuse binding does not wait for the unmount. */
-    @Override
-    public void umount() {}
-
-    @Override
-    protected String getFSName() {
-        return "schism";
+    /** Runs an operation on the file's path, and returns false instead if it has been unlinked. */
+    private boolean ifLinked(FuseRequest request, FileOperation operation) throws IOException {
+        try {
+            withPath(request, operation);
+            return true;
+        } catch (RefusedException e) {
+            if (e.reason() == RefusedException.Reason.UNLINKED) {
+                return false;
+            }
+            throw e;
+        }
     }
 
-    @Override
-    public int getattr(String path, FileStat stat) {
-        return withErrno(() -> {
-            changes.lookedUp(caller());
-            Map<String, Object> attributes =
-                    Files.readAttributes(volume.backingPath(path), ATTRIBUTES, LinkOption.NOFOLLOW_LINKS);
-            long size = number(attributes, "size");
-            stat.st_ino.set(number(attributes, "ino"));
-            stat.st_mode.set(number(attributes, "mode"));
-            stat.st_nlink.set(number(attributes, "nlink"));
-            stat.st_uid.set(number(attributes, "uid"));
-            stat.st_gid.set(number(attributes, "gid"));
-            stat.st_size.set(size);
-            stat.st_blksize.set(4096);
-            stat.st_blocks.set((size + 511) / 512);
-            set(stat.st_atim, time(attributes, "lastAccessTime"));
-            set(stat.st_mtim, time(attributes, "lastModifiedTime"));
-            set(stat.st_ctim, time(attributes, "ctime"));
-            return 0;
+    /** Returns the path under which an operation on an open file is reported. */
+    private String currentPath(FuseRequest request) {
+        return inodes.get(request.inode()).path;
+    }
+
+    /** Runs an operation on an entry of the request's directory, then replies with that entry. */
+    private void putEntry(FuseRequest request, String name, ByteBuffer out, FileOperation operation)
+            throws IOException {
+        withPath(request, Name.in(request.inode(), name), path -> {
+            operation.run(path);
+            putEntry(path, out);
         });
+    }
+
+    /** Appends {@code fuse_entry_out}. */
+    private Inode putEntry(String path, ByteBuffer out) throws IOException {
+        Map<String, Object> attributes = attributes(path);
+        Inode inode = inodes.lookUp(path);
+        inode.attributes = attributes;
+        out.putLong(inode.number).put(new byte[32]); // the generation and the cache timeouts
+        putAttributes(attributes, out);
+        return inode;
+    }
+
+    private void create(FuseRequest request, ByteBuffer out) throws IOException {
+        boolean synchronous = (request.body().getInt(0) & O_DSYNC) != 0;
+        int mode = request.body().getInt(4) & PERMISSIONS;
+        withPath(request, Name.in(request.inode(), request.nameAt(16)), path -> {
+            long handle = changes.create(path, mode, synchronous, request.caller());
+            putHandle(putEntry(path, out), handle, out);
+        });
+    }
+
+    private void open(FuseRequest request, ByteBuffer out) throws IOException {
+        int flags = request.body().getInt(0);
+        withPath(request, path -> {
+            long handle = volume.open(path, (flags & O_ACCMODE) != 0, (flags & O_DSYNC) != 0, request.caller());
+            putHandle(inodes.get(request.inode()), handle, out);
+        });
+    }
+
+    /** Appends {@code fuse_open_out}. Without flags, the kernel drops the pages that it has cached. */
+    private void putHandle(Inode inode, long handle, ByteBuffer out) throws IOException {
+        inode.size = volume.size(handle);
+        out.putLong(handle).putLong(0);
+    }
+
+    private void link(FuseRequest request, ByteBuffer out) throws IOException {
+        List<Name> names = List.of(Name.of(request.body().getLong(0)), Name.in(request.inode(), request.nameAt(8)));
+        inodes.withPaths(request.caller(), names, paths -> {
+            changes.link(paths.get(0), paths.get(1), request.caller());
+            putEntry(paths.get(1), out);
+        });
+    }
+
+    private void remove(FuseRequest request, FileOperation removal) throws IOException {
+        withPath(request, Name.changing(request.inode(), request.nameAt(0)), path -> {
+            try {
+                removal.run(path);
+            } finally {
+                if (isGone(path)) {
+                    inodes.removed(path);
+                }
+            }
+        });
+    }
+
+    private void rename(FuseRequest request) throws IOException {
+        Name from = Name.changing(request.inode(), request.nameAt(8));
+        Name to = Name.changing(request.body().getLong(0), request.nextName());
+        inodes.withPaths(request.caller(), List.of(from, to), paths -> {
+            try {
+                changes.rename(paths.get(0), paths.get(1), request.caller());
+            } finally {
+                if (isGone(paths.get(0))) {
+                    inodes.renamed(paths.get(0), paths.get(1));
+                }
+            }
+        });
+    }
+
+    /** Returns whether a removal or rename took effect. A fault can fail one after it has. */
+    private boolean isGone(String path) {
+        return Files.notExists(volume.backingPath(path), LinkOption.NOFOLLOW_LINKS);
+    }
+
+    private Map<String, Object> attributes(String path) throws IOException {
+        return Files.readAttributes(volume.backingPath(path), ATTRIBUTES, LinkOption.NOFOLLOW_LINKS);
+    }
+
+    /** Appends {@code fuse_attr_out}. */
+    private void getAttributes(FuseRequest request, ByteBuffer out) throws IOException {
+        Inode inode = inodes.get(request.inode());
+        if (!ifLinked(request, path -> inode.attributes = attributes(path))) {
+            Map<String, Object> unlinked = new HashMap<>(inode.attributes);
+            unlinked.put("nlink", 0);
+            unlinked.put("size", inode.size.getAsLong());
+            inode.attributes = unlinked;
+        }
+        out.putLong(0).putLong(0); // the cache timeout
+        putAttributes(inode.attributes, out);
+    }
+
+    /** Appends {@code fuse_attr}. */
+    private static void putAttributes(Map<String, Object> attributes, ByteBuffer out) {
+        long size = number(attributes, "size");
+        out.putLong(number(attributes, "ino")).putLong(size).putLong((size + 511) / 512);
+        List<Long> times = Stream.of("lastAccessTime", "lastModifiedTime", "ctime")
+                .map(name -> attributes.get(name) instanceof FileTime time ? time.to(TimeUnit.NANOSECONDS) : 0L)
+                .toList();
+        times.forEach(nanos -> out.putLong(Math.floorDiv(nanos, NANOS_PER_SECOND)));
+        times.forEach(nanos -> out.putInt(Math.floorMod(nanos, NANOS_PER_SECOND)));
+        for (String name : List.of("mode", "nlink", "uid", "gid")) {
+            out.putInt((int) number(attributes, name));
+        }
+        out.putInt(0).putInt(BLOCK_BYTES).putInt(0);
     }
 
     private static long number(Map<String, Object> attributes, String name) {
         return attributes.get(name) instanceof Number number ? number.longValue() : 0;
     }
 
-    private static FileTime time(Map<String, Object> attributes, String name) {
-        return attributes.get(name) instanceof FileTime time ? time : FileTime.fromMillis(0);
-    }
-
-    private static void set(Timespec target, FileTime time) {
-        Instant instant = time.toInstant();
-        target.tv_sec.set(instant.getEpochSecond());
-        target.tv_nsec.set(instant.getNano());
-    }
-
-    @Override
-    public int readdir(String path, Pointer buffer, FuseFillDir fill, long offset, FuseFileInfo info) {
-        return withErrno(() -> {
-            fill.apply(buffer, ".", null, 0);
-            fill.apply(buffer, "..", null, 0);
-            try (DirectoryStream<Path> entries = Files.newDirectoryStream(volume.backingPath(path))) {
-                for (Path entry : entries) {
-                    if (!isDeletedWhileOpen(entry)) {
-                        fill.apply(buffer, entry.getFileName().toString(), null, 0);
-                    }
-                }
-            }
-            return 0;
-        });
-    }
-
-    /**
-     * Returns whether the entry is a file that was deleted while open. libfuse renames such a file to
-     * {@code .fuse_hidden*} and deletes it on close, which the kernel reports with a delay. etcd fails to start if it
-     * finds such a file in a directory that it has just emptied.
-     */
-    private static boolean isDeletedWhileOpen(Path entry) {
-        return Volume.isHidden(entry.toString());
-    }
-
-    @Override
-    public int readlink(String path, Pointer buffer, long size) {
-        return withErrno(() -> {
-            byte[] target =
-                    Files.readSymbolicLink(volume.backingPath(path)).toString().getBytes(StandardCharsets.UTF_8);
-            int length = (int) Math.min(target.length, size - 1);
-            buffer.put(0, target, 0, length);
-            buffer.putByte(length, (byte) 0);
-            return 0;
-        });
-    }
-
-    @Override
-    public int open(String path, FuseFileInfo info) {
-        return withErrno(() -> {
-            boolean writes = has(info, OpenFlags.O_WRONLY) || has(info, OpenFlags.O_RDWR);
-            info.fh.set(volume.open(path, writes, synchronous(info), caller()));
-            return 0;
-        });
-    }
-
-    @Override
-    public int create(String path, long mode, FuseFileInfo info) {
-        return withErrno(() -> {
-            info.fh.set(changes.create(path, (int) mode & PERMISSIONS, synchronous(info), caller()));
-            return 0;
-        });
-    }
-
-    @Override
-    public int mknod(String path, long mode, long device) {
-        return withErrno(() -> {
-            volume.close(changes.create(path, (int) mode & PERMISSIONS, false, caller()));
-            return 0;
-        });
-    }
-
-    @Override
-    public int release(String path, FuseFileInfo info) {
-        return withErrno(() -> {
-            volume.close(info.fh.longValue());
-            return 0;
-        });
-    }
-
-    @Override
-    public int read(String path, Pointer buffer, long size, long offset, FuseFileInfo info) {
-        return withErrno(() -> {
-            ByteBuffer bytes = ByteBuffer.allocate((int) size);
-            volume.read(info.fh.longValue(), bytes, offset, caller());
-            buffer.put(0, bytes.array(), 0, bytes.position());
-            return bytes.position();
-        });
-    }
-
-    @Override
-    public int write(String path, Pointer buffer, long size, long offset, FuseFileInfo info) {
-        return withErrno(() -> {
-            byte[] bytes = new byte[(int) size];
-            buffer.get(0, bytes, 0, bytes.length);
-            changes.write(path, info.fh.longValue(), bytes, offset, caller());
-            return bytes.length;
-        });
-    }
-
-    @Override
-    public int fsync(String path, int dataOnly, FuseFileInfo info) {
-        return withErrno(() -> {
-            changes.sync(path, info.fh.longValue(), dataOnly != 0, caller());
-            return 0;
-        });
-    }
-
-    @Override
-    public int fsyncdir(String path, FuseFileInfo info) {
-        return withErrno(() -> {
-            changes.syncDirectory(path, caller());
-            return 0;
-        });
-    }
-
-    @Override
-    public int flush(String path, FuseFileInfo info) {
-        return 0;
-    }
-
-    @Override
-    public int opendir(String path, FuseFileInfo info) {
-        return 0;
-    }
-
-    @Override
-    public int releasedir(String path, FuseFileInfo info) {
-        return 0;
-    }
-
-    @Override
-    public int truncate(String path, long size) {
-        return withErrno(() -> {
-            changes.truncate(path, size, caller());
-            return 0;
-        });
-    }
-
-    @Override
-    public int ftruncate(String path, long size, FuseFileInfo info) {
-        return withErrno(() -> {
-            changes.truncate(path, info.fh.longValue(), size, caller());
-            return 0;
-        });
-    }
-
-    @Override
-    public int fallocate(String path, int mode, long offset, long length, FuseFileInfo info) {
-        if (mode != 0 && mode != FALLOCATE_KEEP_SIZE) {
-            return -Errno.EOPNOTSUPP.intValue();
+    /** Applies {@code fuse_setattr_in}. Of an unlinked file, only the size can change. */
+    private void setAttributes(FuseRequest request) throws IOException {
+        ByteBuffer in = request.body();
+        int valid = in.getInt(0);
+        if ((valid & FATTR_SIZE) != 0 && (valid & FATTR_FH) != 0) {
+            changes.truncate(currentPath(request), in.getLong(8), in.getLong(16), request.caller());
+        } else if ((valid & FATTR_SIZE) != 0) {
+            withPath(request, path -> changes.truncate(path, in.getLong(16), request.caller()));
         }
-        return withErrno(() -> {
-            changes.allocate(path, info.fh.longValue(), mode == 0 ? offset + length : 0, caller());
-            return 0;
-        });
-    }
-
-    @Override
-    public int mkdir(String path, long mode) {
-        return withErrno(() -> {
-            changes.createDirectory(path, (int) mode & PERMISSIONS, caller());
-            return 0;
-        });
-    }
-
-    @Override
-    public int unlink(String path) {
-        return withErrno(() -> {
-            changes.unlink(path, caller());
-            return 0;
-        });
-    }
-
-    @Override
-    public int rmdir(String path) {
-        return withErrno(() -> {
-            List<Path> remaining = new ArrayList<>();
-            try (DirectoryStream<Path> entries = Files.newDirectoryStream(volume.backingPath(path))) {
-                entries.forEach(remaining::add);
-            }
-            if (remaining.stream().allMatch(VolumeFileSystem::isDeletedWhileOpen)) {
-                for (Path entry : remaining) {
-                    volume.remove(path + "/" + entry.getFileName(), caller());
-                }
-            }
-            changes.removeDirectory(path, caller());
-            return 0;
-        });
-    }
-
-    @Override
-    public int rename(String from, String to) {
-        return withErrno(() -> {
-            changes.rename(from, to, caller());
-            return 0;
-        });
-    }
-
-    @Override
-    public int link(String from, String to) {
-        return withErrno(() -> {
-            changes.link(from, to, caller());
-            return 0;
-        });
-    }
-
-    @Override
-    public int symlink(String target, String path) {
-        return withErrno(() -> {
-            volume.symlink(target, path, caller());
-            return 0;
-        });
-    }
-
-    @Override
-    public int chmod(String path, long mode) {
-        return withErrno(() -> {
-            volume.attribute(path, "mode", (int) mode & PERMISSIONS, caller());
-            return 0;
-        });
-    }
-
-    @Override
-    public int chown(String path, long user, long group) {
-        return withErrno(() -> {
-            if ((int) user != -1) {
-                volume.attribute(path, "uid", (int) user, caller());
-            }
-            if ((int) group != -1) {
-                volume.attribute(path, "gid", (int) group, caller());
-            }
-            return 0;
-        });
-    }
-
-    @Override
-    public int utimens(String path, Timespec[] times) {
-        return withErrno(() -> {
-            touch(path, "lastAccessTime", times[0]);
-            touch(path, "lastModifiedTime", times[1]);
-            return 0;
-        });
-    }
-
-    private void touch(String path, String attribute, Timespec time) throws IOException {
-        long nanos = time.tv_nsec.longValue();
-        if (nanos == OMIT) {
-            return;
+        Map<String, Object> changed = new LinkedHashMap<>();
+        if ((valid & FATTR_MODE) != 0) {
+            changed.put("mode", in.getInt(68) & PERMISSIONS);
         }
-        Instant instant = nanos == NOW ? Instant.now() : Instant.ofEpochSecond(time.tv_sec.longValue(), nanos);
-        volume.attribute(path, attribute, FileTime.from(instant), caller());
+        if ((valid & FATTR_UID) != 0) {
+            changed.put("uid", in.getInt(76));
+        }
+        if ((valid & FATTR_GID) != 0) {
+            changed.put("gid", in.getInt(80));
+        }
+        if ((valid & FATTR_ATIME) != 0) {
+            changed.put("lastAccessTime", FileTime.from(Instant.ofEpochSecond(in.getLong(32), in.getInt(56))));
+        }
+        if ((valid & FATTR_MTIME) != 0) {
+            changed.put("lastModifiedTime", FileTime.from(Instant.ofEpochSecond(in.getLong(40), in.getInt(60))));
+        }
+        for (Map.Entry<String, Object> attribute : changed.entrySet()) {
+            ifLinked(
+                    request,
+                    path -> volume.attribute(path, attribute.getKey(), attribute.getValue(), request.caller()));
+        }
     }
 
-    @Override
-    public int statfs(String path, Statvfs stats) {
-        return withErrno(() -> {
-            FileStore store = Files.getFileStore(volume.backingPath(path));
-            long block = 4096;
-            stats.f_bsize.set(block);
-            stats.f_frsize.set(block);
-            stats.f_blocks.set(store.getTotalSpace() / block);
-            stats.f_bfree.set(volume.full() ? 0 : store.getUnallocatedSpace() / block);
-            stats.f_bavail.set(volume.full() ? 0 : store.getUsableSpace() / block);
-            stats.f_namemax.set(255);
-            return 0;
-        });
+    /** Appends as many {@code fuse_dirent} as fit. The offset of an entry is its index in the listing. */
+    private void readDirectory(FuseRequest request, ByteBuffer out) throws IOException {
+        long offset = request.body().getLong(8);
+        if (offset == 0 || !listings.containsKey(request.handle())) {
+            List<String> names = new ArrayList<>(List.of(".", ".."));
+            withPath(request, path -> {
+                try (Stream<Path> entries = Files.list(volume.backingPath(path))) {
+                    entries.forEach(entry -> names.add(entry.getFileName().toString()));
+                }
+            });
+            listings.put(request.handle(), names);
+        }
+        List<String> listing = listings.getOrDefault(request.handle(), List.of());
+        out.limit(Math.min(out.capacity(), out.position() + request.body().getInt(16)));
+        for (long index = offset; index < listing.size(); index++) {
+            byte[] name = bytes(listing.get((int) index));
+            int padding = -name.length & 7;
+            if (out.remaining() < DIRENT_HEADER_BYTES + name.length + padding) {
+                return;
+            }
+            out.putLong(UNKNOWN_INODE).putLong(index + 1).putInt(name.length).putInt(0); // of unknown type
+            out.put(name).put(new byte[padding]);
+        }
+    }
+
+    /** Appends {@code fuse_kstatfs}. */
+    private void putStatistics(ByteBuffer out) throws IOException {
+        FileStore store = Files.getFileStore(volume.backingPath("/"));
+        out.putLong(store.getTotalSpace() / BLOCK_BYTES);
+        out.putLong(volume.full() ? 0 : store.getUnallocatedSpace() / BLOCK_BYTES);
+        out.putLong(volume.full() ? 0 : store.getUsableSpace() / BLOCK_BYTES);
+        out.putLong(0).putLong(0); // the numbers of all and of free inodes
+        out.putInt(BLOCK_BYTES).putInt(255).putInt(BLOCK_BYTES).put(new byte[28]); // 255 bytes per name
+    }
+
+    private static byte[] bytes(String name) {
+        return name.getBytes(StandardCharsets.UTF_8);
     }
 }

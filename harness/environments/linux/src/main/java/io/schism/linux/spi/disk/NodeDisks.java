@@ -102,8 +102,7 @@ public final class NodeDisks implements DiskControl, AutoCloseable {
                 return new NodeDisks(backingDirectories, mounts, process, Optional.empty(), Optional.empty());
             } catch (FaultException | IOException e) {
                 mountProblem = Optional.of("cannot mount a disk (" + e.getMessage()
-                        + "); install libfuse2, and run as root or install fusermount"
-                        + " (Debian: apt-get install libfuse2 fuse3)");
+                        + "); run as root, or install fusermount3 (Debian: apt-get install fuse3)");
             }
         }
         NodeDisks unmounted = new NodeDisks(backingDirectories, Map.of(), null, mountProblem, Optional.empty());

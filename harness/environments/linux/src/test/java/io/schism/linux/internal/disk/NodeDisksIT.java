@@ -19,11 +19,13 @@ import io.schism.nemesis.control.DiskImpairment;
 import io.schism.nemesis.control.Node;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.MappedByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -121,7 +123,7 @@ final class NodeDisksIT {
     }
 
     @Test
-    void hidesFileDeletedWhileOpen() throws Exception {
+    void keepsFileDeletedWhileOpenUsable() throws Exception {
         Requires.fuse();
         try (NodeDisks disks = NodeDisks.create(List.of(N1), run, false)) {
             Path directory = Files.createDirectory(disks.data(N1).orElseThrow().resolve("directory"));
@@ -135,8 +137,154 @@ final class NodeDisksIT {
                 assertThat(open.size()).isEqualTo(3);
                 Files.delete(directory);
                 assertThat(directory).doesNotExist();
+                open.truncate(2).force(true);
+                assertThat(open.size()).isEqualTo(2);
+            }
+            assertThat(disks.internalFailure()).isEmpty();
+        }
+    }
+
+    /** Runs the same commands on a disk and in a plain directory. */
+    @Test
+    void behavesLikeALocalFileSystem() throws Exception {
+        Requires.fuse();
+        Requires.program("flock", "util-linux");
+        Path script = Files.writeString(run.resolve("script"), """
+                set -e
+                mkdir -p a/b many
+                seq 300000 > a/b/large
+                cksum a/b/large
+                exec 3>> a/b/large
+                mv a c
+                echo more >&3
+                tail -n 2 c/b/large
+                ln c/b/large hard
+                ln -s c/b/large soft
+                readlink soft
+                truncate -s 10 soft
+                chmod 640 hard
+                touch -d @1234567890.5 hard
+                stat -c '%a %h %s %.1X %.1Y %F' c/b/large
+                fallocate -l 70000 reserved
+                fallocate -n -l 90000 reserved
+                cksum reserved
+                flock reserved flock -n reserved true || echo locked
+                flock -n reserved echo unlocked
+                echo old > x
+                echo newer > y
+                { mv y x; cat - x; } < x
+                rmdir c 2> /dev/null || echo not empty
+                for i in $(seq 700); do : > many/entry-with-a-long-name-$i; done
+                ls many | cksum
+                rm -r many c
+                ls -a
+                stat -f -c %l .
+                """);
+        try (NodeDisks disks = NodeDisks.create(List.of(N1), run, false)) {
+            Path plain = Files.createDirectory(run.resolve("plain"));
+            assertThat(shell("cd " + plain + " && sh " + script + " > " + run.resolve("expected")))
+                    .isTrue();
+            shell("cd " + disks.data(N1).orElseThrow() + " && sh " + script + " > " + run.resolve("actual") + " 2>&1");
+
+            assertThat(run.resolve("actual")).hasSameTextualContentAs(run.resolve("expected"));
+            assertThat(disks.internalFailure()).isEmpty();
+        }
+    }
+
+    /** etcd reads its database through a mapping, and writes it with system calls. */
+    @Test
+    void keepsMappingsAndWritesCoherent() throws Exception {
+        Requires.fuse();
+        try (NodeDisks disks = NodeDisks.create(List.of(N1), run, false)) {
+            Path file = Files.write(disks.data(N1).orElseThrow().resolve("db"), new byte[8192]);
+            try (FileChannel open = FileChannel.open(file, StandardOpenOption.WRITE, StandardOpenOption.READ)) {
+                MappedByteBuffer mapping = open.map(FileChannel.MapMode.READ_WRITE, 0, 8192);
+                assertThat(mapping.get(5000)).isZero();
+                open.write(ByteBuffer.wrap(new byte[] {7}), 5000);
+                assertThat(mapping.get(5000)).isEqualTo((byte) 7);
+                mapping.put(1, (byte) 9);
+                mapping.force();
+            }
+            disks.loseUnsynced(N1, 0);
+
+            byte[] durable = Files.readAllBytes(file);
+            assertThat(new byte[] {durable[1], durable[5000]}).containsExactly(9, 7);
+        }
+    }
+
+    @Test
+    void servesOtherOperationsWhileManyAreHeld() throws Exception {
+        Requires.fuse();
+        try (NodeDisks disks = NodeDisks.create(List.of(N1), run, false)) {
+            Path disk = disks.data(N1).orElseThrow();
+            Process syncs;
+            try (ActiveDiskImpairment slow = disks.impair(N1, new DiskImpairment.SlowSync(Duration.ofHours(1)))) {
+                syncs = new ProcessBuilder("sh", "-c", "for i in $(seq 30); do : > $i; sync $i & done; wait")
+                        .directory(disk.toFile())
+                        .start();
+                Await.until("all syncs are held", () -> slow.affected() == 30);
+
+                assertThat(Files.writeString(disk.resolve("other"), "x")).hasContent("x");
+            }
+            assertThat(syncs.waitFor()).isZero();
+            assertThat(disk.resolve("other")).hasContent("x");
+        }
+    }
+
+    @Test
+    void keepsAnOpenFileUsableWhileItsDirectoryIsRenamed() throws Exception {
+        Requires.fuse();
+        try (NodeDisks disks = NodeDisks.create(List.of(N1), run, false)) {
+            Path disk = disks.data(N1).orElseThrow();
+            Path file =
+                    Files.writeString(Files.createDirectory(disk.resolve("a")).resolve("file"), "abc");
+            try (FileChannel open = FileChannel.open(file)) {
+                Process renames = new ProcessBuilder("sh", "-c", "for i in $(seq 100); do mv a b; mv b a; done")
+                        .directory(disk.toFile())
+                        .start();
+                do {
+                    assertThat(open.size()).isEqualTo(3);
+                } while (renames.isAlive());
+                assertThat(renames.exitValue()).isZero();
             }
         }
+    }
+
+    /** Distributions let everybody open /dev/fuse. A mount namespace does so here without changing this machine. */
+    @Test
+    void mountsAndUnmountsAsAnUnprivilegedUser() throws Exception {
+        assumeRootAndSetpriv();
+        Requires.program("fusermount3", "fuse3");
+        String setUp = "cd " + run + " && mount -t tmpfs none . && cd " + run
+                + " && mknod -m 666 fuse c 10 229 && mount --bind fuse /dev/fuse";
+        String asNobody = "setpriv --reuid=65534 --regid=65534 --clear-groups";
+        assumeTrue(
+                shell("unshare -m sh -c '" + setUp + " && " + asNobody + " head -c 0 /dev/fuse'"),
+                "needs a mount namespace with a device of its own");
+        // The capability only lets the user read the class path.
+        String steps = setUp + " && mkfifo out && { " + asNobody
+                + " --inh-caps=+dac_read_search --ambient-caps=+dac_read_search \"$@\" > out & }"
+                + " && head -n 1 out && grep -c ' fuse.schism .*user_id=65534' /proc/self/mounts"
+                + " && " + asNobody + " sh -c 'echo written > disks/n2/file' && cat data/n2/file"
+                + "; kill -9 $!; while grep -q user_id=65534 /proc/self/mounts; do sleep 0.1; done";
+        List<String> command = new ArrayList<>(List.of("unshare", "-m", "sh", "-c", steps, "sh"));
+        command.addAll(killableHarness());
+        Process process = new ProcessBuilder(command)
+                .redirectError(ProcessBuilder.Redirect.INHERIT)
+                .start();
+
+        assertThat(process.inputReader().lines()).containsExactly("mounted", "2", "written");
+    }
+
+    private List<String> killableHarness() {
+        return List.of(
+                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                "-Xlog:disable", // JVM warnings would precede the first line of output
+                "-XX:-UsePerfData",
+                "-cp",
+                System.getProperty("java.class.path"),
+                KillableDisksMain.class.getName(),
+                run.toString());
     }
 
     /**
@@ -231,13 +379,7 @@ final class NodeDisksIT {
     @Test
     void leavesNoMountWhenTheHarnessIsKilled() throws Exception {
         Requires.fuse();
-        Process harness = new ProcessBuilder(
-                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                        "-Xlog:disable", // JVM warnings would precede the line that is read below
-                        "-cp",
-                        System.getProperty("java.class.path"),
-                        KillableDisksMain.class.getName(),
-                        run.toString())
+        Process harness = new ProcessBuilder(killableHarness())
                 .redirectError(ProcessBuilder.Redirect.INHERIT)
                 .start();
         assertThat(harness.inputReader().readLine()).isEqualTo("mounted");

@@ -77,8 +77,6 @@ final class VolumeTest {
         Files.writeString(root.resolve("vote.tmp"), "new");
         Files.writeString(root.resolve("log"), "entries");
         write(volume.open("/log", true, false, ALIVE), "LOST", 0);
-        // This is how libfuse renames over an open file.
-        changes.rename("/vote", "/.fuse_hidden1", ALIVE);
         changes.rename("/vote.tmp", "/vote", ALIVE);
         changes.unlink("/log", ALIVE);
 
@@ -136,10 +134,6 @@ final class VolumeTest {
         assertThat(root.resolve("b")).isEmptyFile();
     }
 
-    /**
-     * Deletes can race with a power failure, because the kernel deletes some files shortly after the node that had them
-     * open was killed.
-     */
     @Test
     void losesPowerDuringConcurrentCreatesAndDeletes() throws Exception {
         AtomicBoolean done = new AtomicBoolean();
