@@ -14,6 +14,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -131,17 +132,16 @@ public final class CombinedCheck implements IncrementalCheck {
 
     @Override
     public CheckResult finish() {
-        return finish(List.of(), List.of(), budget);
+        return finish(List.of(), budget);
     }
 
     /**
      * Ends the history, and adds what was not known when the check started. Call this or {@link #finish()} once.
      *
-     * @param lateResults the results of further checkers; see {@link #checkFromStart}
-     * @param lateFindings further {@linkplain CombinedChecker#findings findings}
+     * @param others further results, such as those of {@link #checkFromStart}; none of them replaces another
      * @param finalBudget the limits of each checker that starts only now
      */
-    public CheckResult finish(List<CheckResult> lateResults, List<CheckResult> lateFindings, Budget finalBudget) {
+    public CheckResult finish(List<CheckResult> others, Budget finalBudget) {
         List<CheckResult> results = new ArrayList<>();
         int next = 0;
         for (Checker checker : combined.checkers()) {
@@ -150,10 +150,7 @@ public final class CombinedCheck implements IncrementalCheck {
                             ? parts.get(next++).finish()
                             : checkFromStart(checker, finalBudget));
         }
-        results.addAll(lateResults);
-        List<CheckResult> findings = new ArrayList<>(combined.findings());
-        findings.addAll(lateFindings);
-        return combine(combined.name(), results, findings, cutoff, dropped);
+        return combine(combined, results, others, cutoff, dropped);
     }
 
     /**
@@ -215,10 +212,11 @@ public final class CombinedCheck implements IncrementalCheck {
     }
 
     static CheckResult combine(
-            String name, List<CheckResult> results, List<CheckResult> findings, long cutoff, long dropped) {
+            CombinedChecker combined, List<CheckResult> results, List<CheckResult> others, long cutoff, long dropped) {
         Set<String> checked = results.stream().map(CheckResult::checker).collect(Collectors.toSet());
-        List<CheckResult> external = findings.stream()
-                .filter(finding -> !checked.contains(finding.checker()))
+        List<CheckResult> external = Stream.concat(
+                        combined.findings().stream().filter(finding -> !checked.contains(finding.checker())),
+                        others.stream())
                 .toList();
         // Problems with the run itself come first, because they often explain why a checker is inconclusive.
         List<CheckResult> all = new ArrayList<>();
@@ -242,7 +240,7 @@ public final class CombinedCheck implements IncrementalCheck {
                             + ", when the harness failed or a fault was only partially injected, and skipped "
                             + Formats.count(dropped, "operation")));
         }
-        return CheckResult.compose(name, all);
+        return CheckResult.compose(combined.name(), all);
     }
 
     private static CheckResult inconclusive(CheckResult violation) {

@@ -41,9 +41,9 @@ public record CombinedChecker(String name, List<Checker> checkers, List<CheckRes
                 .map(checker -> checkSafely(checker, history, budget))
                 .toList();
         return CombinedCheck.combine(
-                name,
+                this,
                 results,
-                findings,
+                List.of(),
                 cutoff,
                 cutoff == CombinedCheck.NO_CUTOFF ? 0 : fullHistory.invocations() - history.invocations());
     }

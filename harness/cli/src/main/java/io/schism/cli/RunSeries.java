@@ -193,20 +193,15 @@ public record RunSeries(
     private void printDecisions(RunVerdict run) {
         out.println();
         for (Decision decision : run.accepted()) {
-            out.println("accepted  " + describe(decision));
+            out.println(decision.describe());
         }
         for (Decision decision : run.rejected()) {
-            out.println("NEW  " + describe(decision));
+            out.println(decision.describe());
             out.println(
                     "accept  " + CommandLine.schism(List.of("nightly", "accept", decision.id(), "--reason", "TEXT")));
         }
         out.println();
         out.println(run.verdict().id().toUpperCase(Locale.ROOT) + "  " + run.reason());
-    }
-
-    private static String describe(Decision decision) {
-        return decision.id() + "  " + decision.failure().name() + ", "
-                + Formats.count(decision.failure().count(), "violation") + " (" + decision.reason() + ")";
     }
 
     /**

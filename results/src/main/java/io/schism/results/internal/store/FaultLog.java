@@ -3,8 +3,10 @@ package io.schism.results.internal.store;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import io.schism.checkers.history.FaultPeriod;
 import io.schism.nemesis.control.Link;
+import io.schism.nemesis.internal.run.FaultEvent;
 import io.schism.results.FaultWindow;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -13,9 +15,10 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** Reads {@code faults.jsonl}, which has one line per {@link io.schism.nemesis.internal.run.FaultEvent}. */
-final class FaultLog {
-    private FaultLog() {}
+/** Assembles faults from their events, as they happen or from the lines of {@code faults.jsonl}. Not thread-safe. */
+public final class FaultLog {
+    private final Map<Long, List<Line>> events = new HashMap<>();
+    private final Map<Long, FaultWindow> faults = new TreeMap<>();
 
     /** A parsed line. Fields that do not apply to its event are null or empty. */
     record Line(
@@ -40,18 +43,27 @@ final class FaultLog {
      * itself, which are not injected faults, and any line that a crash has truncated.
      */
     static List<FaultWindow> read(Path file) {
-        return readTail(file, Long.MAX_VALUE);
+        FaultLog log = new FaultLog();
+        JsonLines.read(file, Line.class).forEach(log::add);
+        return log.faults();
     }
 
-    /** Returns the faults in the last {@code bytes} bytes of the file. The oldest may lack their first events. */
-    static List<FaultWindow> readTail(Path file, long bytes) {
-        return JsonLines.readTail(file, Line.class, bytes).stream()
-                .filter(line -> line.id != 0 && !line.fault.equals(FaultPeriod.STALL))
-                .collect(Collectors.groupingBy(Line::id, TreeMap::new, Collectors.toList()))
-                .values()
-                .stream()
-                .map(FaultLog::window)
-                .toList();
+    /** Adds an event in the form in which it is stored, so that a run sees the same faults as its readers. */
+    public void add(FaultEvent event) {
+        Json.read(Json.line(event), Line.class).ifPresent(this::add);
+    }
+
+    private void add(Line line) {
+        if (line.id != 0 && !line.fault.equals(FaultPeriod.STALL)) {
+            List<Line> lines = events.computeIfAbsent(line.id, id -> new ArrayList<>());
+            lines.add(line);
+            faults.put(line.id, window(lines));
+        }
+    }
+
+    /** Returns the faults so far, in order of their ids. */
+    public List<FaultWindow> faults() {
+        return List.copyOf(faults.values());
     }
 
     private static FaultWindow window(List<Line> lines) {

@@ -35,30 +35,23 @@ public final class JsonLines implements Closeable {
 
     /** Reads all records, skipping lines truncated by a crash. Returns an empty list if the file is missing. */
     public static <T> List<T> read(Path file, Class<T> type) {
-        return readTail(file, type, Long.MAX_VALUE);
+        return scan(file, type, Stream::toList);
     }
 
     /** Reads the first record that {@link #read} would return, without reading the rest of the file. */
     public static <T> Optional<T> readFirst(Path file, Class<T> type) {
-        return scan(file, type, Long.MAX_VALUE, Stream::findFirst);
+        return scan(file, type, Stream::findFirst);
     }
 
-    /** Reads the records in the last {@code bytes} bytes of a file, like {@link #read}. */
-    static <T> List<T> readTail(Path file, Class<T> type, long bytes) {
-        return scan(file, type, bytes, Stream::toList);
-    }
-
-    private static <T, R> R scan(Path file, Class<T> type, long bytes, Function<Stream<T>, R> collect) {
+    private static <T, R> R scan(Path file, Class<T> type, Function<Stream<T>, R> collect) {
         if (!Files.isRegularFile(file)) {
             return collect.apply(Stream.empty());
         }
         // Not a channel, which an interrupt would close: a run that was stopped must still read its files.
         try (FileInputStream in = new FileInputStream(file.toFile())) {
-            long start = Math.max(0, Files.size(file) - bytes);
-            in.skipNBytes(start);
+
             BufferedReader reader = new BufferedReader(new InputStreamReader(in, StandardCharsets.UTF_8));
-            return collect.apply(
-                    reader.lines().skip(start == 0 ? 0 : 1).flatMap(line -> Json.read(line, type).stream()));
+            return collect.apply(reader.lines().flatMap(line -> Json.read(line, type).stream()));
         } catch (IOException e) {
             throw new RunStoreException("cannot read", file, e);
         } catch (UncheckedIOException e) {

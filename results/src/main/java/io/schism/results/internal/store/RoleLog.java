@@ -1,16 +1,11 @@
 package io.schism.results.internal.store;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
-import io.schism.checkers.replica.Observation;
-import io.schism.checkers.replica.Observation.Status;
 import io.schism.results.RoleChange;
 import io.schism.results.RoleChange.Role;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
@@ -56,12 +51,7 @@ public final class RoleLog implements AutoCloseable {
 
     /** Returns the role changes in chronological order, skipping truncated lines; empty if the file is missing. */
     public static List<RoleChange> read(Path file) {
-        return readTail(file, Long.MAX_VALUE);
-    }
-
-    /** Returns the role changes in the last {@code bytes} bytes of the file. */
-    static List<RoleChange> readTail(Path file, long bytes) {
-        return JsonLines.readTail(file, Line.class, bytes).stream()
+        return JsonLines.read(file, Line.class).stream()
                 .filter(line -> line.snapshots == null)
                 .map(line -> new RoleChange(line.node, line.time, line.time, line.role, line.term))
                 .sorted(Comparator.comparingLong(RoleChange::time))
@@ -75,29 +65,5 @@ public final class RoleLog implements AutoCloseable {
                 .filter(Objects::nonNull)
                 .reduce(Long::sum)
                 .orElse(null);
-    }
-
-    /**
-     * Infers role changes from successive status responses. This is less precise than parsing node logs, but works for
-     * any system that reports its status.
-     */
-    static List<RoleChange> inferFromStatus(Path replicasFile, long tailBytes) {
-        List<RoleChange> changes = new ArrayList<>();
-        Map<String, Status> last = new HashMap<>();
-        for (Observation observation : JsonLines.readTail(replicasFile, Observation.class, tailBytes)) {
-            if (observation instanceof Status now && now.coherent()) {
-                Status before = last.put(now.node(), now);
-                if (before == null || before.leads() != now.leads() || before.term() != now.term()) {
-                    changes.add(new RoleChange(
-                            now.node(),
-                            before == null ? 0 : before.occasion().requestTime(),
-                            now.occasion().responseTime(),
-                            now.leads() ? Role.LEADER : Role.FOLLOWER,
-                            now.term()));
-                }
-            }
-        }
-        changes.sort(Comparator.comparingLong(RoleChange::time));
-        return changes;
     }
 }

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Verdict;
 import io.schism.checkers.history.History;
+import io.schism.checkers.replica.Observation;
 import io.schism.results.BugLabel;
 import io.schism.results.Classification;
 import io.schism.results.Failure;
@@ -17,6 +18,7 @@ import io.schism.results.Traffic;
 import io.schism.results.internal.metrics.Activity;
 import io.schism.results.logs.LogFormat;
 import io.schism.results.logs.NodeEvents;
+import io.schism.results.spi.PolledRoles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -35,7 +37,6 @@ public final class RunDirectory {
     public static final int FORMAT_VERSION = 1;
 
     private static final int MAX_NAME_LENGTH = 80;
-    private static final int RECENT_BYTES = 512 << 10;
 
     private final Path path;
 
@@ -100,22 +101,13 @@ public final class RunDirectory {
 
     /** Returns the role changes from the node logs or, if there are none, from the status responses. */
     public List<RoleChange> readRoles() {
-        return readRoles(Long.MAX_VALUE);
-    }
-
-    /** Returns the role changes of at least the last few minutes, at a cost that does not grow with the run. */
-    public List<RoleChange> readRecentRoles() {
-        return readRoles(RECENT_BYTES);
-    }
-
-    private List<RoleChange> readRoles(long tailBytes) {
-        List<RoleChange> logged = RoleLog.readTail(rolesFile(), tailBytes);
-        return logged.isEmpty() ? RoleLog.inferFromStatus(replicasFile(), tailBytes) : logged;
-    }
-
-    /** Returns the faults of at least the last few minutes, at a cost that does not grow with the run. */
-    public List<FaultWindow> readRecentFaults() {
-        return FaultLog.readTail(faultsFile(), RECENT_BYTES);
+        List<RoleChange> logged = RoleLog.read(rolesFile());
+        if (!logged.isEmpty()) {
+            return logged;
+        }
+        PolledRoles polled = new PolledRoles();
+        JsonLines.read(replicasFile(), Observation.class).forEach(polled::add);
+        return polled.changes();
     }
 
     /** Returns the events in the node logs. They only serve to explain violations, so other results get none. */

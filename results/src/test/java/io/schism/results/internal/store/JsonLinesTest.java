@@ -19,7 +19,6 @@ class JsonLinesTest {
             JsonLines.add(file, new Line(2));
 
             assertThat(JsonLines.read(file, Line.class)).containsExactly(new Line(1), new Line(2));
-            assertThat(JsonLines.readTail(file, Line.class, 16)).containsExactly(new Line(2));
         } finally {
             Thread.interrupted();
         }

@@ -14,11 +14,14 @@ import io.schism.checkers.history.Operation;
 import io.schism.checkers.history.OperationJson;
 import io.schism.checkers.history.RecordedHistory;
 import io.schism.checkers.model.NullRead;
+import io.schism.cli.internal.console.BaselineReader;
 import io.schism.cli.spi.console.ExitCode;
 import io.schism.cli.spi.console.HelpPosition;
 import io.schism.cli.spi.console.Subcommand;
 import io.schism.cli.spi.console.UsageException;
 import io.schism.core.spi.jvm.Heap;
+import io.schism.core.spi.verdict.Baseline;
+import io.schism.core.spi.verdict.RunVerdict;
 import io.schism.results.internal.report.CommandLine;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -146,6 +149,13 @@ public final class CheckCommand extends Subcommand {
     @Option(names = "--repeat", paramLabel = "N", description = "Check each file N times and report the median time.")
     private int repeat = 1;
 
+    @Option(
+            names = "--baseline",
+            paramLabel = "FILE",
+            description = "Failures that do not fail a run directory, as for test; repeatable. "
+                    + "builtin:known-bugs has the known bugs of released systems.")
+    private List<String> baselines = List.of();
+
     @Option(names = "--json", description = "Print one JSON object per file.")
     private boolean json;
 
@@ -160,7 +170,10 @@ public final class CheckCommand extends Subcommand {
         validateOptions();
         Budget checkBudget = Budget.ofDefaults().withTime(budget).withThreads(threads);
         PrintWriter out = out();
-        CheckOutput output = json ? new CheckOutput.Json(out) : new CheckOutput.Text(out, err());
+        Optional<Baseline> baseline = BaselineReader.load(plugins(), baselines, json ? line -> {} : err()::println);
+        CheckOutput output = json
+                ? new CheckOutput.JsonObjects(out, baseline.isPresent())
+                : new CheckOutput.Text(out, err(), baseline.isPresent());
         HistoryOptions historyOptions = HistoryOptions.ofDefaults()
                 .withIndependentTuples(independent)
                 .withOrder(order)
@@ -168,19 +181,29 @@ public final class CheckCommand extends Subcommand {
         List<Task> tasks = new ArrayList<>();
         for (Path path : paths) {
             CheckSource source = CheckSource.of(plugins(), path, historyOptions);
+            if (baseline.isPresent() && !source.acceptsBaseline()) {
+                throw new UsageException("--baseline applies to a run directory with a run.json, but " + path
+                        + " is not one; remove --baseline");
+            }
             tasks.add(new Task(source, checker(source)));
         }
         Verdict worst = Verdict.VALID;
         boolean unread = false;
         for (Task task : tasks) {
             try {
-                List<CheckOutput.Checked> runs = checked(task, budgetFor(task.source(), checkBudget));
-                for (CheckOutput.Checked run : runs) {
-                    output.write(run);
+                Budget limits = budgetFor(task.source(), checkBudget);
+                List<CheckOutput.Checked> runs = new ArrayList<>();
+                for (CheckOutput.Checked run : checked(task, limits)) {
+                    CheckOutput.Checked concluded = task.checker().isEmpty()
+                            ? run
+                            : task.source()
+                                    .conclude(run, task.checker().get(), baseline.orElse(Baseline.EMPTY), limits);
+                    output.write(concluded);
+                    runs.add(concluded);
                 }
                 CheckOutput.Checked checked = Collections.max(
-                        runs, Comparator.comparing(run -> run.result().verdict()));
-                worst = worst.and(checked.result().verdict());
+                        runs, Comparator.comparing(run -> run.verdict().verdict()));
+                worst = worst.and(checked.verdict().verdict());
                 if (report != null) {
                     Files.writeString(report, task.source().page(checked, commandLine()));
                 }
@@ -316,7 +339,7 @@ public final class CheckCommand extends Subcommand {
 
     private static List<CheckOutput.Checked> withoutHistory(Task task, CheckResult result) {
         return List.of(new CheckOutput.Checked(
-                task.source().path(), result, 0, 0, History.of(List.of()), Optional.empty(), List.of()));
+                task.source().path(), RunVerdict.of(result), 0, 0, History.of(List.of()), Optional.empty(), List.of()));
     }
 
     private HistoryStream stream(CheckSource source) {

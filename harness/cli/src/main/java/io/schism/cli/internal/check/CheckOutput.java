@@ -10,7 +10,11 @@ import io.schism.checkers.history.Operation;
 import io.schism.checkers.history.OperationJson;
 import io.schism.checkers.spi.Formats;
 import io.schism.checkers.txn.IsolationDetails;
+import io.schism.core.spi.verdict.Baseline;
+import io.schism.core.spi.verdict.RunVerdict;
+import io.schism.results.BugLabel;
 import io.schism.results.internal.report.GuaranteeSummary;
+import io.schism.results.internal.store.Json;
 import io.schism.results.spi.CoverageSummary;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -22,6 +26,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Function;
+import java.util.stream.Stream;
 
 /** The output format of {@code schism check}, which reports one file at a time. */
 interface CheckOutput {
@@ -35,7 +40,7 @@ interface CheckOutput {
      * The result of checking one file.
      *
      * @param path the path as given by the user
-     * @param result the checker's result
+     * @param verdict the checker's result, and what the baseline makes of it
      * @param millis the checking time in milliseconds; the median if the check was repeated
      * @param operations the number of client invocations
      * @param history the checked history; empty if it was streamed
@@ -44,7 +49,7 @@ interface CheckOutput {
      */
     record Checked(
             Path path,
-            CheckResult result,
+            RunVerdict verdict,
             double millis,
             long operations,
             History history,
@@ -53,6 +58,21 @@ interface CheckOutput {
         public Checked {
             notes = List.copyOf(notes);
         }
+
+        CheckResult result() {
+            return verdict.result();
+        }
+
+        Checked with(RunVerdict reached, List<String> moreNotes) {
+            return new Checked(
+                    path,
+                    reached,
+                    millis,
+                    operations,
+                    history,
+                    dropped,
+                    Stream.concat(notes.stream(), moreNotes.stream()).toList());
+        }
     }
 
     /**
@@ -60,18 +80,26 @@ interface CheckOutput {
      *
      * @param out receives verdicts
      * @param err receives errors about unreadable files
+     * @param baseline whether the user gave one
      */
-    record Text(PrintWriter out, PrintWriter err) implements CheckOutput {
+    record Text(PrintWriter out, PrintWriter err, boolean baseline) implements CheckOutput {
         private static final int MAX_SHOWN = 3;
         private static final String INDENT = "    ";
 
         @Override
         public void write(Checked checked) {
-            out.println(checked.result().verdict().id() + "  " + duration(checked.millis()) + "  " + checked.path());
+            out.println(checked.verdict().status() + "  " + duration(checked.millis()) + "  " + checked.path());
             checked.dropped().ifPresent(dropped -> detail("Ignored " + dropped));
             checked.notes().forEach(note -> detail(note));
             if (checked.result().verdict() != Verdict.VALID) {
                 explain(checked);
+            }
+            if (baseline) {
+                checked.verdict().decisions().forEach(decision -> detail(decision.describe()));
+                if (checked.verdict().verdict() == Verdict.UNKNOWN
+                        && !checked.verdict().decisions().isEmpty()) {
+                    detail(checked.verdict().reason());
+                }
             }
             GuaranteeSummary.of(checked.result()).notTested().ifPresent(names -> detail("Not tested: " + names));
             CoverageSummary.in(checked.result()).ifPresent(coverage -> detail("Coverage: " + coverage));
@@ -110,8 +138,8 @@ interface CheckOutput {
         }
     }
 
-    /** Machine-readable output: one single-line JSON object per file. */
-    record Json(PrintWriter out) implements CheckOutput {
+    /** Machine-readable output: one single-line JSON object per file. With a baseline, it lists the decisions. */
+    record JsonObjects(PrintWriter out, boolean baseline) implements CheckOutput {
         private static final JsonFactory JSON = new JsonFactory();
 
         @Override
@@ -127,16 +155,28 @@ interface CheckOutput {
         @Override
         public void unreadable(Path path, String message) throws IOException {
             CheckResult unreadable = CheckResult.unknown("reader", message);
-            write(new Checked(path, unreadable, 0, 0, History.of(List.of()), Optional.empty(), List.of()));
+            write(new Checked(
+                    path, RunVerdict.of(unreadable), 0, 0, History.of(List.of()), Optional.empty(), List.of()));
         }
 
-        private static void write(JsonGenerator generator, Checked checked) throws IOException {
+        private void write(JsonGenerator generator, Checked checked) throws IOException {
+            RunVerdict verdict = checked.verdict();
             CheckResult result = checked.result();
             generator.writeStartObject();
             generator.writeStringField("path", checked.path().toString());
             generator.writeStringField("checker", result.checker());
-            generator.writeStringField("verdict", result.verdict().id());
-            generator.writeStringField("reason", result.reason());
+            generator.writeStringField("verdict", verdict.verdict().id());
+            generator.writeStringField("reason", verdict.reason());
+            Optional<BugLabel> bug = verdict.classification().label();
+            if (bug.isPresent()) {
+                generator.writeStringField(
+                        bug.get().confirmed() ? "knownBug" : "resembles",
+                        bug.get().id());
+            }
+            if (baseline) {
+                writeDecisions(generator, "accepted", verdict.accepted());
+                writeDecisions(generator, "rejected", verdict.rejected());
+            }
             generator.writeNumberField("millis", Math.round(checked.millis() * 1000) / 1000.0);
             generator.writeNumberField("operations", checked.operations());
             writeArray(generator, "anomalies", anomalies(result));
@@ -157,6 +197,12 @@ interface CheckOutput {
             }
             generator.writeEndArray();
             generator.writeEndObject();
+        }
+
+        private static void writeDecisions(JsonGenerator generator, String name, List<Baseline.Decision> decisions)
+                throws IOException {
+            generator.writeFieldName(name);
+            generator.writeRawValue(Json.line(decisions));
         }
 
         private static void writeArray(JsonGenerator generator, String name, Collection<String> values)

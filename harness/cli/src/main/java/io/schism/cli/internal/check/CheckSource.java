@@ -1,5 +1,6 @@
 package io.schism.cli.internal.check;
 
+import io.schism.checkers.Budget;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Checker;
 import io.schism.checkers.catalog.CheckerOptions;
@@ -9,6 +10,7 @@ import io.schism.checkers.history.HistoryStream;
 import io.schism.checkers.history.RecordedHistory;
 import io.schism.cli.spi.console.UsageException;
 import io.schism.core.internal.plugin.Plugins;
+import io.schism.core.spi.verdict.Baseline;
 import io.schism.results.internal.report.EvidencePage;
 import io.schism.results.internal.store.RunStore;
 import java.io.IOException;
@@ -135,6 +137,21 @@ interface CheckSource {
         return checker;
     }
 
+    /** Returns whether a baseline can apply, which needs the system, version and faults of a run. */
+    default boolean acceptsBaseline() {
+        return false;
+    }
+
+    /**
+     * Compares the violations with the known bugs and the baseline, if the source says what was tested.
+     *
+     * @param checker the checker that found them
+     */
+    default CheckOutput.Checked conclude(CheckOutput.Checked checked, Checker checker, Baseline baseline, Budget budget)
+            throws IOException {
+        return checked;
+    }
+
     /**
      * Returns this source with each value split into a key and a value, as in {@code jepsen.independent}; empty if the
      * source cannot be read again.
@@ -148,7 +165,7 @@ interface CheckSource {
      *
      * @param command the command line
      */
-    default String page(CheckOutput.Checked checked, List<String> command) {
+    default String page(CheckOutput.Checked checked, List<String> command) throws IOException {
         return EvidencePage.html(path().toString(), checked.history(), checked.result(), command);
     }
 

@@ -82,6 +82,17 @@ final class CheckerChoice {
         return CheckerCatalog.named(name, options);
     }
 
+    /** Returns the checkers that a checker combines, or else the checker itself. */
+    static List<Checker> parts(Checker checker) {
+        if (checker instanceof RecheckedRun run) {
+            return parts(run.checker());
+        }
+        if (checker instanceof WorkloadChecker workload) {
+            return workload.checkers();
+        }
+        return checker instanceof CombinedChecker combined ? combined.checkers() : List.of(checker);
+    }
+
     /** Returns the workload with this name. */
     static Optional<SessionWorkload> find(Plugins plugins, String name) {
         return plugins.workloads().stream()

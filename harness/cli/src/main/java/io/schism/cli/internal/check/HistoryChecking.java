@@ -14,6 +14,7 @@ import io.schism.checkers.history.OperationJson;
 import io.schism.checkers.history.RecordedHistory;
 import io.schism.cli.spi.console.UsageException;
 import io.schism.core.internal.plugin.Plugins;
+import io.schism.core.spi.verdict.RunVerdict;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -102,7 +103,7 @@ final class HistoryChecking {
         CheckResult result = result(chosen, keysSplit);
         return new CheckOutput.Checked(
                 source.path(),
-                result,
+                RunVerdict.of(result),
                 millis,
                 history.profile().invocations(),
                 recorded.history(),

@@ -51,16 +51,14 @@ record RecheckedRun(Checker checker, CheckResult original, boolean sameGuarantee
 
     /** Compares the new result with the original, given the number of client operations in the history. */
     private CheckResult compared(CheckResult now, long lines) {
-        if (now.verdict() == Verdict.INVALID) {
-            return now;
-        }
+
         boolean violated = original.verdict() == Verdict.INVALID;
         String found = violated ? "the run was invalid (" + original.reason() + ")" : "";
         Optional<String> lost = lost(lines);
         if (lost.isPresent()) {
             return withUnknown(now, lost.get() + (violated ? "; " + found : ""));
         }
-        return violated && sameGuarantees
+        return violated && sameGuarantees && now.verdict() != Verdict.INVALID
                 ? withUnknown(
                         now, found + ", but the violation is no longer found; history.jsonl or the checker has changed")
                 : now;

@@ -2,30 +2,28 @@ package io.schism.cli.internal.check;
 
 import io.schism.api.spi.client.ClientWorkloads;
 import io.schism.api.system.SystemWorkloads;
+import io.schism.checkers.Budget;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Checker;
-import io.schism.checkers.CombinedChecker;
+import io.schism.checkers.Verdict;
 import io.schism.checkers.catalog.CheckerOptions;
-import io.schism.checkers.history.History;
 import io.schism.checkers.history.HistoryOptions;
 import io.schism.checkers.history.HistoryReader;
 import io.schism.checkers.history.HistoryStream;
 import io.schism.checkers.history.MalformedHistoryException;
 import io.schism.checkers.history.RecordedHistory;
-import io.schism.checkers.spi.replica.ReplicaConsistency;
 import io.schism.cli.spi.console.UsageException;
-import io.schism.core.internal.coverage.CoverageChecker;
 import io.schism.core.internal.plugin.Plugins;
 import io.schism.core.internal.run.NodeLogScan;
-import io.schism.core.internal.supervisor.IncidentLog;
+import io.schism.core.spi.verdict.Baseline;
+import io.schism.core.spi.verdict.RunVerdict;
+import io.schism.core.spi.verdict.StoredRun;
 import io.schism.nemesis.schedule.Durations;
+import io.schism.results.BugLabel;
 import io.schism.results.RunInfo;
 import io.schism.results.RunRecord;
-import io.schism.results.internal.metrics.Activity;
 import io.schism.results.internal.report.Report;
 import io.schism.results.internal.store.Announcement;
-import io.schism.results.internal.store.Excerpt;
-import io.schism.results.internal.store.ObservationLog;
 import io.schism.results.internal.store.RunDirectory;
 import io.schism.results.internal.store.RunStore;
 import io.schism.results.internal.store.RunStoreException;
@@ -42,12 +40,12 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
- * A Schism run directory. The recorded workload selects the checkers. Findings outside the history, such as an
- * unverified fault or a failed recovery, still prevent a valid verdict when the run is checked again. The last line of
- * the history may be truncated if the run was killed.
+ * A Schism run directory. The recorded workload selects the checkers. The last line of the history may be truncated
+ * if the run was killed.
  *
  * @param path the directory
  * @param run the run stored in it
@@ -106,7 +104,7 @@ record RecordedRun(Plugins plugins, Path path, RunDirectory run, HistoryOptions 
 
     @Override
     public boolean pageNeedsHistory() {
-        return !run.history().segmented();
+        return run.readInfo().isEmpty();
     }
 
     @Override
@@ -133,29 +131,74 @@ record RecordedRun(Plugins plugins, Path path, RunDirectory run, HistoryOptions 
 
     @Override
     public Optional<Checker> defaultChecker(CheckerOptions checkerOptions) {
-        RunInfo info = run.readInfo()
-                .orElseThrow(() -> new UsageException(run.infoFile()
-                        + " is missing or corrupt, so the run's workload is unknown; specify --model or --workload"));
-        List<Checker> checkers = new ArrayList<>(workload(info)
+        StoredRun stored = stored().orElseThrow(() -> new UsageException(run.infoFile()
+                + " is missing or corrupt, so the run's workload is unknown; specify --model or --workload"));
+        RunInfo info = stored.info();
+        List<Checker> checkers = workload(info)
                 .map(workload -> checkers(workload, info, checkerOptions))
-                .orElseGet(() -> List.of(CheckerChoice.workload(plugins, info.workload(), checkerOptions))));
-        replicas().ifPresent(checkers::add);
-        checkers.add(new CoverageChecker(info, run.readFaults(), run.readRoles(), run.readSnapshots()));
-        Optional<CheckResult> recorded = run.readVerdict();
-        List<CheckResult> findings = recorded.map(CheckResult::parts).orElseGet(this::incompleteRunResults).stream()
-                .map(part -> RaftTraceFile.recheck(path, part))
-                .toList();
-        Checker recheck = new CombinedChecker("run", checkers, findings);
-        return Optional.of(recorded.<Checker>map(originalResult -> new RecheckedRun(
-                        recheck, originalResult, checkerOptions.overrides().isEmpty()))
-                .orElse(recheck));
+                .orElseGet(() -> CheckerChoice.parts(CheckerChoice.workload(plugins, info.workload(), checkerOptions)));
+        return Optional.of(compared(
+                wholeRun(stored, checkers, part -> false),
+                checkerOptions.overrides().isEmpty()));
+    }
+
+    /** Replaces only the checkers of the run's workload, so that a crash or a broken Raft rule still counts. */
+    @Override
+    public Checker adapt(String name, Checker checker) {
+        return compared(
+                stored().<Checker>map(
+                                stored -> wholeRun(stored, CheckerChoice.parts(checker), ofWorkload(stored.info())))
+                        .orElse(checker),
+                false);
+    }
+
+    /** Selects the results of the run's workload or, if that is not installed, those that cite operations. */
+    private Predicate<CheckResult> ofWorkload(RunInfo info) {
+        Optional<List<String>> names = workload(info)
+                .map(workload -> checkers(workload, info, CheckerOptions.ofDefaults()).stream()
+                        .map(Checker::name)
+                        .toList());
+        return part -> names.map(own -> own.contains(part.checker()))
+                .orElseGet(() -> part.allEvidence()
+                        .anyMatch(evidence -> !evidence.operations().isEmpty()));
+    }
+
+    private Optional<StoredRun> stored() {
+        return run.readInfo().map(info -> new StoredRun(run, info, plugins.findSystem(info.system())));
+    }
+
+    private static Checker wholeRun(StoredRun stored, List<Checker> checkers, Predicate<CheckResult> replaced) {
+        try {
+            return stored.checker(checkers, replaced);
+        } catch (IOException | MalformedHistoryException e) {
+            throw new UsageException(e.getMessage() + "; restore the file, or remove it to check the history alone");
+        }
+    }
+
+    private Checker compared(Checker checker, boolean sameGuarantees) {
+        return run.readVerdict()
+                .<Checker>map(original -> new RecheckedRun(checker, original, sameGuarantees))
+                .orElse(checker);
     }
 
     @Override
-    public Checker adapt(String name, Checker checker) {
-        return run.readVerdict()
-                .<Checker>map(originalResult -> new RecheckedRun(checker, originalResult, false))
-                .orElse(checker);
+    public boolean acceptsBaseline() {
+        return run.readInfo().isPresent();
+    }
+
+    @Override
+    public CheckOutput.Checked conclude(CheckOutput.Checked checked, Checker checker, Baseline baseline, Budget budget)
+            throws IOException {
+        Optional<StoredRun> stored = stored();
+        if (stored.isEmpty() || checked.result().verdict() != Verdict.INVALID) {
+            return checked; // without a failure, the history need not be loaded
+        }
+        List<String> notes = new ArrayList<>();
+        RunVerdict verdict = stored.get()
+                .with(checked.result(), CheckerChoice.parts(checker), budget)
+                .verdict(baseline, notes::add);
+        verdict.classification().label().map(BugLabel::describe).ifPresent(notes::add);
+        return checked.with(verdict, notes);
     }
 
     /**
@@ -184,37 +227,6 @@ record RecordedRun(Plugins plugins, Path path, RunDirectory run, HistoryOptions 
                 .orElseGet(CheckerOptions::ofDefaults);
     }
 
-    /**
-     * Returns an unknown result and the incidents of a run that has no verdict. Such a run may lack the final reads
-     * that would expose the effects of its last faults.
-     */
-    private List<CheckResult> incompleteRunResults() {
-        return List.of(
-                CheckResult.unknown(
-                        "harness",
-                        "the run did not finish"
-                                + run.readFaults().stream()
-                                        .filter(fault -> !fault.verified() || fault.healed() == null)
-                                        .findFirst()
-                                        .map(open ->
-                                                ", and whether " + open.name() + " was injected and healed is unknown")
-                                        .orElse("")
-                                + "; the recorded history has no violations"),
-                new IncidentLog(run.incidentsFile()).result());
-    }
-
-    /** Returns the replica consistency checker if the nodes' states were recorded. */
-    private Optional<Checker> replicas() {
-        if (!Files.isReadable(run.replicasFile())) {
-            return Optional.empty();
-        }
-        try {
-            return Optional.of(new ReplicaConsistency(ObservationLog.read(run.replicasFile())));
-        } catch (IOException | MalformedHistoryException e) {
-            throw new UsageException(e.getMessage() + "; restore the file, or remove it to check the history alone");
-        }
-    }
-
     /** Returns the run's settings that its checkers need. */
     private static WorkloadOptions settings(RunInfo info) {
         WorkloadOptions.Builder builder = WorkloadOptions.builder().seed(info.seed());
@@ -228,26 +240,20 @@ record RecordedRun(Plugins plugins, Path path, RunDirectory run, HistoryOptions 
     }
 
     @Override
-    public String page(CheckOutput.Checked checked, List<String> command) {
-        Optional<RunInfo> info = run.readInfo();
-        if (info.isEmpty()) {
+    public String page(CheckOutput.Checked checked, List<String> command) throws IOException {
+        Optional<StoredRun> stored = stored();
+        if (stored.isEmpty()) {
             return CheckSource.super.page(checked, command);
         }
-        List<String> notes = new ArrayList<>(run.readNotes());
+        RunRecord record = stored.get()
+                .with(checked.result(), List.of(), Budget.ofDefaults())
+                .record();
+        List<String> notes = new ArrayList<>(record.notes());
         checked.dropped().ifPresent(dropped -> notes.add("The history omits " + dropped));
-        History history = checked.history();
-        Activity activity;
-        if (pageNeedsHistory()) {
-            activity = Activity.of(history, info.get());
-        } else {
-            Activity.Builder builder = Activity.builder(info.get());
-            run.history().read(0, Long.MAX_VALUE, builder);
-            activity = builder.build();
-            history = Excerpt.of(run.history(), activity.size(), activity.nemesis(), checked.result());
-        }
-        LogFormat format =
-                plugins.findSystem(info.get().system()).map(LogFormat::of).orElse(LogFormat.TEXT);
-        RunRecord record = run.readRecord(info.get(), history, activity, checked.result(), notes, format);
-        return Report.html(record, run, format);
+        return Report.html(
+                record.with(checked.result(), notes)
+                        .withCause(checked.verdict().classification().cause()),
+                run,
+                stored.get().system().map(LogFormat::of).orElse(LogFormat.TEXT));
     }
 }

@@ -9,9 +9,14 @@ import io.schism.checkers.spi.raft.ProtocolMode;
 import io.schism.checkers.spi.raft.ProtocolReport;
 import io.schism.checkers.spi.raft.RaftTraceReader;
 import io.schism.core.internal.plugin.Plugins;
+import io.schism.core.spi.verdict.StoredRun;
+import io.schism.results.internal.store.RunDirectory;
+import io.schism.results.internal.store.RunStore;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -26,6 +31,16 @@ final class RaftTraceFileTest {
 
     @TempDir
     Path run;
+
+    private CheckResult recheck(CheckResult original) throws IOException {
+        Files.writeString(run.resolve("run.json"), "{}");
+        RunDirectory directory = RunStore.open(run);
+        directory.writeVerdict(original, List.of());
+        return new StoredRun(directory, directory.readInfo().orElseThrow(), Optional.empty())
+                .checker(List.of(), part -> false)
+                .findings()
+                .get(0);
+    }
 
     private Path store(String trace) throws IOException {
         return Files.writeString(run.resolve("raft.jsonl"), trace);
@@ -46,13 +61,11 @@ final class RaftTraceFileTest {
         ProtocolReport clean = RaftTraceReader.check(store(VOTE));
         store(DOUBLE_VOTE);
 
-        CheckResult advisory = RaftTraceFile.recheck(run, clean.result(ProtocolMode.ADVISORY));
+        CheckResult advisory = recheck(clean.result(ProtocolMode.ADVISORY));
 
         assertThat(advisory.verdict()).isEqualTo(Verdict.VALID);
         assertThat(advisory.reason()).contains("one-vote-per-term");
-        assertThat(RaftTraceFile.recheck(run, clean.result(ProtocolMode.ENFORCE))
-                        .verdict())
-                .isEqualTo(Verdict.INVALID);
+        assertThat(recheck(clean.result(ProtocolMode.ENFORCE)).verdict()).isEqualTo(Verdict.INVALID);
     }
 
     @Test
@@ -60,6 +73,6 @@ final class RaftTraceFileTest {
         CheckResult original = RaftTraceReader.check(store(DOUBLE_VOTE)).result(ProtocolMode.ENFORCE);
         store(VOTE);
 
-        assertThat(RaftTraceFile.recheck(run, original)).isEqualTo(original);
+        assertThat(recheck(original)).isEqualTo(original);
     }
 }

@@ -39,8 +39,7 @@ public final class CoverageCheck implements IncrementalCheck {
     private static final long STEERING_PERIOD = TimeUnit.MILLISECONDS.toNanos(250);
 
     private final RunInfo info;
-    private final Supplier<ClusterEvents> recent;
-    private final Supplier<ClusterEvents> all;
+    private final Supplier<ClusterEvents> cluster;
     private final Map<Integer, Operation> pending = new LinkedHashMap<>();
     /** The calls that have not been counted, in order of completion. */
     private final Deque<CoveredCall> calls = new ArrayDeque<>();
@@ -56,13 +55,11 @@ public final class CoverageCheck implements IncrementalCheck {
     /**
      * Starts counting.
      *
-     * @param recent supplies the events of at least the last few minutes before the latest operation
-     * @param all supplies the events of the whole run so far
+     * @param cluster supplies the events of the whole run so far
      */
-    public CoverageCheck(RunInfo info, Supplier<ClusterEvents> recent, Supplier<ClusterEvents> all) {
+    public CoverageCheck(RunInfo info, Supplier<ClusterEvents> cluster) {
         this.info = info;
-        this.recent = recent;
-        this.all = all;
+        this.cluster = cluster;
         this.races = new RaceCounter(info);
     }
 
@@ -95,7 +92,7 @@ public final class CoverageCheck implements IncrementalCheck {
             while (!calls.isEmpty() && calls.getFirst().end() < now - DELAY) {
                 old.add(calls.removeFirst());
             }
-            count(old, recent.get(), tally);
+            count(old, cluster.get(), tally);
         }
     }
 
@@ -143,13 +140,13 @@ public final class CoverageCheck implements IncrementalCheck {
      * @param time nanoseconds since the start of the run
      */
     public synchronized boolean nearMissSince(long time) {
-        return NearMisses.since(time, info, recent.get().faults(), calls);
+        return NearMisses.since(time, info, cluster.get().faults(), calls);
     }
 
     private synchronized Map<Coverage, @Nullable Long> counts() {
         List<CoveredCall> rest = new ArrayList<>(calls);
         pending.values().forEach(invocation -> rest.add(CoveredCall.of(new RecordedCall(invocation, null))));
-        ClusterEvents events = all.get();
+        ClusterEvents events = cluster.get();
         Tally total = tally.copy();
         count(rest, events, total);
         Map<Coverage, @Nullable Long> counts = new CoverageCounter(info, events, now).counts(total);

@@ -34,6 +34,6 @@ public record CoverageChecker(
     @Override
     public CoverageCheck start(Budget budget, HistoryArchive archive) {
         ClusterEvents events = new ClusterEvents(faults, roles, snapshots);
-        return new CoverageCheck(info, () -> events, () -> events);
+        return new CoverageCheck(info, () -> events);
     }
 }

@@ -4,7 +4,6 @@ import io.schism.api.event.EventChecker;
 import io.schism.api.event.EventStream;
 import io.schism.api.event.RunEvent;
 import io.schism.checkers.CheckResult;
-import io.schism.checkers.Verdict;
 import io.schism.checkers.spi.Formats;
 import io.schism.core.internal.engine.Clock;
 import io.schism.nemesis.spi.thread.DaemonThread;
@@ -19,13 +18,14 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The {@link EventStream} of a run. Feeds checkers and subscribers on a thread of its own, so that they never delay
  * recording. The queue between the two is bounded by slowing the load down: see {@link #behind}. Thread-safe.
  */
-public final class EventBus implements EventStream, AutoCloseable {
+public final class EventBus implements EventStream, ResultSource, AutoCloseable {
     /** The number of undelivered events at which the load is held back. */
     public static final int BACKLOG_LIMIT = 16_384;
 
@@ -126,17 +126,20 @@ public final class EventBus implements EventStream, AutoCloseable {
         polls.add(task);
     }
 
-    /** Returns the results so far of the added checkers that have found a violation (invalid) or failed (unknown). */
-    public List<CheckResult> interimResults(Verdict verdict) {
-        return checkers.stream()
-                .flatMap(checker -> checker.alarm().stream())
-                .filter(result -> result.verdict() == verdict)
-                .toList();
+    @Override
+    public List<CheckResult> alarms() {
+        return withFailure(checkers.stream().flatMap(checker -> checker.alarm().stream()));
     }
 
     /** Returns the results of the added checkers. Call this after {@link #close}. */
+    @Override
     public List<CheckResult> results() {
-        return checkers.stream().map(GuardedChecker::result).toList();
+        return withFailure(checkers.stream().map(GuardedChecker::result));
+    }
+
+    private List<CheckResult> withFailure(Stream<CheckResult> results) {
+        return Stream.concat(failure().map(reason -> CheckResult.unknown("harness", reason)).stream(), results)
+                .toList();
     }
 
     /** Returns the first reason why an event may be missing from the verdict, if any. */

@@ -70,7 +70,7 @@ final class ClientLoad {
         if (run.system() instanceof CapabilityProbe probe) {
             ClientContext context =
                     ClientContext.of(environment, environment.nodes().get(0), PROBE_TIMEOUT);
-            run.verdict().notTested(probe.probe(context.forWorkload(workload.name())));
+            run.problems().notTested(probe.probe(context.forWorkload(workload.name())));
             RunFacts.requireCapabilities(workload, run.system());
             options = RunFacts.workload(configuration, run.system());
             finalPhase = new FinalPhaseFeed(workload.finalPhase(options));
@@ -145,7 +145,7 @@ final class ClientLoad {
     }
 
     private void ended(PhaseEnd end) {
-        run.verdict().phaseEnded(end, run.progress(), configuration.timeLimit());
+        run.problems().phaseEnded(end, run.progress(), configuration.timeLimit());
     }
 
     private Engine newEngine(Environment environment, Recorder recorder) {

@@ -194,7 +194,7 @@ final class Deployment implements AutoCloseable {
     }
 
     private void tearDown(Environment environment) {
-        environment.lossReason().ifPresent(run.verdict()::environmentLost);
+        environment.lossReason().ifPresent(run.problems()::environmentLost);
         environment.internalFailure().ifPresent(failure -> HarnessFailed.publish(events, failure));
         run.progress().enter(Phase.STOPPING);
         try {

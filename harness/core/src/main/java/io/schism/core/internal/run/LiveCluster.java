@@ -3,17 +3,15 @@ package io.schism.core.internal.run;
 import io.schism.api.bugs.KnownBugs;
 import io.schism.api.environment.Environment;
 import io.schism.api.system.Database;
-import io.schism.checkers.CheckResult;
-import io.schism.checkers.Checker;
-import io.schism.checkers.CombinedChecker;
-import io.schism.checkers.history.History;
+import io.schism.api.system.DatabaseProvider;
 import io.schism.core.internal.cause.Causes;
 import io.schism.core.internal.protocol.MessageGate;
 import io.schism.nemesis.internal.run.Nemesis;
+import io.schism.results.FaultWindow;
+import io.schism.results.RoleChange;
 import io.schism.results.RunInfo;
 import io.schism.results.RunRecord;
 import io.schism.results.internal.store.RunDirectory;
-import io.schism.results.logs.LogFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -55,9 +53,19 @@ public final class LiveCluster {
         return recording.info;
     }
 
-    /** Returns the run directory, whose logs of faults and roles are up to date. */
+    /** Returns the run directory. */
     public RunDirectory directory() {
         return recording.directory;
+    }
+
+    /** Returns the faults so far, ordered by id. */
+    public List<FaultWindow> faults() {
+        return recording.cluster.faults();
+    }
+
+    /** Returns the role changes so far, in chronological order. */
+    public List<RoleChange> roles() {
+        return recording.cluster.roles();
     }
 
     /** Returns the nanoseconds since the start of the run. */
@@ -73,27 +81,12 @@ public final class LiveCluster {
      * @return the run so far with the result of those checkers; empty if the history is no longer in memory
      */
     public Optional<RunRecord> explain(InterimVerdict verdict) {
-        OnlineChecking.Options options = recording.checking.options();
-        List<Checker> checkers = options.checkers().stream()
-                .filter(checker -> verdict.violated().contains(checker.name()))
-                .toList();
-        List<CheckResult> alarms = recording.checking.alarms();
-        if ((checkers.isEmpty() && alarms.isEmpty()) || !recording.recorder.inMemory()) {
+        if (!recording.recorder.inMemory()) {
             return Optional.empty();
         }
-        History history = recording.recorder.history();
-        CheckResult result = new CombinedChecker("run", checkers, alarms).check(history, options.budget());
-        RunRecord soFar = new RunRecord(
-                info(),
-                history,
-                directory().readFaults(),
-                result,
-                List.of(),
-                directory().readRoles());
-        LogFormat format = LogFormat.of(run.configuration().system());
-        RunRecord logged = soFar.withEvents(directory().readEvents(result, format));
-        return Optional.of(logged.withCause(
-                Causes.ofFirst(logged, KnownBugs.of(run.configuration().system()))));
+        DatabaseProvider system = run.configuration().system();
+        RunRecord soFar = recording.checkSoFar(verdict.violated(), system).record();
+        return Optional.of(soFar.withCause(Causes.ofFirst(soFar, KnownBugs.of(system))));
     }
 
     /** Returns why {@link #inject} would reject a fault, with a hint, or empty if it accepts it. */

@@ -1,30 +1,29 @@
 package io.schism.core.internal.run;
 
 import io.schism.api.event.RunEvent.OperationRecorded;
-import io.schism.api.event.RunEvent.ReplicaObserved;
 import io.schism.checkers.Budget;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Checker;
 import io.schism.checkers.CombinedCheck;
 import io.schism.checkers.CombinedChecker;
 import io.schism.checkers.Verdict;
-import io.schism.checkers.history.History;
 import io.schism.core.internal.engine.Recorder;
 import io.schism.core.internal.event.EventBus;
-import io.schism.core.internal.supervisor.IncidentLog;
+import io.schism.core.internal.event.ResultSource;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Checks the history while it is recorded, and publishes the verdict so far whenever it changes. */
+/**
+ * Checks the history while it is recorded, combines its result with those of the other {@link ResultSource}s, and
+ * publishes the verdict so far whenever it changes.
+ */
 final class OnlineChecking {
     private final EventBus events;
     private final Options options;
     private final CombinedCheck check;
-    private final ReplicaAlarm replicas;
-    private final IncidentLog incidents;
+    private volatile List<ResultSource> sources = List.of();
     private final SegmentRetention retention;
     private @Nullable InterimVerdict verdict;
 
@@ -36,18 +35,13 @@ final class OnlineChecking {
      */
     record Options(List<Checker> checkers, Budget budget, Duration timeLimit, long diskBudget) {}
 
-    OnlineChecking(
-            EventBus events,
-            Options options,
-            Recorder history,
-            Supplier<History> faults,
-            IncidentLog incidents,
-            SegmentRetention retention) {
+    OnlineChecking(EventBus events, Options options, Recorder history, SegmentRetention retention) {
+
         this.events = events;
         this.options = options;
-        this.incidents = incidents;
+
         this.retention = retention;
-        this.replicas = new ReplicaAlarm(faults);
+
         Budget budget = options.budget();
         this.check = new CombinedChecker("run", options.checkers(), List.of())
                 .start(budget.withTime(budget.time().plus(options.timeLimit())), history);
@@ -56,16 +50,15 @@ final class OnlineChecking {
             check.accept(event.operation());
             retention.checkedUpTo(event.operation().index() + 1);
         });
-        events.subscribe(ReplicaObserved.class, event -> replicas.onNodeStatus(event.observation()));
+
         events.addPoll(this::poll);
     }
 
     private void poll() {
         List<String> violated = new ArrayList<>(check.violatedCheckers());
-        alarms().forEach(alarm -> violated.add(alarm.checker()));
+        alarms(Verdict.INVALID).forEach(alarm -> violated.add(alarm.checker()));
         List<String> failed = new ArrayList<>(check.failedCheckers());
-        events.interimResults(Verdict.UNKNOWN).forEach(result -> failed.add(result.checker()));
-        events.failure().ifPresent(reason -> failed.add("harness"));
+        alarms(Verdict.UNKNOWN).forEach(alarm -> failed.add(alarm.checker()));
         InterimVerdict now = new InterimVerdict(violated, failed, check.deferredCheckers());
         retention.defer(check.unchecked().deferred());
         if (!now.equals(verdict)) {
@@ -78,12 +71,17 @@ final class OnlineChecking {
         return options;
     }
 
-    /** Returns the violations so far that the history does not show. Thread-safe. */
-    List<CheckResult> alarms() {
-        List<CheckResult> alarms = new ArrayList<>(events.interimResults(Verdict.INVALID));
-        replicas.violation().ifPresent(alarms::add);
-        incidents.violation().ifPresent(alarms::add);
-        return alarms;
+    /** Sets the sources of all results apart from those of the workload's checkers, in the order in which they are listed. */
+    void combineWith(List<ResultSource> others) {
+        sources = List.copyOf(others);
+    }
+
+    /** Returns the sources' results so far that have a verdict. Thread-safe. */
+    List<CheckResult> alarms(Verdict wanted) {
+        return sources.stream()
+                .flatMap(source -> source.alarms().stream())
+                .filter(alarm -> alarm.verdict() == wanted)
+                .toList();
     }
 
     /** Returns the names of the checkers for which the whole history is kept in memory. */
@@ -96,8 +94,9 @@ final class OnlineChecking {
         return check.checkFromStart(checker, options.budget());
     }
 
-    /** Returns the result of the run, given those of all other checkers and what the history does not show. */
-    CheckResult finish(List<CheckResult> otherResults, List<CheckResult> findings) {
-        return check.finish(otherResults, findings, options.budget());
+    /** Returns the combined result of the run. Call this once, after the stream has closed. */
+    CheckResult finish() {
+        return check.finish(
+                sources.stream().flatMap(source -> source.results().stream()).toList(), options.budget());
     }
 }

@@ -1,11 +1,10 @@
 package io.schism.core.internal.run;
 
+import io.schism.api.event.RunEvent;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Checker;
-import io.schism.checkers.CombinedChecker;
 import io.schism.checkers.history.History;
 import io.schism.checkers.spi.Formats;
-import io.schism.checkers.spi.replica.ReplicaConsistency;
 import io.schism.checkers.stats.Statistics;
 import io.schism.core.internal.engine.Recorder;
 import io.schism.core.internal.run.RunProgress.Phase;
@@ -18,15 +17,14 @@ import io.schism.results.RunInfo;
 import io.schism.results.RunRecord;
 import io.schism.results.internal.metrics.Activity;
 import io.schism.results.internal.store.Excerpt;
-import io.schism.results.internal.store.ObservationLog;
 import io.schism.results.internal.store.RunDirectory;
 import io.schism.results.logs.LogFormat;
-import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Supplier;
 
 /** Finishes checking a run, and writes its verdict and report. Not thread-safe. */
 final class RunConclusion {
@@ -37,15 +35,35 @@ final class RunConclusion {
     private final LogFormat logFormat;
     private final List<String> notes = new ArrayList<>();
     private RunInfo info;
-    private boolean replicasSettled;
+    private final ReplicaCheck replicas;
 
-    RunConclusion(RunContext run, RunRecording recording) {
+    /**
+     * Lists the sources of the run's results. Call this before the workload starts.
+     *
+     * @param systemCheckers supplies the checkers that the system adds at teardown, which read the whole history again
+     */
+    RunConclusion(RunContext run, RunRecording recording, Supplier<List<Checker>> systemCheckers) {
         this.run = run;
         this.recording = recording;
         this.directory = recording.directory;
         this.recorder = recording.recorder;
         this.info = recording.info;
         this.logFormat = LogFormat.of(run.configuration().system());
+        OnlineChecking checking = recording.checking;
+        this.replicas = new ReplicaCheck(
+                recording.activity::nemesisHistory,
+                directory.replicasFile(),
+                checking.options().budget());
+        run.events().subscribe(RunEvent.ReplicaObserved.class, event -> replicas.onNodeStatus(event.observation()));
+        checking.combineWith(List.of(
+                run.problems(), // first, because they explain why other results are unknown
+                run.events(),
+                replicas,
+                () -> systemCheckers.get().stream()
+                        .map(checking::checkFromStart)
+                        .toList(),
+                () -> List.of(recording.coverage.finish()),
+                recording.incidents));
     }
 
     /** Stores an interactive run, whose workload has just ended, as the run that replays it. */
@@ -56,40 +74,18 @@ final class RunConclusion {
 
     /** Makes {@link #check} compare the replicas, whose final states have been recorded. */
     void compareReplicas() {
-        replicasSettled = true;
+        replicas.settled();
     }
 
-    /**
-     * Returns the result of all checkers. Call this once, after the recording has closed.
-     *
-     * @param lateCheckers further checkers, which read the whole history again
-     */
-    CheckResult check(List<Checker> lateCheckers) {
+    /** Returns the combined result of all checkers and sources. Call this once, after the recording has closed. */
+    CheckResult check() {
         run.progress().enter(Phase.CHECKING);
         run.progressLog().accept("checking " + Formats.count(recording.activity.invocations(), "operation"));
-        List<CheckResult> results = new ArrayList<>();
-        if (replicasSettled) {
-            try {
-                Checker replicas = new ReplicaConsistency(ObservationLog.read(directory.replicasFile()));
-                results.add(CombinedChecker.checkSafely(
-                        replicas,
-                        recording.activity.nemesisHistory(),
-                        recording.checking.options().budget()));
-            } catch (IOException | RuntimeException | OutOfMemoryError e) {
-                run.abort(e);
-            }
-        }
-        lateCheckers.forEach(checker -> results.add(recording.checking.checkFromStart(checker)));
-        results.addAll(run.events().results());
-        results.add(recording.coverage.finish());
-        run.events().failure().ifPresent(run.verdict()::harnessFailed);
-        List<CheckResult> findings = new ArrayList<>(run.verdict().findings());
-        findings.add(recording.incidents.result());
-        return recording.checking.finish(results, findings);
+        return recording.checking.finish();
     }
 
     private void collectNotes(CheckResult result) {
-        notes.addAll(run.verdict().notes());
+        notes.addAll(run.problems().notes());
         Statistics.untested(result).ifPresent(notes::add);
         recorder.problem().ifPresent(notes::add);
         run.events().describeSlowdown().ifPresent(notes::add);

@@ -16,7 +16,7 @@ record RunContext(
         FaultPlanning planning,
         EventBus events,
         RunProgress progress,
-        RunProblems verdict,
+        RunProblems problems,
         Consumer<String> progressLog) {
     static RunContext of(RunConfiguration configuration, Consumer<String> progressLog, boolean interactive) {
         FaultPlanning planning = new FaultPlanning(configuration, interactive);
@@ -29,7 +29,7 @@ record RunContext(
 
     /** Records a harness failure. The history so far is still checked, but the verdict cannot be valid. */
     void abort(Throwable failure) {
-        String reason = verdict.aborted(failure);
+        String reason = problems.aborted(failure);
         progressLog.accept(reason);
         events.note(reason + "; the history up to that point was checked");
     }

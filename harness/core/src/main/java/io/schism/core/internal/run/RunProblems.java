@@ -8,6 +8,7 @@ import io.schism.checkers.Guarantee;
 import io.schism.checkers.Verdict;
 import io.schism.checkers.spi.Formats;
 import io.schism.core.internal.engine.PhaseEnd;
+import io.schism.core.internal.event.ResultSource;
 import io.schism.core.internal.run.RunProgress.Phase;
 import io.schism.core.spi.jvm.Heap;
 import io.schism.nemesis.internal.run.NemesisSummary;
@@ -24,7 +25,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 /**
  * Collects the problems of a run that the history does not show, such as a failed recovery. Not thread-safe.
  */
-final class RunProblems {
+final class RunProblems implements ResultSource {
     private final List<CheckResult> findings = new ArrayList<>();
     private final Queue<String> notes = new ConcurrentLinkedQueue<>();
 
@@ -151,8 +152,8 @@ final class RunProblems {
         }
     }
 
-    /** Returns the recorded findings. */
-    List<CheckResult> findings() {
+    @Override
+    public List<CheckResult> results() {
         return List.copyOf(findings);
     }
 }

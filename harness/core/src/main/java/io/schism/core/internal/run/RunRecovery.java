@@ -2,7 +2,6 @@ package io.schism.core.internal.run;
 
 import io.schism.api.system.ElectionTimeout;
 import io.schism.checkers.history.FaultTimeline;
-import io.schism.checkers.replica.Observation;
 import io.schism.checkers.spi.Formats;
 import io.schism.checkers.spi.liveness.Outages;
 import io.schism.checkers.spi.liveness.Outages.Requests;
@@ -15,7 +14,6 @@ import io.schism.core.internal.supervisor.Supervisor;
 import io.schism.nemesis.control.Node;
 import io.schism.nemesis.internal.run.NemesisSummary;
 import io.schism.nemesis.internal.run.Problem;
-import io.schism.results.internal.store.JsonLines;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
@@ -41,7 +39,7 @@ final class RunRecovery implements RecoveryCheck.Run {
 
     private final RunConfiguration configuration;
     private final EventBus events;
-    private final RunProblems verdict;
+    private final RunProblems problems;
     private final RunRecording recording;
     private final RunProgress progress;
     private final Duration stallLimit;
@@ -59,7 +57,7 @@ final class RunRecovery implements RecoveryCheck.Run {
     RunRecovery(RunContext run, RunRecording recording, Supervisor supervisor, NemesisSummary nemesis) {
         this.configuration = run.configuration();
         this.events = run.events();
-        this.verdict = run.verdict();
+        this.problems = run.problems();
         this.progress = run.progress();
         this.recording = recording;
         this.nemesisFinished = nemesis.problems().stream()
@@ -78,10 +76,10 @@ final class RunRecovery implements RecoveryCheck.Run {
         Optional<String> problem = check.awaitReady(configuration.readyTimeout());
         ready = problem.isEmpty();
         problem.ifPresent(reason -> {
-            verdict.notRecovered(reason);
+            problems.notRecovered(reason);
             List<Node> nodes = recording.info.nodes().stream().map(Node::new).toList();
             UnsavedWrites unsaved = recording.unsaved;
-            unsaved.findViolation(unsaved.relevant(recording.recorder), nodes).ifPresent(verdict::addViolation);
+            unsaved.findViolation(unsaved.relevant(recording.recorder), nodes).ifPresent(problems::addViolation);
         });
     }
 
@@ -181,17 +179,7 @@ final class RunRecovery implements RecoveryCheck.Run {
 
     @Override
     public Optional<Long> appliedIndex(Node node) {
-        return highestApplied(JsonLines.read(recording.directory.replicasFile(), Observation.class), node);
-    }
-
-    /** Returns the highest index, because the last one hides the progress that a node made before a restart or a wipe. */
-    static Optional<Long> highestApplied(List<Observation> observations, Node node) {
-        return observations.stream()
-                .flatMap(observation -> observation instanceof Observation.Status status
-                                && status.node().equals(node.name())
-                        ? Stream.of(status.applied())
-                        : Stream.empty())
-                .max(Long::compare);
+        return recording.cluster.highestApplied(node);
     }
 
     @Override

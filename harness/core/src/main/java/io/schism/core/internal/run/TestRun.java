@@ -93,7 +93,7 @@ public final class TestRun {
         }
 
         // Now that there is a history, a failure becomes part of the verdict instead of being thrown.
-        RunConclusion conclusion = new RunConclusion(run, recording);
+        RunConclusion conclusion = new RunConclusion(run, recording, deployment::systemCheckers);
         try (recording;
                 StallDetector stalls = StallDetector.start(events());
                 deployment) {
@@ -102,7 +102,7 @@ public final class TestRun {
         } catch (RuntimeException | Error failure) {
             run.abort(failure);
         }
-        CheckResult result = failFast.confirm(conclusion.check(deployment.systemCheckers()));
+        CheckResult result = failFast.confirm(conclusion.check());
         return conclusion.write(configuration().limits().addTo(result), baseline, failedFast());
     }
 
@@ -122,7 +122,12 @@ public final class TestRun {
             run.progressLog().accept("running " + configuration().workload() + " " + faults.description());
             cluster = new LiveCluster(run, deployment, recording, nemesis);
             if (!baseline.entries().isEmpty()) {
-                failFast.reviewWith(new InterimReview(recording, configuration().system(), baseline));
+                failFast.reviewWith(violated -> recording
+                        .checkSoFar(violated, configuration().system())
+                        .verdict(baseline, problem -> {
+                            throw new IllegalStateException(problem);
+                        })
+                        .decisions());
             }
             progress().enter(Phase.RUNNING);
             failFast.workloadStarted();
@@ -151,7 +156,7 @@ public final class TestRun {
                 recovery.probeOutages(load.probe(environment));
             }
         } finally {
-            watchdog.memoryShortage(recording.checking.buffering()).ifPresent(run.verdict()::harnessFailed);
+            watchdog.memoryShortage(recording.checking.buffering()).ifPresent(run.problems()::harnessFailed);
             failFast.conclude(environment, events());
             watchdog.failure().ifPresent(failure -> HarnessFailed.publish(events(), failure));
         }
@@ -161,7 +166,7 @@ public final class TestRun {
         progress().enter(Phase.HEALING);
         nemesis.stop();
         NemesisSummary summary = nemesis.summary();
-        run.verdict()
+        run.problems()
                 .faults(
                         summary,
                         failedFast() ? Optional.empty() : run.planning().missing(summary));

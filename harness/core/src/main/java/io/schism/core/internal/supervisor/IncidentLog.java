@@ -6,6 +6,7 @@ import io.schism.checkers.GuaranteeTally;
 import io.schism.checkers.SystemFailure;
 import io.schism.checkers.Verdict;
 import io.schism.checkers.spi.Formats;
+import io.schism.core.internal.event.ResultSource;
 import io.schism.results.Incident;
 import io.schism.results.internal.store.JsonLines;
 import io.schism.results.internal.store.RunStoreException;
@@ -14,12 +15,11 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /** Stores the incidents of a run as they happen, and derives a verdict from them. Thread-safe. */
-public final class IncidentLog {
+public final class IncidentLog implements ResultSource {
     /** The name under which the incidents appear among the checkers of a run. */
     public static final String NAME = "supervisor";
 
@@ -53,9 +53,16 @@ public final class IncidentLog {
         recoveries = nodes;
     }
 
-    /** Returns the result if the system has failed so far. */
-    public Optional<CheckResult> violation() {
-        return Optional.of(result()).filter(result -> result.verdict() == Verdict.INVALID);
+    @Override
+    public List<CheckResult> alarms() {
+        return results().stream()
+                .filter(result -> result.verdict() == Verdict.INVALID)
+                .toList();
+    }
+
+    @Override
+    public List<CheckResult> results() {
+        return List.of(result());
     }
 
     /** Returns the verdict so far: invalid after a failure, or else unknown after an inconclusive incident. */

@@ -72,7 +72,7 @@ public final class RecoveryCheck {
             problem = await(timeout);
             controls.hazards().end(READMISSION, false);
         }
-        if (problem.isEmpty() || supervisor.incidents.violation().isPresent()) {
+        if (problem.isEmpty() || !supervisor.incidents.alarms().isEmpty()) {
             supervisor.incidents.checkedRecovery(environment.nodes().size());
         }
         return problem.map(this::diagnose);

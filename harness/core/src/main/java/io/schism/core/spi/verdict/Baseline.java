@@ -94,7 +94,13 @@ public record Baseline(List<Entry> entries) {
      * @param failure the first of these failures, with the number of violations in all of them
      * @param reason the reason of the entry that accepts them, or else why none does
      */
-    public record Decision(String id, Failure failure, boolean accepted, String reason) {}
+    public record Decision(String id, Failure failure, boolean accepted, String reason) {
+        /** Returns the decision as one line of a summary. */
+        public String describe() {
+            return (accepted ? "accepted  " : "NEW  ") + id + "  " + failure.name() + ", "
+                    + Formats.count(failure.count(), "violation") + " (" + reason + ")";
+        }
+    }
 
     /**
      * Returns one decision for each fingerprint among the failures of a run, in order of first occurrence.

@@ -80,7 +80,7 @@ class MissingFaultsTest {
                 new NemesisSummary(3, 1, 1, 1, List.of(missed), injectedFamilies, List.<Problem>of(), Map.of());
         RunProblems verdict = new RunProblems(new EventBus(Duration.ZERO));
         verdict.faults(summary, new FaultPlanning(run.build()).missing(summary));
-        return new CombinedChecker("run", List.of(new AlwaysValid()), verdict.findings())
+        return new CombinedChecker("run", List.of(new AlwaysValid()), verdict.results())
                 .check(History.of(List.of()), Budget.ofDefaults());
     }
 

@@ -18,6 +18,7 @@ import io.schism.checkers.history.Operation;
 import io.schism.checkers.replica.Observation;
 import io.schism.core.internal.event.EventBus;
 import io.schism.nemesis.Polling;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -84,12 +85,13 @@ class OnlineCheckingTest {
 
     @Test
     void raisesAlarmOnlyForReplicasThatDiverge() {
-        assertThat(alarmFor(7).violation()).isEmpty();
-        assertThat(alarmFor(8).violation().map(CheckResult::checker)).contains("replica-consistency");
+        assertThat(alarmFor(7).alarms()).isEmpty();
+        assertThat(alarmFor(8).alarms()).map(CheckResult::checker).containsExactly("replica-consistency");
     }
 
-    private static ReplicaAlarm alarmFor(long secondHash) {
-        ReplicaAlarm alarm = new ReplicaAlarm(() -> History.of(List.of()));
+    private static ReplicaCheck alarmFor(long secondHash) {
+        ReplicaCheck alarm =
+                new ReplicaCheck(() -> History.of(List.of()), Path.of("replicas.jsonl"), Budget.ofDefaults());
         alarm.onNodeStatus(hash("n1", 1, 5, 7));
         alarm.onNodeStatus(hash("n2", 1, 5, secondHash));
         alarm.onNodeStatus(hash("n1", 40, 6, 9));

@@ -37,6 +37,7 @@ final class ScriptedRun implements AutoCloseable {
     final RunContext context = RunContext.of(options().build(), line -> {}, false);
     final EventBus events = context.events();
     private final RunRecording recording;
+    private final RunConclusion conclusion;
     /** Reads the clock only on closing, so all the time until then is one stall. */
     private final StallDetector stalls;
 
@@ -47,6 +48,7 @@ final class ScriptedRun implements AutoCloseable {
     ScriptedRun(RunDirectory directory, List<Checker> checkers, long diskBudget, Clock clock) {
         var checking = new OnlineChecking.Options(checkers, Budget.ofDefaults(), Duration.ofMinutes(1), diskBudget);
         recording = new RunRecording(events, directory, INFO, checking, clock);
+        conclusion = new RunConclusion(context, recording, List::of);
         stalls = new StallDetector(events);
         events.start();
     }
@@ -65,8 +67,8 @@ final class ScriptedRun implements AutoCloseable {
 
     RunOutcome conclude() {
         close();
-        RunConclusion conclusion = new RunConclusion(context, recording);
-        return conclusion.write(conclusion.check(List.of()), Baseline.EMPTY, false);
+
+        return conclusion.write(conclusion.check(), Baseline.EMPTY, false);
     }
 
     @Override

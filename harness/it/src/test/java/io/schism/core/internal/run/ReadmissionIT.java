@@ -79,7 +79,7 @@ class ReadmissionIT {
                 Readiness.await(environment, system, START_TIMEOUT);
             }
 
-            assertThat(recording.incidents.violation()).isEmpty();
+            assertThat(recording.incidents.alarms()).isEmpty();
 
             assertThat(members(membership)).containsExactlyElementsOf(environment.nodes());
             assertThat(recording.recorder.history().operations())

@@ -285,7 +285,7 @@ final class TrialRun {
 
     /** Returns the leader of the highest term in the logs. Does not wait for a stalled node. */
     Optional<Leader> lastElected() {
-        return cluster().directory().readRoles().stream()
+        return cluster().roles().stream()
                 .filter(change -> change.role() == RoleChange.Role.LEADER)
                 .max(Comparator.comparingLong(RoleChange::term))
                 .map(change -> new Leader(new Node(change.node()), change.term()));

@@ -16,8 +16,6 @@ import io.schism.nemesis.Polling;
 import io.schism.nemesis.internal.run.FaultEvent;
 import io.schism.nemesis.internal.run.Problem;
 import io.schism.nemesis.spi.thread.DaemonThread;
-import io.schism.results.FaultWindow;
-import io.schism.results.RoleChange;
 import io.schism.results.internal.cluster.Diagram;
 import io.schism.results.internal.cluster.RunDiagram;
 import io.schism.results.internal.replay.RaftReplay;
@@ -53,13 +51,9 @@ final class RunView {
     private volatile @Nullable Notice notice;
     private volatile @Nullable Ending ending;
     private volatile boolean closed;
-    private Logs logs = new Logs(-1, List.of(), List.of());
 
     /** A fault that was skipped or went wrong. Notices are numbered, so that the page shows each once. */
     private record Notice(int number, String text) {}
-
-    /** The logs of roles and faults, read when the run directory's files had the given total size. */
-    private record Logs(long size, List<RoleChange> roles, List<FaultWindow> faults) {}
 
     /** The outcome of the run as the page shows it. {@code report} is relative to the page. */
     private record Result(
@@ -198,35 +192,18 @@ final class RunView {
 
     private Frame frame(LiveCluster cluster) {
         ClusterSampler samples = sampler;
-        Logs current = logs(cluster);
+
         return Frame.of(
                 cluster.info().nodes(),
-                current.roles(),
-                current.faults(),
+                cluster.roles(),
+                cluster.faults(),
                 cluster.nanos(),
                 samples == null ? Sample.NONE : samples.latest());
     }
 
-    private synchronized Logs logs(LiveCluster cluster) {
-        long roles = cluster.directory().rolesFile().toFile().length();
-        // Without logged role changes, the roles are inferred from the status polls.
-        long size = cluster.directory().faultsFile().toFile().length()
-                + (roles > 0
-                        ? roles
-                        : cluster.directory().replicasFile().toFile().length());
-        if (size != logs.size()) {
-            logs = new Logs(
-                    size,
-                    cluster.directory().readRecentRoles(),
-                    cluster.directory().readRecentFaults());
-        }
-        return logs;
-    }
-
     List<Failover> failovers() {
         return run.cluster()
-                .map(this::logs)
-                .map(current -> Failover.of(current.roles(), current.faults()))
+                .map(cluster -> Failover.of(cluster.roles(), cluster.faults()))
                 .orElse(List.of());
     }
 
@@ -241,8 +218,7 @@ final class RunView {
             return Optional.of(end.timeline());
         }
         return run.cluster().map(cluster -> {
-            Logs current = logs(cluster);
-            return calls.timeline(cluster.info(), current.roles(), current.faults(), cluster.nanos());
+            return calls.timeline(cluster.info(), cluster.roles(), cluster.faults(), cluster.nanos());
         });
     }
 
@@ -250,8 +226,7 @@ final class RunView {
     RaftReplay replay() {
         RaftReplay events = raft.replay();
         return run.cluster()
-                .map(this::logs)
-                .map(current -> events.with(current.faults(), current.roles()))
+                .map(cluster -> events.with(cluster.faults(), cluster.roles()))
                 .orElse(events);
     }
 

@@ -7,17 +7,23 @@ import io.schism.checkers.Verdict;
 import io.schism.checkers.history.History;
 import io.schism.checkers.replica.Observation;
 import io.schism.checkers.spi.replica.ReplicaConsistency;
+import io.schism.core.internal.event.ResultSource;
+import io.schism.core.spi.jvm.Heap;
+import io.schism.results.internal.store.ObservationLog;
+import java.io.IOException;
+import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
 /**
- * Looks for violations in the recent node statuses while a run is going, so that {@code --fail-fast} stops at diverged
- * replicas too. The verdict comes from checking all statuses at the end. Not thread-safe.
+ * Compares the replicas. While a run is going, it checks their recent statuses, so that {@code --fail-fast} stops at
+ * diverged replicas too. The result comes from checking all statuses at the end. Not thread-safe.
  */
-final class ReplicaAlarm {
+final class ReplicaCheck implements ResultSource {
     /** The age at which a status is checked. A fault that explains it is recorded only when its injection has ended. */
     private static final long DELAY = TimeUnit.SECONDS.toNanos(30);
 
@@ -26,12 +32,22 @@ final class ReplicaAlarm {
 
     private final Supplier<History> faults;
     private final Deque<Observation> recent = new ArrayDeque<>();
+    private final Path file;
+    private final Budget budget;
+    private boolean settled;
     private long nextCheck = DELAY;
     private volatile Optional<CheckResult> violation = Optional.empty();
 
-    /** Creates an alarm that reads the faults so far from the supplied history. */
-    ReplicaAlarm(Supplier<History> faults) {
+    /**
+     * Creates the check of one run.
+     *
+     * @param faults supplies the history of the faults so far
+     * @param file where the run stores the statuses, which are too many to keep in memory
+     */
+    ReplicaCheck(Supplier<History> faults, Path file, Budget budget) {
         this.faults = faults;
+        this.file = file;
+        this.budget = budget;
     }
 
     void onNodeStatus(Observation observation) {
@@ -49,9 +65,28 @@ final class ReplicaAlarm {
         }
     }
 
-    /** Returns the first invalid result. Unlike the other methods, this one is thread-safe. */
-    Optional<CheckResult> violation() {
-        return violation;
+    @Override
+    public List<CheckResult> alarms() {
+        return violation.stream().toList();
+    }
+
+    /** Reports that the final states have been recorded. Without them there is no result. */
+    void settled() {
+        settled = true;
+    }
+
+    @Override
+    public List<CheckResult> results() {
+        try {
+            return settled
+                    ? List.of(CombinedChecker.checkSafely(
+                            new ReplicaConsistency(ObservationLog.read(file)), faults.get(), budget))
+                    : List.of();
+        } catch (IOException | RuntimeException | OutOfMemoryError e) {
+            return List.of(CheckResult.unknown(
+                    "harness",
+                    "the replicas could not be compared: " + Heap.exhaustion(e).orElseGet(e::toString)));
+        }
     }
 
     private static long time(Observation observation) {

@@ -1,0 +1,141 @@
+package io.schism.core.spi.verdict;
+
+import io.schism.api.system.DatabaseProvider;
+import io.schism.checkers.Budget;
+import io.schism.checkers.CheckResult;
+import io.schism.checkers.Checker;
+import io.schism.checkers.CombinedChecker;
+import io.schism.checkers.Verdict;
+import io.schism.checkers.history.History;
+import io.schism.checkers.history.HistoryArchive;
+import io.schism.checkers.history.HistoryOptions;
+import io.schism.checkers.history.HistoryReader;
+import io.schism.checkers.spi.raft.ProtocolMode;
+import io.schism.checkers.spi.raft.ProtocolReport;
+import io.schism.checkers.spi.raft.RaftTraceReader;
+import io.schism.checkers.spi.replica.ReplicaConsistency;
+import io.schism.core.internal.coverage.CoverageChecker;
+import io.schism.core.internal.supervisor.IncidentLog;
+import io.schism.results.RunInfo;
+import io.schism.results.RunRecord;
+import io.schism.results.internal.metrics.Activity;
+import io.schism.results.internal.store.Excerpt;
+import io.schism.results.internal.store.ObservationLog;
+import io.schism.results.internal.store.RunDirectory;
+import io.schism.results.logs.LogFormat;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+
+/**
+ * A run that is checked from its directory, whether it finished or its harness was killed. What was recorded is checked
+ * again: the history, the replicas and the Raft trace. Any other result, such as an unverified fault, stands as stored.
+ *
+ * @param info the content of {@code run.json}
+ * @param system the system under test; empty if it is not installed
+ */
+public record StoredRun(RunDirectory directory, RunInfo info, Optional<DatabaseProvider> system) {
+    /**
+     * Returns the checker of the whole run.
+     *
+     * @param ofHistory the checkers to run on the history
+     * @param replaced selects further stored results that these checkers replace, apart from those of the same name
+     * @throws IOException if the states of the replicas cannot be read
+     */
+    public CombinedChecker checker(List<Checker> ofHistory, Predicate<CheckResult> replaced) throws IOException {
+        List<Checker> checkers = new ArrayList<>(ofHistory);
+        if (Files.isReadable(directory.replicasFile())) {
+            checkers.add(new ReplicaConsistency(ObservationLog.read(directory.replicasFile())));
+        }
+        checkers.add(
+                new CoverageChecker(info, directory.readFaults(), directory.readRoles(), directory.readSnapshots()));
+        List<CheckResult> findings = directory
+                .readVerdict()
+                .map(stored -> stored.parts().stream()
+                        .filter(replaced.negate())
+                        .map(this::recheck)
+                        .toList())
+                .orElseGet(this::withoutVerdict);
+        return new CombinedChecker("run", checkers, findings);
+    }
+
+    /**
+     * Checks the trace again if the result is that of the protocol. The run may have checked more than it stored, so the
+     * original result stands unless the trace is complete or newly fails.
+     */
+    private CheckResult recheck(CheckResult original) {
+        return original.details(ProtocolReport.class)
+                .flatMap(before -> checkTrace().map(now -> {
+                    CheckResult result = now.result(ProtocolReport.modeOf(original));
+                    boolean newlyFails = result.verdict() == Verdict.INVALID && original.verdict() != Verdict.INVALID;
+                    return now.messages() >= before.messages() || newlyFails ? result : original;
+                }))
+                .orElse(original);
+    }
+
+    private Optional<ProtocolReport> checkTrace() {
+        return Stream.of(RaftTraceReader.COMPRESSED_FILE, RaftTraceReader.FILE)
+                .map(directory.path()::resolve)
+                .filter(Files::exists)
+                .findFirst()
+                .map(RaftTraceReader::check);
+    }
+
+    /**
+     * Returns what the files of an unfinished run show. It is never valid, because it may lack the final reads that would
+     * expose the effects of its last faults.
+     */
+    private List<CheckResult> withoutVerdict() {
+        String openFault = directory.readFaults().stream()
+                .filter(fault -> !fault.verified() || fault.healed() == null)
+                .findFirst()
+                .map(open -> ", and whether " + open.name() + " was injected and healed is unknown")
+                .orElse("");
+        List<CheckResult> results = new ArrayList<>();
+        results.add(CheckResult.unknown(
+                "harness", "the run did not finish" + openFault + "; the recorded history has no violations"));
+        ProtocolMode mode =
+                info.configuration().get("protocol") instanceof String id ? ProtocolMode.parse(id) : ProtocolMode.AUTO;
+        checkTrace().ifPresent(report -> results.add(report.result(mode)));
+        results.add(new IncidentLog(directory.incidentsFile()).result());
+        return results;
+    }
+
+    /**
+     * Returns the run with a result of its {@link #checker}. Loads the history or, if that is long, an excerpt.
+     *
+     * @param checkers those that the result is from
+     * @param budget see {@link CheckedRun}
+     */
+    public CheckedRun with(CheckResult result, List<Checker> checkers, Budget budget) throws IOException {
+        HistoryArchive archive;
+        History history;
+        Activity activity;
+        if (directory.history().segmented()) {
+            archive = directory.history();
+            Activity.Builder totals = Activity.builder(info);
+            archive.read(0, Long.MAX_VALUE, totals);
+            activity = totals.build();
+            history = Excerpt.of(archive, activity.size(), activity.nemesis(), result);
+        } else {
+            HistoryOptions options = HistoryOptions.ofDefaults()
+                    .withOrder(HistoryOptions.Order.LINES)
+                    .withTolerateTornEnd(true);
+            history = HistoryReader.read(directory.historyFile(), options).history();
+            archive = HistoryArchive.of(history);
+            activity = Activity.of(history, info);
+        }
+        RunRecord record = directory.readRecord(
+                info,
+                history,
+                activity,
+                result,
+                directory.readNotes(),
+                system.map(LogFormat::of).orElse(LogFormat.TEXT));
+        return new CheckedRun(record, archive, system, checkers, budget, directory.failedFast());
+    }
+}

@@ -1,0 +1,191 @@
+package io.schism.distribution.bugs;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.schism.checkers.CheckResult;
+import io.schism.checkers.Checker;
+import io.schism.checkers.CombinedChecker;
+import io.schism.checkers.history.History;
+import io.schism.checkers.history.HistoryArchive;
+import io.schism.checkers.spi.raft.ProtocolMode;
+import io.schism.checkers.spi.raft.RaftTraceReader;
+import io.schism.checkers.stats.Statistics;
+import io.schism.cli.CommandRun;
+import io.schism.core.spi.verdict.Baseline;
+import io.schism.core.spi.verdict.CheckedRun;
+import io.schism.core.spi.verdict.RunVerdict;
+import io.schism.results.RunInfo;
+import io.schism.results.RunRecord;
+import io.schism.results.internal.store.Json;
+import io.schism.results.internal.store.RoleLog;
+import io.schism.results.internal.store.RunDirectory;
+import io.schism.results.internal.store.RunStore;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Tests that {@code check RUN} reaches the verdict that the run itself did. */
+class CheckStoredRunTest extends RecognitionFixture {
+    private static final String BUG = "ratis-linearizable-reads";
+    private static final String DOUBLE_VOTE = """
+            {"event":"bootstrapped","voters":["a","b","c"]}
+            {"event":"sent","type":"vote-response","from":"b","to":"a","term":1}
+            {"event":"sent","type":"vote-response","from":"b","to":"c","term":1}
+            """;
+
+    @TempDir
+    Path directory;
+
+    @Test
+    void validRunIsValidAndUnknownWithoutItsVerdict() throws IOException {
+        correctRead();
+        assertThat(store(Baseline.EMPTY, false).status()).isEqualTo("valid");
+        assertCheck(0, "valid");
+
+        Files.delete(directory.resolve("verdict.json"));
+        assertThat(assertCheck(2, "unknown")).contains("the run did not finish");
+        assertCheck(2, "unknown", "--model", "cas-register");
+    }
+
+    @Test
+    void knownBugIsNamedAndAcceptedOnlyWithTheBaseline() throws IOException {
+        staleRead("a", 2);
+        assertThat(store(baseline(), false).status()).isEqualTo("accepted");
+
+        assertThat(assertCheck(1, "invalid")).contains("Known bug " + BUG);
+        assertThat(assertCheck(0, "accepted", "--baseline", baselineFile())).contains("accepted  " + BUG);
+        assertThat(check("--json", "--baseline", baselineFile()).out())
+                .contains(
+                        "\"verdict\":\"valid\"",
+                        "\"knownBug\":\"" + BUG,
+                        "\"accepted\":[{\"id\":\"" + BUG,
+                        "\"rejected\":[]");
+
+        Files.delete(directory.resolve("verdict.json"));
+        assertCheck(1, "invalid");
+        assertThat(assertCheck(2, "unknown", "--baseline", baselineFile())).contains("the run did not finish");
+    }
+
+    @Test
+    void newFailureHasTheFingerprintThatTheRunGaveIt() throws IOException {
+        staleRead("a", 0);
+        RunVerdict verdict = store(baseline(), false);
+
+        assertThat(assertCheck(1, "invalid", "--baseline", baselineFile()))
+                .contains(verdict.rejected().get(0).describe());
+    }
+
+    @Test
+    void runThatStoppedAtAnAcceptedFailureIsUnknown() throws IOException {
+        staleRead("a", 2);
+        assertThat(store(baseline(), true).status()).isEqualTo("unknown");
+
+        assertThat(assertCheck(2, "unknown", "--baseline", baselineFile())).contains("--fail-fast ended the run");
+    }
+
+    @Test
+    void truncatedHistoryIsNotAccepted() throws IOException {
+        staleRead("a", 2);
+        call("b", 0, 30, "write", 1L, 1L);
+        store(baseline(), false);
+        Path history = directory.resolve("history.jsonl");
+        Files.write(history, Files.readAllLines(history).subList(0, 6));
+
+        assertThat(assertCheck(2, "unknown", "--baseline", baselineFile())).contains("is truncated");
+    }
+
+    @Test
+    void brokenRaftRuleCountsWithAnyCheckerAndWithoutTheVerdict() throws IOException {
+        correctRead();
+        Path trace = Files.writeString(directory.resolve("raft.jsonl"), DOUBLE_VOTE);
+        CheckResult protocol = RaftTraceReader.check(trace).result(ProtocolMode.AUTO);
+        assertThat(store(baseline(), false, protocol).status()).isEqualTo("invalid");
+
+        assertThat(assertCheck(1, "invalid")).contains("one-vote-per-term");
+        assertCheck(1, "invalid", "--workload", "register");
+        assertCheck(1, "invalid", "--model", "cas-register", "--baseline", baselineFile());
+
+        Files.delete(directory.resolve("verdict.json"));
+        assertThat(assertCheck(1, "invalid")).contains("one-vote-per-term");
+    }
+
+    @Test
+    void weakerModelReplacesTheResultOfTheWorkload() throws IOException {
+        staleRead("a", 2);
+        store(Baseline.EMPTY, false);
+
+        assertCheck(0, "valid", "--model", "cas-register", "--consistency", "sequential");
+    }
+
+    @Test
+    void rejectsABaselineForAPlainHistory() throws IOException {
+        correctRead();
+        store(Baseline.EMPTY, false);
+
+        CommandRun check =
+                CommandRun.of("check", directory.resolve("history.jsonl").toString(), "--baseline", baselineFile());
+
+        assertThat(check.exit()).isEqualTo(64);
+        assertThat(check.err()).contains("--baseline applies to a run directory");
+    }
+
+    private void correctRead() {
+        call("a", 0, 10, "write", 3L, 3L);
+        call("a", 1, 11, "read", null, 3L);
+    }
+
+    /** Stores the run and concludes it, as {@code test} does. */
+    private RunVerdict store(Baseline baseline, boolean failedFast, CheckResult... others) throws IOException {
+        RunInfo info =
+                new RunInfo(workload, "ratis", "local", NODES, 3, 1, Instant.EPOCH, null, List.of(), Map.of(), RATIS);
+        History history = history();
+        Files.write(
+                directory.resolve("history.jsonl"),
+                history.operations().stream().map(Json::line).toList());
+        RunDirectory run = RunStore.open(directory);
+        run.writeInfo(info);
+        try (RoleLog log = RoleLog.create(run.rolesFile())) {
+            roles.forEach(change -> log.append(change.node(), change.time(), change.role(), change.term()));
+        }
+        List<Checker> checkers = List.of(checker, new Statistics());
+        CheckResult result = new CombinedChecker("run", checkers, List.of(others)).check(history, budget);
+        RunRecord record = new RunRecord(info, history, faults, result, List.of(), roles);
+        return new CheckedRun(
+                        record,
+                        HistoryArchive.of(history),
+                        Optional.of(PLUGINS.system("ratis")),
+                        checkers,
+                        budget,
+                        failedFast)
+                .conclude(run, baseline, line -> {})
+                .verdict();
+    }
+
+    private static Baseline baseline() {
+        return new Baseline(List.of(new Baseline.Entry(BUG, "reported", "", "", false)));
+    }
+
+    private String baselineFile() throws IOException {
+        return Files.writeString(directory.resolve("baseline.yaml"), "- id: " + BUG + "\n  reason: reported\n")
+                .toString();
+    }
+
+    private CommandRun check(String... options) {
+        return CommandRun.of(Stream.concat(Stream.of("check", directory.toString()), Stream.of(options))
+                .toArray(String[]::new));
+    }
+
+    private String assertCheck(int exit, String status, String... options) {
+        CommandRun check = check(options);
+        assertThat(check.out()).as(check.err()).startsWith(status + "  ");
+        assertThat(check.exit()).as(check.out()).isEqualTo(exit);
+        return check.out();
+    }
+}
