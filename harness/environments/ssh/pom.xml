@@ -18,6 +18,10 @@
     </dependency>
     <dependency>
       <groupId>io.schism</groupId>
+      <artifactId>schism-results</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.schism</groupId>
       <artifactId>schism-api</artifactId>
     </dependency>
     <dependency>

@@ -9,7 +9,7 @@
     <relativePath>../..</relativePath>
   </parent>
   <artifactId>schism-grpc</artifactId>
-  <description>gRPC channels that make one attempt per call at one node, and their certificates.</description>
+  <description>gRPC channels that make one attempt per call at one node.</description>
 
   <dependencies>
     <dependency>
@@ -23,10 +23,6 @@
     <dependency>
       <groupId>io.etcd</groupId>
       <artifactId>jetcd-grpc</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>org.bouncycastle</groupId>
-      <artifactId>bcpkix-jdk18on</artifactId>
     </dependency>
     <dependency>
       <!-- gRPC classes use these annotations; the compiler warns if they are missing. -->

@@ -41,6 +41,10 @@
       <artifactId>schism-grpc</artifactId>
     </dependency>
     <dependency>
+      <groupId>org.bouncycastle</groupId>
+      <artifactId>bcpkix-jdk18on</artifactId>
+    </dependency>
+    <dependency>
       <!-- Only orders the build. At run time, an isolated class loader reads jetcd from its target directory. -->
       <groupId>io.schism</groupId>
       <artifactId>schism-jetcd</artifactId>

@@ -5,6 +5,7 @@ import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.Collectors;
 
 /**
@@ -76,5 +77,20 @@ public record Guarantee(String id, long checked, List<Excused> excused) {
                 + excused.stream()
                         .map(group -> ", " + Formats.count(group.cases) + " excused by " + group.rule.id())
                         .collect(Collectors.joining());
+    }
+
+    /** Lists the guarantees without a checked case, each with the rules that excused it; empty if there are none. */
+    public static Optional<String> notTested(List<Guarantee> guarantees) {
+        List<String> names = guarantees.stream()
+                .filter(guarantee -> !guarantee.tested())
+                .map(Guarantee::withRules)
+                .toList();
+        return names.isEmpty() ? Optional.empty() : Optional.of(String.join(", ", names));
+    }
+
+    private static String withRules(Guarantee guarantee) {
+        String rules =
+                guarantee.excused().stream().map(group -> group.rule().id()).collect(Collectors.joining(", "));
+        return guarantee.id() + (rules.isEmpty() ? "" : " (" + rules + ")");
     }
 }

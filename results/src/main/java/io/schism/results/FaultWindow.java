@@ -3,6 +3,7 @@ package io.schism.results;
 import io.schism.checkers.history.FaultPeriod.Family;
 import io.schism.nemesis.Verification;
 import io.schism.nemesis.control.Link;
+import io.schism.results.internal.cluster.FaultStep;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -136,5 +137,15 @@ public record FaultWindow(
     /** Returns whether the fault suspends its nodes, so that they resume with their state intact. */
     public boolean pauses() {
         return is(Family.PAUSE, Family.FREEZE);
+    }
+
+    /**
+     * Describes the fault as a step that a person can repeat, such as {@code isolate follower n2}.
+     *
+     * @param nodes the nodes of the cluster
+     * @param roles the role changes of the run in chronological order
+     */
+    public String asStep(List<String> nodes, List<RoleChange> roles) {
+        return FaultStep.describe(this, nodes, roles);
     }
 }

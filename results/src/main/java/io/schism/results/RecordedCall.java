@@ -4,8 +4,13 @@ import io.schism.checkers.history.ErrorKind;
 import io.schism.checkers.history.History;
 import io.schism.checkers.history.Operation;
 import io.schism.checkers.history.OperationKind;
+import io.schism.results.internal.timeline.EvidenceCalls;
+import io.schism.results.internal.timeline.OperationText;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -25,6 +30,26 @@ public record RecordedCall(Operation invocation, @Nullable Operation completion)
             }
         }
         return calls;
+    }
+
+    /**
+     * Pairs some operations of a history, such as the evidence of a violation, into calls in invocation order. If only
+     * the invocation or the completion of a call is among them, the other half is looked up in the history.
+     */
+    public static List<RecordedCall> of(List<Operation> operations, History history) {
+        return EvidenceCalls.of(operations, history);
+    }
+
+    /** Returns the indices of the invocations and completions of these calls. */
+    public static Set<Long> indices(List<RecordedCall> calls) {
+        Set<Long> indices = new HashSet<>();
+        for (RecordedCall call : calls) {
+            indices.add(call.invocation().index());
+            if (call.completion() != null) {
+                indices.add(call.completion().index());
+            }
+        }
+        return indices;
     }
 
     /** The outcome of a call. Splits Jepsen's {@code fail} into a failed precondition and unavailability. */
@@ -111,5 +136,24 @@ public record RecordedCall(Operation invocation, @Nullable Operation completion)
     /** Returns the time of the completion, or of the invocation if there is none, in nanoseconds. */
     public long end() {
         return (completion == null ? invocation : completion).time();
+    }
+
+    /** Returns the store's revision in the response, or 0 if there is none. */
+    public long revision() {
+        return completion != null
+                        && completion.value() instanceof Map<?, ?> response
+                        && response.get("at") instanceof Number at
+                ? at.longValue()
+                : 0;
+    }
+
+    /** Returns the call and its key as one short line, as reports show it. */
+    public String describe() {
+        return OperationText.withKey(this);
+    }
+
+    /** Returns the value of the completion as short text, as reports show it. */
+    public String describeResponse() {
+        return OperationText.value(completion == null ? null : completion.value());
     }
 }

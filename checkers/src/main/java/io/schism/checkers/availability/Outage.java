@@ -18,7 +18,7 @@ record Outage(FaultPeriod fault, long downtime, long recovery) {
      * Measures the outage separately for reads and for writes, and returns the longer of the two downtimes and the
      * longer of the two recovery times.
      */
-    static Outage of(FaultPeriod fault, List<Unavailability> kinds) {
+    public static Outage of(FaultPeriod fault, List<Unavailability> kinds) {
         long downtime =
                 kinds.stream().mapToLong(kind -> kind.around(fault)).max().orElse(0);
         boolean recovered = kinds.stream().allMatch(kind -> kind.recovery(fault) != NEVER);
@@ -28,7 +28,7 @@ record Outage(FaultPeriod fault, long downtime, long recovery) {
     }
 
     /** Measures the outage from the times of successful operations. */
-    static Outage of(FaultPeriod fault, EventTimes successes, CompletionTimes completionTimes) {
+    public static Outage of(FaultPeriod fault, EventTimes successes, CompletionTimes completionTimes) {
         long downtime =
                 successes.longestGapOverlapping(Interval.of(fault), completionTimes.run(), completionTimes.idle());
         long next = fault.healed() ? successes.next(fault.to()) : NEVER;

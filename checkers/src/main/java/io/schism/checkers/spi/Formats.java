@@ -2,7 +2,10 @@ package io.schism.checkers.spi;
 
 import java.math.BigDecimal;
 import java.math.RoundingMode;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Locale;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** Formats numbers and durations for messages and reports. Thread-safe. */
@@ -86,5 +89,30 @@ public final class Formats {
     private static String digits(double amount) {
         int decimals = amount < 10 ? 2 : amount < 100 ? 1 : 0;
         return String.format(Locale.ROOT, "%." + decimals + "f", amount);
+    }
+
+    /** Formats a header line and one line per row, in aligned columns. Each function extracts a cell from a row. */
+    public static <T> String table(List<String> headers, List<T> rows, List<Function<T, String>> columns) {
+        List<List<String>> lines = new ArrayList<>();
+        lines.add(headers);
+        rows.forEach(row ->
+                lines.add(columns.stream().map(column -> column.apply(row)).toList()));
+        StringBuilder text = new StringBuilder();
+        for (List<String> line : lines) {
+            StringBuilder written = new StringBuilder();
+            for (int column = 0; column < line.size(); column++) {
+                written.append(line.get(column))
+                        .append(" "
+                                .repeat(width(lines, column)
+                                        + 2
+                                        - line.get(column).length()));
+            }
+            text.append(written.toString().stripTrailing()).append('\n');
+        }
+        return text.toString();
+    }
+
+    private static int width(List<List<String>> lines, int column) {
+        return lines.stream().mapToInt(line -> line.get(column).length()).max().orElse(0);
     }
 }

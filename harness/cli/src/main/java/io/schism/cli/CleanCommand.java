@@ -10,7 +10,6 @@ import io.schism.cli.spi.console.UsageException;
 import io.schism.core.internal.run.RunConfiguration;
 import io.schism.results.internal.store.RunDirectory;
 import io.schism.results.internal.store.RunStore;
-import io.schism.results.internal.store.RunSummary;
 import io.schism.results.spi.file.DirectoryTree;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -98,8 +97,7 @@ final class CleanCommand extends Subcommand {
      */
     private List<String> nodeData() {
         List<String> lines = new ArrayList<>();
-        for (RunSummary summary : RunStore.at(runs).list()) {
-            RunDirectory directory = summary.directory();
+        for (RunDirectory directory : RunStore.at(runs).runs()) {
             if (isSelected(directory.path().getFileName()) && !Files.exists(directory.verdictFile())) {
                 lines.addAll(removeNodeData(directory.path()));
             }

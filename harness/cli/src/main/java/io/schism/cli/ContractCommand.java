@@ -5,7 +5,7 @@ import io.schism.cli.spi.console.HelpPosition;
 import io.schism.cli.spi.console.Interrupts;
 import io.schism.cli.spi.console.Subcommand;
 import io.schism.cli.spi.console.UsageException;
-import io.schism.contract.spi.ContractReport;
+import io.schism.contract.ContractReport;
 import io.schism.core.internal.run.ContractRun;
 import io.schism.core.internal.run.RunConfiguration;
 import io.schism.core.internal.run.RunOptions;

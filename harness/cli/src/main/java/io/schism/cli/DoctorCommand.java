@@ -5,7 +5,7 @@ import io.schism.api.environment.provider.EnvironmentProvider;
 import io.schism.api.spi.image.ImageStore;
 import io.schism.api.system.Binaries;
 import io.schism.api.system.DatabaseProvider;
-import io.schism.cli.spi.console.Columns;
+import io.schism.checkers.spi.Formats;
 import io.schism.cli.spi.console.ExitCode;
 import io.schism.cli.spi.console.HelpPosition;
 import io.schism.cli.spi.console.Subcommand;
@@ -13,8 +13,8 @@ import io.schism.cli.spi.console.UsageException;
 import io.schism.core.internal.run.Doctor;
 import io.schism.core.internal.run.RunConfiguration;
 import io.schism.nemesis.schedule.FaultLabel;
-import io.schism.results.internal.report.CommandLine;
 import io.schism.results.internal.store.Json;
+import io.schism.results.spi.report.CommandLine;
 import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -246,6 +246,6 @@ final class DoctorCommand extends Subcommand {
                     .append(reasons.get(i))
                     .append('\n');
         }
-        return Columns.aligned(headers, List.copyOf(rows.keySet()), columns) + footnotes;
+        return Formats.table(headers, List.copyOf(rows.keySet()), columns) + footnotes;
     }
 }

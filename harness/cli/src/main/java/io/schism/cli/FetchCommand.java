@@ -5,7 +5,7 @@ import io.schism.cli.spi.console.ExitCode;
 import io.schism.cli.spi.console.HelpPosition;
 import io.schism.cli.spi.console.Subcommand;
 import io.schism.cli.spi.console.UsageException;
-import io.schism.results.internal.report.CommandLine;
+import io.schism.results.spi.report.CommandLine;
 import java.net.URI;
 import java.util.ArrayList;
 import java.util.List;

@@ -6,7 +6,7 @@ import io.schism.cli.spi.console.Interrupts;
 import io.schism.cli.spi.console.Subcommand;
 import io.schism.cli.spi.console.UsageException;
 import io.schism.results.internal.store.RunStore;
-import io.schism.results.internal.web.RunServer;
+import io.schism.results.spi.web.LoopbackServer;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Files;
@@ -54,7 +54,7 @@ public final class ServeCommand extends Subcommand {
         }
         CountDownLatch stopRequested = new CountDownLatch(1);
         try (Interrupts interrupts = Interrupts.handledBy(stopRequested::countDown);
-                var server = RunServer.start(RunStore.at(runs), port)) {
+                var server = LoopbackServer.ofRuns(RunStore.at(runs), port)) {
             PrintWriter out = out();
             out.println("serving " + runs + " at " + server.address() + " (press Ctrl-C to stop)");
             out.flush();

@@ -86,6 +86,7 @@ class PackageLayoutTest {
                         "results",
                         "state-machine",
                         "simulation",
+                        "contract",
                         "core",
                         "cli",
                         "junit",

@@ -5,7 +5,6 @@ import io.schism.checkers.raft.RaftRule.Circumstance;
 import io.schism.checkers.raft.RaftRule.Deviation;
 import io.schism.checkers.spi.Formats;
 import io.schism.checkers.spi.raft.ProtocolReport.Finding;
-import io.schism.checkers.spi.raft.SequenceDiagram;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;

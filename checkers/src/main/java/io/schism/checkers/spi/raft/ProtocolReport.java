@@ -3,6 +3,8 @@ package io.schism.checkers.spi.raft;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Evidence;
 import io.schism.checkers.Verdict;
+import io.schism.checkers.internal.raft.SequenceDiagram;
+import io.schism.checkers.raft.RaftMessage;
 import io.schism.checkers.spi.Formats;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -64,6 +66,11 @@ public record ProtocolReport(
             return mode == ProtocolMode.STRICT || (mode != ProtocolMode.ADVISORY && deviation.isEmpty());
         }
 
+        /** Returns the steps as a standalone SVG image. */
+        public String svg() {
+            return SequenceDiagram.svg(steps);
+        }
+
         private Evidence evidence() {
             String events = steps.stream().map(SequenceDiagram.Step::describe).collect(Collectors.joining("\n"));
             return new Evidence(
@@ -72,7 +79,7 @@ public record ProtocolReport(
                     statement + "\n" + events,
                     List.of(),
                     new Details(deviation, time()),
-                    SequenceDiagram.svg(steps));
+                    svg());
         }
     }
 
@@ -84,6 +91,11 @@ public record ProtocolReport(
     /** Returns the report of a run whose protocol cannot be observed. */
     public static ProtocolReport notChecked(String reason) {
         return new ProtocolReport(0, 0, 0, 0, Map.of(), 0, List.of(), List.of(reason));
+    }
+
+    /** Returns a message as findings show it, such as {@code vote: term 5, index 90, log term 4}. */
+    public static String label(RaftMessage message) {
+        return SequenceDiagram.label(message);
     }
 
     /** Returns the mode that a {@link #result} was created with. */

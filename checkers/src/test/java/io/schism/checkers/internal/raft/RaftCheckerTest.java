@@ -22,7 +22,6 @@ import io.schism.checkers.raft.RaftRule.Circumstance;
 import io.schism.checkers.raft.RaftRule.Deviation;
 import io.schism.checkers.spi.raft.ProtocolMode;
 import io.schism.checkers.spi.raft.ProtocolReport;
-import io.schism.checkers.spi.raft.SequenceDiagram;
 import java.util.List;
 import java.util.function.Function;
 import java.util.stream.Stream;

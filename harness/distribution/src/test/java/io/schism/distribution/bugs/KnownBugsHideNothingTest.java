@@ -15,7 +15,6 @@ import io.schism.results.NodeEvent;
 import io.schism.results.RecordedCall;
 import io.schism.results.RunInfo;
 import io.schism.results.RunRecord;
-import io.schism.results.internal.timeline.EvidenceCalls;
 import io.schism.workloads.catalog.Workloads;
 import io.schism.workloads.memory.Bug;
 import io.schism.workloads.memory.MemoryCluster;
@@ -142,7 +141,7 @@ class KnownBugsHideNothingTest {
 
         Optional<History> addOccurrence(History seeded) {
             long revision = RecordedCall.of(seeded).stream()
-                    .mapToLong(EvidenceCalls::revision)
+                    .mapToLong(RecordedCall::revision)
                     .max()
                     .orElseThrow();
             switch (workload + " " + known.id()) {

@@ -6,6 +6,7 @@ import io.schism.results.FaultWindow;
 import io.schism.results.RecordedCall;
 import io.schism.results.RecordedCall.Ending;
 import io.schism.results.RunRecord;
+import io.schism.results.spi.cluster.ViolationCalls;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;

@@ -4,7 +4,7 @@ import io.schism.checkers.history.Operation;
 import io.schism.checkers.spi.Formats;
 import io.schism.results.FaultWindow;
 import io.schism.results.RunRecord;
-import io.schism.results.internal.cluster.Diagram.Span;
+import io.schism.results.spi.cluster.Diagram.Span;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;

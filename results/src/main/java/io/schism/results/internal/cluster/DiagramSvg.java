@@ -1,12 +1,13 @@
 package io.schism.results.internal.cluster;
 
 import io.schism.results.RoleChange.Role;
-import io.schism.results.internal.cluster.Diagram.Call;
-import io.schism.results.internal.cluster.Diagram.Gap;
-import io.schism.results.internal.cluster.Diagram.Node;
-import io.schism.results.internal.cluster.Diagram.Part;
-import io.schism.results.internal.cluster.Diagram.Span;
-import io.schism.results.internal.page.Page;
+import io.schism.results.spi.cluster.Diagram;
+import io.schism.results.spi.cluster.Diagram.Call;
+import io.schism.results.spi.cluster.Diagram.Gap;
+import io.schism.results.spi.cluster.Diagram.Node;
+import io.schism.results.spi.cluster.Diagram.Part;
+import io.schism.results.spi.cluster.Diagram.Span;
+import io.schism.results.spi.page.Page;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;

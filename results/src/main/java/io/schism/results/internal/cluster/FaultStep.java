@@ -4,6 +4,7 @@ import io.schism.checkers.history.FaultPeriod.Family;
 import io.schism.nemesis.control.Link;
 import io.schism.results.FaultWindow;
 import io.schism.results.RoleChange;
+import io.schism.results.spi.cluster.Roles;
 import java.util.Collections;
 import java.util.List;
 import java.util.Locale;

@@ -4,8 +4,9 @@ import io.schism.checkers.history.Operation;
 import io.schism.checkers.spi.Formats;
 import io.schism.results.RecordedCall;
 import io.schism.results.RecordedCall.Ending;
-import io.schism.results.internal.timeline.EvidenceCalls;
 import io.schism.results.internal.timeline.OperationText;
+import io.schism.results.spi.cluster.CauseContext;
+import io.schism.results.spi.cluster.ViolationCalls;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -51,7 +52,7 @@ final class Writers {
                                 (earlier, later) -> later.outcome() == Operation.Type.FAIL ? earlier : later));
             }
         }
-        Set<Long> shown = EvidenceCalls.indices(violation.calls());
+        Set<Long> shown = RecordedCall.indices(violation.calls());
         return values.stream()
                 .filter(value -> writers.containsKey(value)
                         && !shown.contains(writers.get(value).invocation().index()))

@@ -1,5 +1,5 @@
 /**
- * Cluster state over time. {@link io.schism.results.internal.cluster.Diagram} is the model that {@code cluster.js} draws, and
+ * Cluster state over time. {@link io.schism.results.spi.cluster.Diagram} is the model that {@code cluster.js} draws, and
  * {@link io.schism.results.internal.cluster.RunDiagram} builds it from a run.
  */
 @NullMarked

@@ -5,7 +5,7 @@ import io.schism.checkers.raft.RaftEvent.Written;
 import io.schism.checkers.raft.RaftMessage;
 import io.schism.checkers.raft.RaftMessage.LogEntry;
 import io.schism.checkers.raft.RaftMessage.MessageType;
-import io.schism.results.internal.replay.RaftReplay.Member;
+import io.schism.results.spi.replay.RaftReplay.Member;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * Infers the state of a member from what it sends and writes, so a change shows only once the member acts on it. This
  * serves to draw the member, never to check it. Not thread-safe.
  */
-final class MemberModel {
+public final class MemberModel {
     private static final String FOLLOWER = "follower";
     private static final String LEADER = "leader";
 
@@ -28,15 +28,15 @@ final class MemberModel {
     private TermLog log = TermLog.EMPTY;
     private @Nullable String value;
 
-    MemberModel(String name) {
+    public MemberModel(String name) {
         this.name = name;
     }
 
-    Member state() {
+    public Member state() {
         return new Member(name, role, term, vote, List.copyOf(votes), Math.min(commit, log.last()), log, value);
     }
 
-    void sent(RaftMessage message, MemberModel receiver) {
+    public void sent(RaftMessage message, MemberModel receiver) {
         MessageType type = message.type();
         if (type == MessageType.PRE_VOTE && message.term() >= term) {
             role = "pre-candidate";
@@ -93,7 +93,7 @@ final class MemberModel {
         commit = Math.max(commit, response.commit());
     }
 
-    void delivered(RaftMessage message) {
+    public void delivered(RaftMessage message) {
         if (message.term() != term || message.rejected()) {
             return;
         }
@@ -106,7 +106,7 @@ final class MemberModel {
         }
     }
 
-    void written(Written write) {
+    public void written(Written write) {
         HardState state = write.state();
         if (state != null && state.term() >= term) {
             boolean campaigns = state.term() > term && state.vote().equals(name);
@@ -122,13 +122,13 @@ final class MemberModel {
     }
 
     /** Notes a restart, after which the member keeps what it has stored. */
-    void stopped() {
+    public void stopped() {
         role = FOLLOWER;
         votes.clear();
         value = null;
     }
 
-    void applied(String newValue) {
+    public void applied(String newValue) {
         value = newValue;
     }
 

@@ -17,22 +17,22 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /** The data for {@code charts.js}. Its size is bounded, because {@link TimeSeries} is. */
-final class ChartData {
+public final class ChartData {
     /** The number of bars into which the faults of one family that are not listed are merged at most. */
     private static final int MAX_BARS = 300;
 
     private final TimeSeries series;
 
-    ChartData(TimeSeries series) {
+    public ChartData(TimeSeries series) {
         this.series = series;
     }
 
-    boolean empty() {
+    public boolean empty() {
         return series.calls() == 0;
     }
 
     /** Returns the length of the interval over which percentiles are computed, in nanoseconds. */
-    long interval() {
+    public long interval() {
         return series.interval();
     }
 
@@ -42,7 +42,7 @@ final class ChartData {
      * @param listed the faults to draw individually
      * @param others the faults to draw merged with their neighbors
      */
-    Charts json(List<FaultWindow> listed, List<FaultWindow> others) {
+    public Charts json(List<FaultWindow> listed, List<FaultWindow> others) {
         List<String> functions = new ArrayList<>();
         Map<String, long[]> latency = new LinkedHashMap<>();
         Map<String, List<Integer>> rate = new LinkedHashMap<>();
@@ -69,7 +69,7 @@ final class ChartData {
     }
 
     /** Returns a note that the points are sampled, or an empty string if all are drawn. */
-    String sampled() {
+    public String sampled() {
         long drawn = series.points().values().stream().mapToLong(List::size).sum();
         return drawn == series.calls()
                 ? ""
@@ -134,7 +134,7 @@ final class ChartData {
 
     record NodeLoad(String name, List<Integer> served, List<Integer> notServed) {}
 
-    record Charts(
+    public record Charts(
             long end,
             long interval,
             long slice,

@@ -2,6 +2,7 @@ package io.schism.results.internal.report;
 
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Verdict;
+import io.schism.results.spi.page.Page;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -13,7 +14,7 @@ import java.util.Optional;
  * @param glyph the verdict as a symbol
  * @param details the checker's details
  */
-record CheckerSection(String name, String verdict, String glyph, String reason, DetailTree details) {
+public record CheckerSection(String name, String verdict, String glyph, String reason, DetailTree details) {
     private static final int MAX_SECTIONS = 60;
 
     /** Returns whether the checker reported any details. */
@@ -25,7 +26,7 @@ record CheckerSection(String name, String verdict, String glyph, String reason, 
      * Returns at most {@value #MAX_SECTIONS} sections. An invalid or unknown result is followed by the results of its
      * nested checkers, worst verdict first. Those of a valid result are omitted, because its reason summarizes them.
      */
-    static List<CheckerSection> of(List<CheckResult> checkers) {
+    public static List<CheckerSection> of(List<CheckResult> checkers) {
         List<CheckerSection> sections = new ArrayList<>();
         checkers.forEach(checker -> add(sections, "", checker));
         return sections;
@@ -40,7 +41,7 @@ record CheckerSection(String name, String verdict, String glyph, String reason, 
         sections.add(new CheckerSection(
                 name,
                 status.orElse(result.verdict().id()),
-                status.isPresent() ? "–" : Headline.glyph(result.verdict()),
+                status.isPresent() ? "–" : Page.glyph(result.verdict()),
                 result.reason(),
                 DetailTree.of(result.details())));
         if (result.verdict() == Verdict.VALID) {

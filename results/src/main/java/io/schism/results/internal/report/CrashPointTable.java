@@ -20,7 +20,7 @@ import java.util.stream.Stream;
 
 /** The crash points of a run with the outcome of each attempt, as the model of a section of the report. */
 public record CrashPointTable(List<Row> rows) {
-    static final CrashPointTable EMPTY = new CrashPointTable(List.of());
+    public static final CrashPointTable EMPTY = new CrashPointTable(List.of());
 
     /** A crash point, with one cell for each {@link CrashMode}. */
     public record Row(String step, String situation, boolean hit, List<Cell> cells) {}

@@ -5,8 +5,10 @@ import io.schism.checkers.history.History;
 import io.schism.checkers.spi.Formats;
 import io.schism.results.internal.metrics.OperationMetrics;
 import io.schism.results.internal.metrics.RunMetrics;
-import io.schism.results.internal.page.Page;
 import io.schism.results.internal.timeline.Timeline;
+import io.schism.results.spi.page.Page;
+import io.schism.results.spi.report.CommandLine;
+import io.schism.results.spi.report.Report;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -20,12 +22,7 @@ public final class EvidencePage {
 
     private EvidencePage() {}
 
-    /**
-     * Renders the page, which stays under 2 MB for any history.
-     *
-     * @param name the history's file name
-     * @param command the command that repeats the check, split into arguments; may be empty
-     */
+    /** Implements {@link Report#ofHistory}. */
     public static String html(String name, History history, CheckResult result, List<String> command) {
         EvidenceSections evidence = EvidenceSections.of(
                 result, new EvidenceSection.Context(history, List.of(), null, MAX_SURROUNDING_CALLS));
@@ -56,4 +53,5 @@ public final class EvidencePage {
             List<CheckerSection> checkers,
             List<Tables.Metrics> metrics,
             String command) {}
+
 }

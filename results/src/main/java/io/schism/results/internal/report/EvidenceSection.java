@@ -14,6 +14,7 @@ import io.schism.results.internal.timeline.EvidenceCalls;
 import io.schism.results.internal.timeline.Linearizations;
 import io.schism.results.internal.timeline.OperationText;
 import io.schism.results.internal.timeline.Timeline;
+import io.schism.results.spi.page.Page;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -47,7 +48,7 @@ import org.jspecify.annotations.Nullable;
  * @param indices the history indices of the evidence
  * @param moment the time of the violation in nanoseconds since the start of the run, or -1 if unknown
  */
-record EvidenceSection(
+public record EvidenceSection(
         String anchor,
         boolean collapsed,
         String checker,
@@ -93,7 +94,7 @@ record EvidenceSection(
     }
 
     /** The run that the evidence belongs to, and the maximum number of surrounding operations to show. */
-    record Context(
+    public record Context(
             History history,
             List<FaultWindow> faults,
             @Nullable RunInfo info,
@@ -112,7 +113,7 @@ record EvidenceSection(
         Linearizations orders = Linearizations.of(evidence);
         Map<Long, String> names = names(evidence);
         List<RecordedCall> core = EvidenceCalls.core(calls, names.keySet());
-        Set<Long> marked = EvidenceCalls.indices(core);
+        Set<Long> marked = RecordedCall.indices(core);
         long offending = core.isEmpty()
                 ? -1
                 : EvidenceCalls.offending(core, evidence).invocation().index();
@@ -137,7 +138,7 @@ record EvidenceSection(
                         drawings)
                 : "";
         String svg = evidence.drawing();
-        String image = svg == null ? "" : SvgImage.dataUri(svg).orElse("");
+        String image = svg == null ? "" : Page.image(svg).orElse("");
         return new EvidenceSection(
                 "evidence-section-" + number,
                 collapsed,

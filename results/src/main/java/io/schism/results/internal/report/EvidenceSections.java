@@ -17,19 +17,19 @@ import org.jspecify.annotations.Nullable;
  * @param omittedNote a sentence that counts the omitted evidence; empty if there is none
  * @param drawings the timeline data, by id
  */
-record EvidenceSections(List<EvidenceSection> sections, String omittedNote, Map<String, Timeline> drawings) {
-    static final int MAX_SECTIONS = 12;
+public record EvidenceSections(List<EvidenceSection> sections, String omittedNote, Map<String, Timeline> drawings) {
+    public static final int MAX_SECTIONS = 12;
 
     private static final int MAX_PER_ANOMALY = 3;
     private static final int MAX_IMAGE_BYTES = 700_000;
 
     /** Returns whether there is any evidence to show. */
-    boolean any() {
+    public boolean any() {
         return !sections.isEmpty();
     }
 
     /** Returns the times of the violations, in nanoseconds since the start of the run. */
-    List<Long> violationTimes() {
+    public List<Long> violationTimes() {
         return sections.stream()
                 .map(EvidenceSection::moment)
                 .filter(moment -> moment >= 0)
@@ -38,11 +38,11 @@ record EvidenceSections(List<EvidenceSection> sections, String omittedNote, Map<
                 .toList();
     }
 
-    static EvidenceSections of(@Nullable CheckResult result, EvidenceSection.Context context) {
+    public static EvidenceSections of(@Nullable CheckResult result, EvidenceSection.Context context) {
         return of(result, context, MAX_SECTIONS);
     }
 
-    static EvidenceSections of(@Nullable CheckResult result, EvidenceSection.Context context, int maxSections) {
+    public static EvidenceSections of(@Nullable CheckResult result, EvidenceSection.Context context, int maxSections) {
         Map<String, Timeline> drawings = new LinkedHashMap<>();
         List<EvidenceSection> sections = new ArrayList<>();
         Map<String, Integer> shown = new LinkedHashMap<>();

@@ -27,27 +27,16 @@ public record GuaranteeSummary(List<Guarantee> guarantees) {
         return new GuaranteeSummary(result == null ? List.of() : result.allGuarantees());
     }
 
-    /** Lists the guarantees without a checked case, each with the rules that excused it; empty if there are none. */
     public Optional<String> notTested() {
-        List<String> names = guarantees.stream()
-                .filter(guarantee -> !guarantee.tested())
-                .map(GuaranteeSummary::withRules)
-                .toList();
-        return names.isEmpty() ? Optional.empty() : Optional.of(String.join(", ", names));
+        return Guarantee.notTested(guarantees);
     }
 
-    private static String withRules(Guarantee guarantee) {
-        String rules =
-                guarantee.excused().stream().map(group -> group.rule().id()).collect(Collectors.joining(", "));
-        return guarantee.id() + (rules.isEmpty() ? "" : " (" + rules + ")");
-    }
-
-    boolean any() {
+    public boolean any() {
         return !guarantees.isEmpty();
     }
 
     /** Returns a line such as {@code 7 of 8 guarantees: 5,120 cases checked, 8 excused}. */
-    String totals() {
+    public String totals() {
         long tested = guarantees.stream().filter(Guarantee::tested).count();
         long checked = guarantees.stream().mapToLong(Guarantee::checked).sum();
         long excused = guarantees.stream().mapToLong(Guarantee::excusedCases).sum();

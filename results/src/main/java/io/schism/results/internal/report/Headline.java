@@ -7,6 +7,7 @@ import io.schism.checkers.spi.Formats;
 import io.schism.results.Assessment;
 import io.schism.results.internal.metrics.OperationMetrics;
 import io.schism.results.internal.metrics.RunMetrics;
+import io.schism.results.spi.page.Page;
 import java.util.List;
 import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
@@ -30,7 +31,7 @@ public record Headline(String verdict, String glyph, String meaning, String reas
     /** A valid verdict also gets that warning if one outage lasted at least 1/{@code OUTAGE_DIVISOR} of the run. */
     private static final int OUTAGE_DIVISOR = 3;
 
-    static Headline of(@Nullable CheckResult result) {
+    public static Headline of(@Nullable CheckResult result) {
         if (result == null) {
             return new Headline(
                     "unknown",
@@ -48,14 +49,14 @@ public record Headline(String verdict, String glyph, String meaning, String reas
         }
         return new Headline(
                 result.verdict().id(),
-                glyph(result.verdict()),
+                Page.glyph(result.verdict()),
                 meaning,
                 result.reason(),
                 Assessment.limits(result).isPresent() ? assessment.rows() : List.of());
     }
 
     /** Returns a copy with a warning if the run is valid but served few operations or had a long outage. */
-    Headline withWeaknessWarning(RunMetrics metrics, @Nullable Double longestGapMillis) {
+    public Headline withWeaknessWarning(RunMetrics metrics, @Nullable Double longestGapMillis) {
         OperationMetrics all = metrics.all();
         long served = all.ok() + all.preconditionFailed();
         double gap = longestGapMillis == null ? 0 : longestGapMillis * 1e6;
@@ -72,20 +73,11 @@ public record Headline(String verdict, String glyph, String meaning, String reas
     }
 
     /** Returns the results of the individual checkers. */
-    static List<CheckResult> checkers(@Nullable CheckResult result) {
+    public static List<CheckResult> checkers(@Nullable CheckResult result) {
         if (result == null) {
             return List.of();
         }
         return result.parts().isEmpty() ? List.of(result) : result.parts();
-    }
-
-    /** Returns the verdict as a symbol. */
-    public static String glyph(Verdict verdict) {
-        return switch (verdict) {
-            case VALID -> "✓";
-            case INVALID -> "✗";
-            case UNKNOWN -> "?";
-        };
     }
 
     private static String meaning(Verdict verdict) {

@@ -9,6 +9,8 @@ import io.schism.results.RunRecord;
 import io.schism.results.internal.cluster.FaultStep;
 import io.schism.results.internal.cluster.RunDiagram;
 import io.schism.results.logs.MergedLog;
+import io.schism.results.spi.report.CommandLine;
+import io.schism.results.spi.report.Report;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -17,7 +19,7 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 
 /** Formats a run as a bug report in GitHub-flavored Markdown, for readers who do not have the run. Single-use. */
-final class IssueText {
+public final class IssueText {
     private static final int MAX_FAULTS = 40;
 
     /** Matches what would start markup, a mention or a reference to another issue. */
@@ -39,7 +41,7 @@ final class IssueText {
     }
 
     /** Returns the report. Its first line is the title. */
-    static String of(
+    public static String of(
             RunRecord run, String title, Optional<BugLabel> bug, RunDiagram diagram, MergedLog logs, Path directory) {
         IssueText issue =
                 new IssueText(run, LeaseIds.of(run, diagram, logs.format()), new LocalPaths(run.info(), directory));

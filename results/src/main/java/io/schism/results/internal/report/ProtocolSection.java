@@ -4,14 +4,14 @@ import io.schism.checkers.CheckResult;
 import io.schism.checkers.Verdict;
 import io.schism.checkers.spi.Formats;
 import io.schism.checkers.spi.raft.ProtocolReport;
-import io.schism.checkers.spi.raft.SequenceDiagram;
+import io.schism.results.spi.page.Page;
 import java.util.List;
 import java.util.Optional;
 
 /** The template model for a broken rule of Raft that does not fail the run. Those that do are evidence. */
-record ProtocolSection(
+public record ProtocolSection(
         String rule, boolean known, String status, String count, String message, String statement, String image) {
-    static List<ProtocolSection> of(List<CheckResult> checkers) {
+    public static List<ProtocolSection> of(List<CheckResult> checkers) {
         return checkers.stream()
                 .flatMap(result -> result.details(ProtocolReport.class).stream()
                         .flatMap(report -> report.findings().stream())
@@ -28,7 +28,7 @@ record ProtocolSection(
                 Formats.count(finding.count(), "violation"),
                 finding.describe(),
                 finding.statement(),
-                SvgImage.dataUri(SequenceDiagram.svg(finding.steps())).orElse(""));
+                Page.image(finding.svg()).orElse(""));
     }
 
     /** Returns what to show in place of "valid" if the result only leaves the verdict alone. */

@@ -25,12 +25,12 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 
 /** Summarizes a run in sentences. */
-final class RunDescription {
+public final class RunDescription {
     private static final int MAX_FAULT_CAVEATS = 20;
 
     private RunDescription() {}
 
-    static List<String> of(RunRecord run, RunMetrics metrics) {
+    public static List<String> of(RunRecord run, RunMetrics metrics) {
         List<String> sentences = new ArrayList<>();
         sentences.add(load(run.info(), metrics));
         sentences.add(faults(run.faults()));
@@ -42,7 +42,7 @@ final class RunDescription {
     }
 
     /** Returns the caveats to the verdict: unverified faults, an unfinished run, and notes. */
-    static List<String> caveats(RunRecord run) {
+    public static List<String> caveats(RunRecord run) {
         List<String> sentences = new ArrayList<>();
         run.faults().stream()
                 .filter(fault -> fault.begun() != null && !fault.verified())
@@ -108,7 +108,7 @@ final class RunDescription {
      * Formats the number of operations per outcome: {@code 2,330 ok (76/s)}, {@code 1,100 failed (593 precondition, 507
      * unavailable)} and so on.
      */
-    static List<String> outcomes(RunMetrics metrics) {
+    public static List<String> outcomes(RunMetrics metrics) {
         OperationMetrics all = metrics.all();
         List<String> causes = new ArrayList<>();
         if (all.preconditionFailed() > 0) {
@@ -131,14 +131,14 @@ final class RunDescription {
      * Returns a suffix that counts the bookkeeping operations, such as watch polls and keep-alives, which the totals
      * exclude; empty if there are none.
      */
-    static String bookkeeping(RunMetrics metrics) {
+    public static String bookkeeping(RunMetrics metrics) {
         return metrics.bookkeeping() == 0
                 ? ""
                 : ", plus " + Formats.count(metrics.bookkeeping(), "bookkeeping operation");
     }
 
     /** Formats a group of unexpected errors: {@code 17 × channel closed (20.100 s to 20.300 s)}. */
-    static String error(UnexpectedErrors.Group error) {
+    public static String error(UnexpectedErrors.Group error) {
         String when = error.count() == 1
                 ? "at " + Formats.timestamp(error.first())
                 : Formats.timestamp(error.first()) + " to " + Formats.timestamp(error.last());
@@ -146,7 +146,7 @@ final class RunDescription {
     }
 
     /** Formats the number of faults that reached each stage: {@code 3 injected, 3 verified, 2 healed}. */
-    static String faultCounts(List<FaultWindow> faults) {
+    public static String faultCounts(List<FaultWindow> faults) {
         List<FaultWindow> begun = begun(faults);
         if (begun.isEmpty()) {
             return "none injected" + (faults.isEmpty() ? "" : ", " + Formats.count(faults.size()) + " planned");
@@ -160,7 +160,7 @@ final class RunDescription {
     /**
      * Formats the number of faults per family, in order of first injection: {@code partition × 2}, {@code kill × 1}.
      */
-    static List<String> faultFamilies(List<FaultWindow> faults) {
+    public static List<String> faultFamilies(List<FaultWindow> faults) {
         Map<String, Long> families = begun(faults).stream()
                 .collect(Collectors.groupingBy(FaultWindow::fault, LinkedHashMap::new, Collectors.counting()));
         return families.entrySet().stream()
@@ -201,7 +201,7 @@ final class RunDescription {
     }
 
     /** Returns the availability that the run's verdict stores, or computes it from the history if the run crashed. */
-    static CheckResult availability(RunRecord run) {
+    public static CheckResult availability(RunRecord run) {
         RunInfo info = run.info();
         Availability checker = info.concurrency() == 0
                 ? Availability.ofCluster()

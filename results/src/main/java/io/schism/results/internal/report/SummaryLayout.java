@@ -1,13 +1,14 @@
 package io.schism.results.internal.report;
 
+import io.schism.results.spi.report.ConsoleSummary;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
 
 /** The blocks of lines in a {@link ConsoleSummary}, and how they give way when it must be short. Not thread-safe. */
-final class SummaryLayout {
+public final class SummaryLayout {
     /** How much a block matters, from least to most. */
-    enum Priority {
+    public enum Priority {
         SPACING,
         DETAIL,
         PERFORMANCE,
@@ -21,12 +22,12 @@ final class SummaryLayout {
 
     private final List<Block> blocks = new ArrayList<>();
 
-    void add(Priority priority, List<String> lines) {
+    public void add(Priority priority, List<String> lines) {
         blocks.add(new Block(priority, lines));
     }
 
     /** Removes and shortens blocks until at most this many lines remain, or only essential ones. */
-    void fit(int maxLines) {
+    public void fit(int maxLines) {
         if (height() > maxLines) {
             blocks.removeIf(block -> block.priority == Priority.SPACING);
         }
@@ -65,7 +66,7 @@ final class SummaryLayout {
     }
 
     /** Returns all lines, each followed by a newline. */
-    String text() {
+    public String text() {
         return blocks.stream().flatMap(block -> block.lines.stream()).collect(Collectors.joining("\n", "", "\n"));
     }
 }

@@ -20,15 +20,15 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The rows of the report's tables, formatted for the template. A dash means unknown. */
-final class Tables {
+public final class Tables {
     private static final String NONE = "–";
 
     private Tables() {}
 
     /** A name and its value. */
-    record Setting(String name, String value) {
+    public record Setting(String name, String value) {
         /** Returns the settings that have a value. */
-        static List<Setting> of(Map<String, ? extends @Nullable Object> values) {
+        public static List<Setting> of(Map<String, ? extends @Nullable Object> values) {
             List<Setting> settings = new ArrayList<>();
             values.forEach((name, value) -> {
                 if (value != null && !Set.of("", List.of(), Map.of()).contains(value)) {
@@ -71,7 +71,7 @@ final class Tables {
     }
 
     /** The outcome counts and latencies of one operation type, such as {@code read}. */
-    record Metrics(
+    public record Metrics(
             String f,
             String total,
             String ok,
@@ -82,7 +82,7 @@ final class Tables {
             String p95,
             String p99,
             String max) {
-        static List<Metrics> of(List<OperationMetrics> metrics) {
+        public static List<Metrics> of(List<OperationMetrics> metrics) {
             return metrics.stream()
                     .filter(kind -> kind.total() > 0)
                     .map(Metrics::of)
@@ -109,10 +109,10 @@ final class Tables {
     }
 
     /** One kind of error; {@code byNode} has a cell per node. */
-    record Errors(String kind, String chip, String outcome, List<String> byNode, String total) {
+    public record Errors(String kind, String chip, String outcome, List<String> byNode, String total) {
         private static final int MAX_ROWS = 15;
 
-        static List<Errors> of(List<ErrorMetrics> errors) {
+        public static List<Errors> of(List<ErrorMetrics> errors) {
             return errors.stream()
                     .limit(MAX_ROWS)
                     .map(error -> new Errors(
@@ -128,7 +128,7 @@ final class Tables {
     }
 
     /** One fault. {@code startedAt} and {@code healedAt} are in nanoseconds, or empty. */
-    record Fault(
+    public record Fault(
             long id,
             String name,
             String planned,
@@ -146,7 +146,7 @@ final class Tables {
             String verification,
             String evidence,
             String problem) {
-        static Fault of(FaultWindow fault, AvailabilityMetrics availability, NodeRecovery serving) {
+        public static Fault of(FaultWindow fault, AvailabilityMetrics availability, NodeRecovery serving) {
             Optional<AvailabilityMetrics.Downtime> downtime = availability.faults().stream()
                     .filter(outage -> outage.id() == fault.id())
                     .findFirst();
@@ -188,8 +188,8 @@ final class Tables {
     }
 
     /** The longest unavailability of reads or of writes. */
-    record Gaps(String kind, String longest, String withMajority, String withoutFault) {
-        static List<Gaps> of(AvailabilityMetrics availability) {
+    public record Gaps(String kind, String longest, String withMajority, String withoutFault) {
+        public static List<Gaps> of(AvailabilityMetrics availability) {
             return Stream.concat(row("reads", availability.read()), row("writes", availability.write()))
                     .toList();
         }
@@ -205,7 +205,7 @@ final class Tables {
     }
 
     /** The downtime and recovery time for one fault family. */
-    record Outage(
+    public record Outage(
             String name,
             String faults,
             String medianDowntime,
@@ -213,7 +213,7 @@ final class Tables {
             String medianRecovery,
             String longestRecovery) {
         /** Returns one row per family, followed by one for the time without an active fault. */
-        static List<Outage> of(AvailabilityMetrics availability) {
+        public static List<Outage> of(AvailabilityMetrics availability) {
             List<Outage> rows = new ArrayList<>();
             availability
                     .byFamily()

@@ -7,8 +7,8 @@ import io.schism.checkers.spi.raft.ProtocolReport;
 import io.schism.checkers.spi.raft.RaftTraceReader;
 import io.schism.results.RunRecord;
 import io.schism.results.internal.cluster.RunDiagram;
-import io.schism.results.internal.replay.RaftReplay;
-import io.schism.results.internal.replay.ReplayRecorder;
+import io.schism.results.spi.replay.RaftReplay;
+import io.schism.results.spi.replay.ReplayRecorder;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
@@ -17,7 +17,7 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /** Collects the Raft events that led up to a run's violation, from its stored trace. */
-final class ViolationReplay implements Consumer<RaftEvent> {
+public final class ViolationReplay implements Consumer<RaftEvent> {
     private static final int STEPS = 500;
 
     private final ReplayRecorder recorder = new ReplayRecorder(STEPS);
@@ -29,7 +29,7 @@ final class ViolationReplay implements Consumer<RaftEvent> {
     }
 
     /** Returns the last steps before the violation; empty if there is none, or if the trace ends before it. */
-    static Optional<RaftReplay> of(RunRecord run, Path directory) {
+    public static Optional<RaftReplay> of(RunRecord run, Path directory) {
         Optional<Path> trace = Stream.of(RaftTraceReader.COMPRESSED_FILE, RaftTraceReader.FILE)
                 .map(directory::resolve)
                 .filter(Files::isRegularFile)

@@ -1,7 +1,7 @@
 /**
- * Reports on one run: {@link io.schism.results.internal.report.Report} as HTML, {@link io.schism.results.internal.report.EvidencePage} as
- * HTML for a standalone history, {@link io.schism.results.internal.report.ConsoleSummary} for the terminal, and
- * {@link io.schism.results.internal.report.JunitXml} for CI.
+ * Reports on one run: {@link io.schism.results.spi.report.Report} as HTML, {@link io.schism.results.internal.report.EvidencePage} as
+ * HTML for a standalone history, {@link io.schism.results.spi.report.ConsoleSummary} for the terminal, and
+ * {@link io.schism.nightly.internal.report.JunitXml} for CI.
  */
 @NullMarked
 package io.schism.results.internal.report;

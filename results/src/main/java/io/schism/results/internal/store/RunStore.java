@@ -129,6 +129,11 @@ public final class RunStore {
         return runs;
     }
 
+    /** Returns the directories of all runs, in the order of {@link #list}. */
+    public List<RunDirectory> runs() {
+        return list().stream().map(RunSummary::directory).toList();
+    }
+
     /** Returns the run that the {@code latest} link names; empty if there is none or it is outside this store. */
     public Optional<RunDirectory> latest() {
         try {

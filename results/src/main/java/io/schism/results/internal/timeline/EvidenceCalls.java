@@ -79,7 +79,7 @@ public final class EvidenceCalls {
         Predicate<RecordedCall> failing = call -> call.completion() != null
                 && subject.failing().equals(Optional.of(call.completion().index()));
         Predicate<RecordedCall> readsRevision = call -> call.completion() != null
-                && subject.revision().equals(Optional.of(revision(call)))
+                && subject.revision().equals(Optional.of(call.revision()))
                 && reads(call.invocation());
         Optional<RecordedCall> identified = calls.stream()
                 .filter(failing)
@@ -102,27 +102,6 @@ public final class EvidenceCalls {
         } catch (IllegalArgumentException other) {
             return false; // not a store request
         }
-    }
-
-    /** Returns the revision in a call's response, or 0 if there is none. */
-    public static long revision(RecordedCall call) {
-        return call.completion() != null
-                        && call.completion().value() instanceof Map<?, ?> response
-                        && response.get("at") instanceof Number at
-                ? at.longValue()
-                : 0;
-    }
-
-    /** Returns the indices of the invocations and completions of these calls. */
-    public static Set<Long> indices(List<RecordedCall> calls) {
-        Set<Long> indices = new HashSet<>();
-        for (RecordedCall call : calls) {
-            indices.add(call.invocation().index());
-            if (call.completion() != null) {
-                indices.add(call.completion().index());
-            }
-        }
-        return indices;
     }
 
     /**
@@ -153,7 +132,7 @@ public final class EvidenceCalls {
         if (evidence.isEmpty()) {
             return List.of();
         }
-        Set<Long> marked = indices(evidence);
+        Set<Long> marked = RecordedCall.indices(evidence);
         Map<Long, RecordedCall> own = new HashMap<>();
         evidence.forEach(call -> own.put(call.invocation().index(), call));
         Set<String> keys = evidence.stream().map(EvidenceCalls::key).collect(Collectors.toSet());

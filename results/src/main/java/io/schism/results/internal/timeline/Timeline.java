@@ -110,7 +110,7 @@ public record Timeline(
     /** Returns the position of each invocation and completion in history order, starting at 0, by its index. */
     private static Map<Long, Integer> ranks(List<RecordedCall> calls) {
         Map<Long, Integer> ranks = new HashMap<>();
-        EvidenceCalls.indices(calls).stream().sorted().forEach(index -> ranks.put(index, ranks.size()));
+        RecordedCall.indices(calls).stream().sorted().forEach(index -> ranks.put(index, ranks.size()));
         return ranks;
     }
 

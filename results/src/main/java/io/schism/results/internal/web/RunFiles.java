@@ -2,8 +2,8 @@ package io.schism.results.internal.web;
 
 import com.sun.net.httpserver.HttpExchange;
 import io.schism.checkers.spi.Formats;
-import io.schism.results.internal.page.Page;
 import io.schism.results.spi.file.DirectoryTree;
+import io.schism.results.spi.page.Page;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;

@@ -2,9 +2,8 @@ package io.schism.results.internal.web;
 
 import io.schism.checkers.Verdict;
 import io.schism.results.RunInfo;
-import io.schism.results.internal.page.Page;
-import io.schism.results.internal.report.Headline;
 import io.schism.results.internal.store.RunSummary;
+import io.schism.results.spi.page.Page;
 import java.io.IOException;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
@@ -103,7 +102,7 @@ final class RunList {
     private static Line line(RunSummary run) {
         Verdict verdict = run.verdict();
         RunInfo info = run.info();
-        String glyph = verdict == null ? "…" : Headline.glyph(verdict);
+        String glyph = verdict == null ? "…" : Page.glyph(verdict);
         boolean running =
                 verdict == null && recentlyModified(run.directory().history().newestFile());
         return new Line(

@@ -8,22 +8,17 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
-/** A read-only web server for a runs directory: a filterable list, reports and files. Thread-safe. */
+/** Serves a runs directory, read-only: a filterable list, reports and files. Thread-safe. */
 public final class RunServer {
     private static final Set<String> METHODS = Set.of("GET", "HEAD");
 
     private final RunStore store;
 
-    private RunServer(RunStore store) {
+    public RunServer(RunStore store) {
         this.store = store;
     }
 
-    /** Starts a {@link LoopbackServer} whose root is the list of runs. */
-    public static LoopbackServer start(RunStore store, int port) throws IOException {
-        return new LoopbackServer(port, new RunServer(store)::handle);
-    }
-
-    private void handle(HttpExchange exchange) throws IOException {
+    public void handle(HttpExchange exchange) throws IOException {
         try {
             if (!METHODS.contains(exchange.getRequestMethod())) {
                 HttpReply.text(exchange, HttpReply.NOT_ALLOWED, "this server is read-only; use GET or HEAD");

@@ -2,7 +2,7 @@
 
 /**
  * Returns a function (element, x, width) that draws the timeline into an empty element, with the time scale x.
- * See io.schism.results.internal.cluster.Diagram for the format of the data.
+ * See io.schism.results.spi.cluster.Diagram for the format of the data.
  */
 function clusterTimeline(data) {
   'use strict';

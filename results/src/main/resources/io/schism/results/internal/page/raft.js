@@ -1,4 +1,4 @@
-// Describes Raft messages and members in words, and draws their logs. See io.schism.results.internal.replay.RaftReplay.
+// Describes Raft messages and members in words, and draws their logs. See io.schism.results.spi.replay.RaftReplay.
 'use strict';
 
 const isResponse = message => message.type.endsWith('-response');

@@ -1,4 +1,4 @@
-// Steps through recorded Raft events. See io.schism.results.internal.replay.RaftReplay for the data format.
+// Steps through recorded Raft events. See io.schism.results.spi.replay.RaftReplay for the data format.
 'use strict';
 
 /** Returns the steps of a replay with its faults and step-downs among them. Times are made to increase, as the order is what counts. */

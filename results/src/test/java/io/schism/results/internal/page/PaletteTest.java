@@ -2,6 +2,7 @@ package io.schism.results.internal.page;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.schism.results.spi.page.Page;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;

@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.schism.checkers.CheckResult;
 import io.schism.results.RunRecord;
 import io.schism.results.SampleRuns;
+import io.schism.results.spi.report.ConsoleSummary;
+import io.schism.results.spi.report.Report;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;

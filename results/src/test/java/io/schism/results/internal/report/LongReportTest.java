@@ -17,6 +17,7 @@ import io.schism.results.SampleRuns;
 import io.schism.results.Traffic;
 import io.schism.results.internal.metrics.Activity;
 import io.schism.results.internal.metrics.TimeSeries;
+import io.schism.results.spi.report.Report;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;

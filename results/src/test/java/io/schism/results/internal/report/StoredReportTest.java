@@ -16,6 +16,7 @@ import io.schism.results.internal.store.RunDirectory;
 import io.schism.results.internal.store.RunStore;
 import io.schism.results.logs.LogFormat;
 import io.schism.results.logs.MergedLog;
+import io.schism.results.spi.report.Report;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;

@@ -38,7 +38,7 @@ class TimelineTest {
                         new RecordedCall(HISTORY.get(0), HISTORY.get(2)),
                         new RecordedCall(HISTORY.get(1), HISTORY.get(3)),
                         new RecordedCall(HISTORY.get(4), null));
-        assertThat(EvidenceCalls.indices(calls)).containsExactlyInAnyOrder(0L, 1L, 2L, 3L, 4L);
+        assertThat(RecordedCall.indices(calls)).containsExactlyInAnyOrder(0L, 1L, 2L, 3L, 4L);
     }
 
     @Test

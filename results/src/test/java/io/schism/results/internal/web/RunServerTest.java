@@ -6,9 +6,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.schism.checkers.CheckResult;
 import io.schism.results.RunRecord;
 import io.schism.results.SampleRuns;
-import io.schism.results.internal.report.Report;
 import io.schism.results.internal.store.RunDirectory;
 import io.schism.results.internal.store.RunStore;
+import io.schism.results.spi.report.Report;
+import io.schism.results.spi.web.LoopbackServer;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
@@ -41,7 +42,7 @@ class RunServerTest {
         save(store, SampleRuns.transactions("<svg xmlns='http://www.w3.org/2000/svg'/>"));
         save(store, SampleRuns.valid(500));
         Files.writeString(directory.resolve("secret"), "secret");
-        server = RunServer.start(store, 0);
+        server = LoopbackServer.ofRuns(store, 0);
     }
 
     @AfterEach
@@ -223,7 +224,7 @@ class RunServerTest {
     void reportsOneLineErrorWhenPortIsInUse() {
         int port = server.address().getPort();
 
-        assertThatThrownBy(() -> RunServer.start(RunStore.at(directory), port))
+        assertThatThrownBy(() -> LoopbackServer.ofRuns(RunStore.at(directory), port))
                 .isInstanceOf(IOException.class)
                 .hasMessageContaining("port " + port + " on 127.0.0.1")
                 .hasMessageContaining("--port");

@@ -1,14 +1,16 @@
 package io.schism.api.spi.image;
 
+import io.schism.api.environment.provider.EnvironmentRequest.Compose;
 import io.schism.api.system.Packaging;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalInt;
 import java.util.function.Consumer;
 
 /** The images that Schism builds from local programs, as {@code doctor --images} manages them. Thread-safe. */
 public interface ImageStore {
-    /** An environment provider that builds images. */
+    /** An environment provider that builds images, from local programs or from a Compose file. */
     interface Provider {
         /**
          * Connects to the container engine.
@@ -17,6 +19,17 @@ public interface ImageStore {
          * @throws io.schism.api.environment.EnvironmentException if no engine is available
          */
         ImageStore images(Consumer<String> progress);
+
+        /**
+         * Checks a Compose file, finds its nodes, and builds or pulls its images. Starts nothing.
+         *
+         * @param nodes the value of {@code --compose-nodes}; empty to infer them
+         * @param system the name of the system under test
+         * @param defaultPort the port on which that system usually serves clients
+         * @throws IllegalArgumentException if the file is invalid, unsafe or ambiguous
+         * @throws io.schism.api.environment.EnvironmentException if Compose, the engine or an image is unavailable
+         */
+        Compose readCompose(Path file, List<String> nodes, String system, OptionalInt defaultPort);
     }
 
     /**

@@ -22,7 +22,7 @@ import io.schism.cli.spi.console.UsageException;
 import io.schism.core.spi.jvm.Heap;
 import io.schism.core.spi.verdict.Baseline;
 import io.schism.core.spi.verdict.RunVerdict;
-import io.schism.results.internal.report.CommandLine;
+import io.schism.results.spi.report.CommandLine;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Files;

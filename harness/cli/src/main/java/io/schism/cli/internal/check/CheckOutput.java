@@ -4,6 +4,7 @@ import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonGenerator;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Evidence;
+import io.schism.checkers.Guarantee;
 import io.schism.checkers.Verdict;
 import io.schism.checkers.history.History;
 import io.schism.checkers.history.Operation;
@@ -13,7 +14,6 @@ import io.schism.checkers.txn.IsolationDetails;
 import io.schism.core.spi.verdict.Baseline;
 import io.schism.core.spi.verdict.RunVerdict;
 import io.schism.results.BugLabel;
-import io.schism.results.internal.report.GuaranteeSummary;
 import io.schism.results.internal.store.Json;
 import io.schism.results.spi.CoverageSummary;
 import java.io.IOException;
@@ -101,7 +101,7 @@ interface CheckOutput {
                     detail(checked.verdict().reason());
                 }
             }
-            GuaranteeSummary.of(checked.result()).notTested().ifPresent(names -> detail("Not tested: " + names));
+            Guarantee.notTested(checked.result().allGuarantees()).ifPresent(names -> detail("Not tested: " + names));
             CoverageSummary.in(checked.result()).ifPresent(coverage -> detail("Coverage: " + coverage));
             out.flush();
         }

@@ -11,8 +11,8 @@ import io.schism.checkers.history.RecordedHistory;
 import io.schism.cli.spi.console.UsageException;
 import io.schism.core.internal.plugin.Plugins;
 import io.schism.core.spi.verdict.Baseline;
-import io.schism.results.internal.report.EvidencePage;
 import io.schism.results.internal.store.RunStore;
+import io.schism.results.spi.report.Report;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -166,7 +166,7 @@ interface CheckSource {
      * @param command the command line
      */
     default String page(CheckOutput.Checked checked, List<String> command) throws IOException {
-        return EvidencePage.html(path().toString(), checked.history(), checked.result(), command);
+        return Report.ofHistory(path().toString(), checked.history(), checked.result(), command);
     }
 
     /**

@@ -4,9 +4,9 @@ import io.schism.api.bugs.KnownBugs;
 import io.schism.checkers.Evidence;
 import io.schism.results.Cause;
 import io.schism.results.RunRecord;
-import io.schism.results.internal.cluster.CauseContext;
-import io.schism.results.internal.cluster.LeaseRenewal;
-import io.schism.results.internal.cluster.ViolationCalls;
+import io.schism.results.spi.cluster.CauseContext;
+import io.schism.results.spi.cluster.LeaseRenewal;
+import io.schism.results.spi.cluster.ViolationCalls;
 import java.util.Optional;
 import java.util.Set;
 

@@ -3,7 +3,7 @@ package io.schism.core.internal.cause;
 import io.schism.checkers.history.Operation;
 import io.schism.results.Cause;
 import io.schism.results.RecordedCall;
-import io.schism.results.internal.cluster.CauseContext;
+import io.schism.results.spi.cluster.CauseContext;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;

@@ -5,8 +5,7 @@ import io.schism.checkers.history.Operation;
 import io.schism.results.Cause;
 import io.schism.results.FaultWindow;
 import io.schism.results.RecordedCall;
-import io.schism.results.internal.cluster.CauseContext;
-import io.schism.results.internal.timeline.OperationText;
+import io.schism.results.spi.cluster.CauseContext;
 import java.util.Collection;
 import java.util.List;
 import java.util.Objects;
@@ -42,7 +41,7 @@ final class PowerLossCause {
                 .findFirst()
                 .map(fault -> new Cause(
                         Cause.Rule.POWER_LOSS,
-                        lostPower(fault) + "; " + OperationText.withKey(write.get()) + ", acknowledged at "
+                        lostPower(fault) + "; " + write.get().describe() + ", acknowledged at "
                                 + CauseContext.formatTime(acknowledged) + ", was never seen again.",
                         acknowledged));
     }

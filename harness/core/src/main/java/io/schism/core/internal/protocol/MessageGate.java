@@ -1,7 +1,7 @@
 package io.schism.core.internal.protocol;
 
 import io.schism.checkers.raft.RaftEvent.Sent;
-import io.schism.checkers.spi.raft.SequenceDiagram;
+import io.schism.checkers.spi.raft.ProtocolReport;
 import io.schism.nemesis.control.Link;
 import io.schism.nemesis.control.MessageControl;
 import java.util.List;
@@ -78,7 +78,7 @@ public final class MessageGate implements MessageControl {
     /** Returns the fate of a message, once an interceptor has dropped it or all have let it pass. */
     CompletableFuture<Fate> decide(Link link, Sent sent) {
         Message message = new Message(
-                link, sent.message().type().id(), sent.message().rejected(), SequenceDiagram.label(sent.message()));
+                link, sent.message().type().id(), sent.message().rejected(), ProtocolReport.label(sent.message()));
         return decideAfter(Long.MIN_VALUE, message, sent);
     }
 

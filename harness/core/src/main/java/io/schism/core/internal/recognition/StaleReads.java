@@ -5,7 +5,6 @@ import io.schism.checkers.history.History;
 import io.schism.checkers.history.Operation;
 import io.schism.checkers.history.OperationKind;
 import io.schism.results.RecordedCall;
-import io.schism.results.internal.timeline.EvidenceCalls;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;
@@ -115,7 +114,7 @@ final class StaleReads {
 
     private History without(Predicate<RecordedCall> removed) {
         Set<Long> indices =
-                EvidenceCalls.indices(affected.keySet().stream().filter(removed).toList());
+                RecordedCall.indices(affected.keySet().stream().filter(removed).toList());
         return History.of(history.operations().stream()
                 .filter(operation -> !indices.contains(operation.index()))
                 .toList());

@@ -6,7 +6,7 @@ import io.schism.api.environment.provider.EnvironmentRequest.Compose;
 import io.schism.api.environment.provider.EnvironmentRequest.Containers;
 import io.schism.api.environment.provider.Placement;
 import io.schism.api.spi.client.ClientProgramProvider;
-import io.schism.api.spi.image.ComposeReader;
+import io.schism.api.spi.image.ImageStore;
 import io.schism.api.system.DatabaseProvider;
 import io.schism.api.system.SystemWorkloads;
 import io.schism.api.system.TestDefaults;
@@ -367,11 +367,11 @@ public final class RunOptions {
             }
             return Optional.empty();
         }
-        if (image != null || program != null || !(selectedEnvironment(registry) instanceof ComposeReader reader)) {
+        if (image != null || program != null || !(selectedEnvironment(registry) instanceof ImageStore.Provider reader)) {
             throw new IllegalArgumentException(
                     "--compose defines the nodes and their images; omit --env, --image and --binary");
         }
-        Compose compose = reader.read(
+        Compose compose = reader.readCompose(
                 file, composeNodes, type.name(), TestDefaults.of(type).defaultClientPort());
         if (nodes != null && nodes != compose.nodes()) {
             throw new IllegalArgumentException(

@@ -60,7 +60,7 @@ final class ComposeProject implements UserContainers {
         }
     }
 
-    /** Implements {@link io.schism.api.spi.image.ComposeReader#read}. */
+    /** Implements {@link io.schism.api.spi.image.ImageStore.Provider#readCompose}. */
     static Compose resolve(Path file, List<String> named, String system, OptionalInt defaultPort) {
         ComposeModel model = read(file);
         ObjectNode isolated = model.isolated(Map.of());

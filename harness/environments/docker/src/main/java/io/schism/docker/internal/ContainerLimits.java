@@ -6,7 +6,6 @@ import com.github.dockerjava.api.exception.DockerException;
 import com.github.dockerjava.api.model.HostConfig;
 import com.github.dockerjava.api.model.Statistics;
 import io.schism.docker.internal.sidecar.Sidecar;
-import io.schism.linux.internal.limits.MemorySqueeze;
 import io.schism.linux.spi.limits.CpuLimits;
 import io.schism.nemesis.FaultException;
 import io.schism.nemesis.control.MemoryControl;

@@ -9,7 +9,6 @@ import io.schism.api.environment.provider.EnvironmentProvider;
 import io.schism.api.environment.provider.EnvironmentRequest;
 import io.schism.api.environment.provider.EnvironmentRequest.Compose;
 import io.schism.api.environment.provider.Placement;
-import io.schism.api.spi.image.ComposeReader;
 import io.schism.api.spi.image.ImageStore;
 import io.schism.api.system.DataLayout;
 import io.schism.api.system.Database;
@@ -35,7 +34,7 @@ import java.util.UUID;
 import java.util.function.Consumer;
 
 /** Provides {@code --env docker}; see {@link DockerEnvironment}. */
-public final class DockerProvider implements EnvironmentProvider, ContainerImages, ImageStore.Provider, ComposeReader {
+public final class DockerProvider implements EnvironmentProvider, ContainerImages, ImageStore.Provider {
     @Override
     public String name() {
         return "docker";
@@ -47,7 +46,7 @@ public final class DockerProvider implements EnvironmentProvider, ContainerImage
     }
 
     @Override
-    public Compose read(Path file, List<String> nodes, String system, OptionalInt defaultPort) {
+    public Compose readCompose(Path file, List<String> nodes, String system, OptionalInt defaultPort) {
         return ComposeProject.resolve(file, nodes, system, defaultPort);
     }
 

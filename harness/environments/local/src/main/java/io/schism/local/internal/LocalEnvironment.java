@@ -10,7 +10,7 @@ import io.schism.api.environment.Provisioning;
 import io.schism.api.spi.tap.Tappable;
 import io.schism.api.system.DataLayout;
 import io.schism.api.system.NodeRequirements;
-import io.schism.linux.spi.clock.LocalProcess;
+import io.schism.linux.spi.clock.TargetProcess;
 import io.schism.linux.spi.clock.VdsoClocks;
 import io.schism.linux.spi.disk.NodeDisks;
 import io.schism.linux.spi.limits.CpuLimits;
@@ -86,7 +86,7 @@ public final class LocalEnvironment implements Environment, Tappable {
             cycles = new DutyCycles(processes::of, shell);
             cpu = new CpuLimits(cycles);
             clocks = new VdsoClocks(
-                    node -> processes.pid(node).map(LocalProcess::new),
+                    node -> processes.pid(node).map(TargetProcess::local),
                     processes::withNodeLock,
                     VdsoClocks::probe,
                     monotonicUnsupportedReason);

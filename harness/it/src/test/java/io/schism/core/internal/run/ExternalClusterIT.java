@@ -14,7 +14,7 @@ import io.schism.api.environment.Endpoint;
 import io.schism.checkers.Verdict;
 import io.schism.cli.ForkedJvm;
 import io.schism.core.spi.verdict.RunOutcome;
-import io.schism.grpc.internal.CertificateAuthority;
+import io.schism.etcd.internal.CertificateAuthority;
 import io.schism.grpc.spi.PinnedChannel;
 import io.schism.process.spi.SearchPath;
 import io.schism.results.RoleChange.Role;

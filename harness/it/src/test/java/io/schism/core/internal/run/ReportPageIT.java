@@ -16,7 +16,7 @@ import io.schism.linux.Requires;
 import io.schism.results.FaultWindow;
 import io.schism.results.RunInfo;
 import io.schism.results.RunRecord;
-import io.schism.results.internal.report.Report;
+import io.schism.results.spi.report.Report;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,6 +1,6 @@
 package io.schism.contract.internal;
 
-import io.schism.contract.spi.ContractReport;
+import io.schism.contract.ContractReport;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 

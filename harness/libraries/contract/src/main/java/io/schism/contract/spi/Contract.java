@@ -3,6 +3,7 @@ package io.schism.contract.spi;
 import io.schism.api.environment.Environment;
 import io.schism.api.environment.EnvironmentException;
 import io.schism.api.system.Database;
+import io.schism.contract.ContractReport;
 import io.schism.contract.internal.CheckEnded;
 import io.schism.contract.internal.FailureChecks;
 import io.schism.contract.internal.Probe;

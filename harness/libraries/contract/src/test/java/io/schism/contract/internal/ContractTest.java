@@ -2,8 +2,8 @@ package io.schism.contract.internal;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.schism.contract.ContractReport;
 import io.schism.contract.spi.Contract;
-import io.schism.contract.spi.ContractReport;
 import java.time.Duration;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;

@@ -5,10 +5,11 @@ import java.io.File;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** Finds programs by name, as a shell does. Stateless. */
+/** Finds programs by name, and the home directory, as a shell does. Stateless. */
 public final class SearchPath {
     private static final List<String> SYSTEM_DIRECTORIES =
             List.of("/usr/local/sbin", "/usr/sbin", "/sbin", "/usr/bin", "/bin");
@@ -51,5 +52,16 @@ public final class SearchPath {
                 .orElseThrow(() -> new EnvironmentException("cannot build the image: " + name
                         + " is not installed; install it (Debian: apt-get install " + debianPackage
                         + ")"));
+    }
+
+    /**
+     * Returns {@code HOME}, or the {@code user.home} property if that variable is unset or empty. The two can differ,
+     * because the JVM reads {@code user.home} from the password file.
+     *
+     * @param environment the environment variables
+     */
+    public static Path home(Map<String, String> environment) {
+        String home = environment.getOrDefault("HOME", "");
+        return Path.of(home.isEmpty() ? System.getProperty("user.home", ".") : home);
     }
 }

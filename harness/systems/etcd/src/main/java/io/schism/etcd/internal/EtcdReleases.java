@@ -1,10 +1,9 @@
 package io.schism.etcd.internal;
 
 import io.schism.api.environment.EnvironmentException;
-import io.schism.api.spi.file.HomeDirectory;
 import io.schism.process.spi.SearchPath;
-import io.schism.results.internal.report.CommandLine;
 import io.schism.results.spi.file.DirectoryTree;
+import io.schism.results.spi.report.CommandLine;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -45,7 +44,7 @@ public final class EtcdReleases {
     /** Returns Schism's directory in the user's cache. */
     static Path cache(Map<String, String> environment) {
         String cache = environment.getOrDefault("XDG_CACHE_HOME", "");
-        Path base = cache.isEmpty() ? HomeDirectory.of(environment).resolve(".cache") : Path.of(cache);
+        Path base = cache.isEmpty() ? SearchPath.home(environment).resolve(".cache") : Path.of(cache);
         return base.resolve("schism");
     }
 

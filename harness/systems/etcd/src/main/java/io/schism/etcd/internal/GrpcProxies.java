@@ -6,7 +6,6 @@ import io.schism.api.system.ClientContext;
 import io.schism.grpc.spi.PinnedChannel;
 import io.schism.nemesis.control.Node;
 import io.schism.nemesis.control.ProcessExit;
-import io.schism.process.internal.RestartingProcess;
 import io.schism.workloads.client.StoreException;
 import java.io.IOException;
 import java.net.InetSocketAddress;

@@ -2,8 +2,8 @@ package io.schism.etcd.internal;
 
 import io.schism.api.environment.EnvironmentException;
 import io.schism.api.system.ReleaseFetcher;
-import io.schism.results.internal.report.CommandLine;
 import io.schism.results.spi.file.ResourceText;
+import io.schism.results.spi.report.CommandLine;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;

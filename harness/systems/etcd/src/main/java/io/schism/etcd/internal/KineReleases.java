@@ -4,7 +4,7 @@ import io.schism.api.environment.EnvironmentException;
 import io.schism.api.system.ReleaseFetcher;
 import io.schism.process.spi.SearchPath;
 import io.schism.process.spi.Subprocess;
-import io.schism.results.internal.report.CommandLine;
+import io.schism.results.spi.report.CommandLine;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;

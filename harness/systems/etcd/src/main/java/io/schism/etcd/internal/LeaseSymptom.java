@@ -8,7 +8,7 @@ import io.schism.results.Cause.Rule;
 import io.schism.results.NodeEvent;
 import io.schism.results.RoleChange;
 import io.schism.results.RunRecord;
-import io.schism.results.internal.cluster.LeaseRenewal;
+import io.schism.results.spi.cluster.LeaseRenewal;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;

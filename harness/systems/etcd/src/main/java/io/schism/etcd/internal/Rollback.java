@@ -10,7 +10,6 @@ import io.schism.checkers.replay.KeyRange;
 import io.schism.checkers.replay.StoreRequest;
 import io.schism.results.RecordedCall;
 import io.schism.results.RunRecord;
-import io.schism.results.internal.timeline.EvidenceCalls;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -39,7 +38,7 @@ record Rollback(long first, long last) {
         List<RecordedCall> calls = Stream.ofNullable(run.result())
                 .flatMap(CheckResult::allEvidence)
                 .filter(Rollback::reusesRevision)
-                .flatMap(reuse -> EvidenceCalls.of(reuse.operations(), run.history()).stream())
+                .flatMap(reuse -> RecordedCall.of(reuse.operations(), run.history()).stream())
                 .collect(Collectors.toCollection(ArrayList::new));
         if (calls.isEmpty()) {
             return false;
@@ -142,7 +141,7 @@ record Rollback(long first, long last) {
         return Objects.requireNonNull(call.completion()).value() instanceof Map<?, ?> response
                         && response.get("revision") instanceof Long revision
                 ? revision
-                : EvidenceCalls.revision(call);
+                : call.revision();
     }
 
     private static Stream<?> elements(@Nullable Object json, String field) {

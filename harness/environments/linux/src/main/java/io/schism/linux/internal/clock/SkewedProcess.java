@@ -1,6 +1,5 @@
 package io.schism.linux.internal.clock;
 
-import io.schism.linux.spi.clock.LocalProcess;
 import io.schism.linux.spi.clock.TargetProcess;
 import io.schism.linux.spi.clock.TargetProcess.AddressRange;
 import io.schism.nemesis.control.ClockControl.Skew;

@@ -1,5 +1,6 @@
 package io.schism.linux.spi.clock;
 
+import io.schism.linux.internal.clock.LocalProcess;
 import java.io.IOException;
 import java.util.List;
 
@@ -46,4 +47,9 @@ public interface TargetProcess {
 
     /** Arranges for a write in case the harness dies. Does nothing by default, for processes that die with it. */
     default void writeIfAbandoned(long address, byte[] bytes) throws IOException {}
+
+    /** Returns a process of this machine, accessed through {@code /proc}. Child processes need no privileges. */
+    static TargetProcess local(long pid) {
+        return new LocalProcess(pid);
+    }
 }

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.schism.linux.Requires;
-import io.schism.linux.spi.clock.LocalProcess;
 import io.schism.linux.spi.clock.TargetProcess;
 import io.schism.linux.spi.clock.VdsoClocks;
 import io.schism.nemesis.FaultException;

@@ -3,7 +3,6 @@ package io.schism.linux.internal.clock;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import io.schism.linux.spi.clock.LocalProcess;
 import io.schism.linux.spi.clock.TargetProcess;
 import java.io.IOException;
 import java.lang.reflect.Proxy;

@@ -1,7 +1,6 @@
 package io.schism.learn.internal.command;
 
 import io.schism.api.environment.EnvironmentException;
-import io.schism.api.spi.file.HomeDirectory;
 import io.schism.cli.spi.console.ExitCode;
 import io.schism.cli.spi.console.HelpPosition;
 import io.schism.cli.spi.console.Interrupts;
@@ -14,7 +13,8 @@ import io.schism.learn.internal.lessons.Playthrough;
 import io.schism.learn.internal.lessons.Scores;
 import io.schism.learn.internal.lessons.WebLessons;
 import io.schism.learn.internal.play.Stage;
-import io.schism.results.internal.report.CommandLine;
+import io.schism.process.spi.SearchPath;
+import io.schism.results.spi.report.CommandLine;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -75,7 +75,7 @@ public final class LearnCommand extends Subcommand {
     public Integer call() {
         PrintWriter out = out();
         Phrases phrases = Phrases.in(language());
-        Scores scores = Scores.of(System.getenv(), HomeDirectory.of(System.getenv()));
+        Scores scores = Scores.of(System.getenv(), SearchPath.home(System.getenv()));
         if (reset) {
             scores.reset();
             print(out, phrases.format("forgotten"));

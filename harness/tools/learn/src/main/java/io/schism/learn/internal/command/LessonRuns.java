@@ -43,7 +43,7 @@ final class LessonRuns implements Playthrough.ExperimentRunner {
         arguments.addAll(List.of("--seed", Integer.toString(attempt), "--runs", runs.toString()));
         Main.withConventions(new CommandLine(options)).parseArgs(arguments.toArray(new String[0]));
         List<String> command =
-                new ArrayList<>(List.of(io.schism.results.internal.report.CommandLine.launcher(), "test"));
+                new ArrayList<>(List.of(io.schism.results.spi.report.CommandLine.launcher(), "test"));
         command.addAll(arguments);
         return options.commandLine(command).build();
     }

@@ -1,6 +1,6 @@
 package io.schism.learn.internal.command;
 
-import io.schism.results.internal.report.CommandLine;
+import io.schism.results.spi.report.CommandLine;
 import java.util.ArrayList;
 import java.util.List;
 

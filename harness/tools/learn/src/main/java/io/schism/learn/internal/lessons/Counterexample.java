@@ -7,8 +7,6 @@ import io.schism.checkers.history.Operation;
 import io.schism.learn.internal.lessons.Phrases.Phrase;
 import io.schism.results.RecordedCall;
 import io.schism.results.RunRecord;
-import io.schism.results.internal.timeline.EvidenceCalls;
-import io.schism.results.internal.timeline.OperationText;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
@@ -29,7 +27,7 @@ final class Counterexample {
     private Counterexample(RunRecord run, Evidence evidence) {
         this.run = run;
         this.evidence = evidence;
-        this.calls = EvidenceCalls.of(evidence.operations(), run.history());
+        this.calls = RecordedCall.of(evidence.operations(), run.history());
     }
 
     /**
@@ -122,17 +120,13 @@ final class Counterexample {
                         .filter(write -> write.invocation().f().equals("write") && write.outcome() == Operation.Type.OK)
                         .filter(write -> write.end() < read.start())
                         .max(Comparator.comparingLong(RecordedCall::end))
-                        .filter(write -> !value(write).equals(value(read)))
+                        .filter(write -> !write.describeResponse().equals(read.describeResponse()))
                         .map(write -> List.of(
-                                Phrase.of("saw.wrote", at(write.end()), value(write), node(write)),
-                                Phrase.of("saw.read", at(read.start()), value(read), node(read))))
+                                Phrase.of("saw.wrote", at(write.end()), write.describeResponse(), node(write)),
+                                Phrase.of("saw.read", at(read.start()), read.describeResponse(), node(read))))
                         .stream())
                 .findFirst()
                 .orElse(List.of());
-    }
-
-    private static String value(RecordedCall call) {
-        return OperationText.value(Objects.requireNonNull(call.completion()).value());
     }
 
     /** Returns whether the read began after the write was acknowledged, yet returned an older version. */

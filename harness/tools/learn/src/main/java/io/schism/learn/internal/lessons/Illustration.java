@@ -7,10 +7,8 @@ import io.schism.learn.internal.play.Frame;
 import io.schism.results.RecordedCall;
 import io.schism.results.RunInfo;
 import io.schism.results.RunRecord;
-import io.schism.results.internal.cluster.Diagram;
-import io.schism.results.internal.cluster.RunDiagram;
-import io.schism.results.internal.replay.RaftReplay;
-import io.schism.results.internal.timeline.OperationText;
+import io.schism.results.spi.cluster.Diagram;
+import io.schism.results.spi.replay.RaftReplay;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -86,14 +84,14 @@ public final class Illustration {
             if (moments.isEmpty()) {
                 moments.add(new Moment(Frame.of(run, end), null, false));
             }
-            return new Drawing(RunDiagram.of(run, end).json(), encode(spoken, run.info(), violation), moments);
+            return new Drawing(Diagram.of(run, end), encode(spoken, run.info(), violation), moments);
         });
     }
 
     /** Illustrates a history without a cluster, in which each client has a row of its own. */
     static Illustration ofHistory(RunRecord run, long end, boolean violation) {
         return new Illustration(() -> new Drawing(
-                RunDiagram.of(run, end).json(),
+                Diagram.of(run, end),
                 encode(RecordedCall.of(run.history()), run.info(), violation),
                 List.of(new Moment(null, null, false))));
     }
@@ -121,7 +119,7 @@ public final class Illustration {
                     call.start() / NANOS_PER_MICRO,
                     completion == null ? -1 : completion.time() / NANOS_PER_MICRO,
                     call.ending().ordinal(),
-                    OperationText.withKey(call),
+                    call.describe(),
                     (offending ? Diagram.Part.OFFENDING : Diagram.Part.EVIDENCE).ordinal()));
         }
         return encoded;

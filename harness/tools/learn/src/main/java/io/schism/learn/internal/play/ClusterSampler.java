@@ -8,7 +8,7 @@ import io.schism.nemesis.Polling;
 import io.schism.nemesis.control.Link;
 import io.schism.nemesis.control.Node;
 import io.schism.nemesis.spi.thread.DaemonThread;
-import io.schism.results.internal.replay.ReplayRecorder;
+import io.schism.results.spi.replay.ReplayRecorder;
 import io.schism.workloads.client.KeyValue.Versioned;
 import io.schism.workloads.client.Replica;
 import io.schism.workloads.client.Replica.NodeStatus;

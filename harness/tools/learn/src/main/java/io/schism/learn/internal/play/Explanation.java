@@ -3,9 +3,9 @@ package io.schism.learn.internal.play;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Verdict;
 import io.schism.learn.internal.play.ClusterSampler.Sample;
+import io.schism.results.Cause;
 import io.schism.results.RunRecord;
-import io.schism.results.internal.cluster.Diagram;
-import io.schism.results.internal.cluster.RunDiagram;
+import io.schism.results.spi.cluster.Diagram;
 import java.util.Optional;
 import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
@@ -36,11 +36,11 @@ record Explanation(String message, String cause, Frame frame, Diagram.@Nullable 
         boolean hasEvidence = !violated.evidence().isEmpty();
         long time =
                 (hasEvidence ? violated.evidence().get(0).completedAt() : violated.firstViolationTime()).orElse(end);
-        RunDiagram diagram = RunDiagram.of(run, end);
+        Cause cause = run.cause();
         return Optional.of(new Explanation(
                 hasEvidence ? violated.evidence().get(0).message() : violated.reason(),
-                diagram.cause(),
+                cause == null ? "" : cause.description(),
                 Frame.of(run.info().nodes(), run.roles(), run.faults(), time, samples.apply(time)),
-                diagram.json()));
+                Diagram.of(run, end)));
     }
 }

@@ -5,7 +5,7 @@ import com.sun.net.httpserver.Headers;
 import com.sun.net.httpserver.HttpExchange;
 import io.schism.api.environment.EnvironmentException;
 import io.schism.results.internal.store.Json;
-import io.schism.results.internal.web.LoopbackServer;
+import io.schism.results.spi.web.LoopbackServer;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;

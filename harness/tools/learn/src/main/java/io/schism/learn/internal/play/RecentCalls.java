@@ -7,8 +7,7 @@ import io.schism.results.RecordedCall;
 import io.schism.results.RoleChange;
 import io.schism.results.RunInfo;
 import io.schism.results.RunRecord;
-import io.schism.results.internal.cluster.Diagram;
-import io.schism.results.internal.cluster.RunDiagram;
+import io.schism.results.spi.cluster.Diagram;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -83,7 +82,7 @@ final class RecentCalls {
         operations.sort(Comparator.comparingLong(Operation::index));
         RunRecord run = new RunRecord(info, History.of(operations), faults, null, List.of(), roles);
         List<Long> view = List.of(Math.max(0, now - WINDOW), Math.max(now, WINDOW));
-        return RunDiagram.of(run, now).json().with(List.of(detailed), new Diagram.Load(INTERVAL, byNode, first), view);
+        return Diagram.of(run, now).with(List.of(detailed), new Diagram.Load(INTERVAL, byNode, first), view);
     }
 
     private List<List<Integer>> counts(String node, long first, long last) {

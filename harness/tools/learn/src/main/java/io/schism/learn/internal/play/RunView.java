@@ -16,11 +16,10 @@ import io.schism.nemesis.Polling;
 import io.schism.nemesis.internal.run.FaultEvent;
 import io.schism.nemesis.internal.run.Problem;
 import io.schism.nemesis.spi.thread.DaemonThread;
-import io.schism.results.internal.cluster.Diagram;
-import io.schism.results.internal.cluster.RunDiagram;
-import io.schism.results.internal.replay.RaftReplay;
-import io.schism.results.internal.replay.ReplayRecorder;
-import io.schism.results.internal.report.CommandLine;
+import io.schism.results.spi.cluster.Diagram;
+import io.schism.results.spi.replay.RaftReplay;
+import io.schism.results.spi.replay.ReplayRecorder;
+import io.schism.results.spi.report.CommandLine;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
@@ -172,7 +171,7 @@ final class RunView {
                         outcome.record().faults(),
                         end,
                         sampleAt(end)),
-                RunDiagram.of(outcome.record(), end).json());
+                Diagram.of(outcome.record(), end));
     }
 
     /** Stops observing. */

@@ -17,7 +17,7 @@ record Setting(String name, String value, String description, List<String> choic
     private static final List<String> CHANGEABLE = List.of("heartbeat", "election-timeout", "read", "pre-vote");
 
     /** Returns the changeable settings that the system has, with their values in a run. */
-    static List<Setting> of(RunConfiguration configuration) {
+    public static List<Setting> of(RunConfiguration configuration) {
         return CHANGEABLE.stream()
                 .flatMap(name -> configuration.system().parameters().stream()
                         .filter(parameter -> parameter.name().equals(name)))

@@ -6,7 +6,7 @@ import io.schism.cli.CommandRun;
 import io.schism.cli.spi.console.ExitCode;
 import io.schism.learn.internal.lessons.Lesson;
 import io.schism.learn.internal.lessons.LessonCatalog;
-import io.schism.results.internal.report.CommandLine;
+import io.schism.results.spi.report.CommandLine;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;

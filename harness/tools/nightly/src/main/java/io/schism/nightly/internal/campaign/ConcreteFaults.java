@@ -3,10 +3,8 @@ package io.schism.nightly.internal.campaign;
 import io.schism.nemesis.schedule.PlannedFault;
 import io.schism.results.FaultWindow;
 import io.schism.results.RunInfo;
-import io.schism.results.internal.cluster.FaultStep;
 import io.schism.results.internal.store.RunDirectory;
 import io.schism.results.internal.store.RunStore;
-import io.schism.results.internal.store.RunSummary;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
@@ -30,7 +28,7 @@ record ConcreteFaults(Path run, Map<Long, String> steps) {
      */
     static Optional<ConcreteFaults> find(Setup setup, SoughtFailure sought, Path trials, RunDirectory original) {
         Set<Long> ids = setup.faults().stream().map(fault -> (long) fault.id()).collect(Collectors.toSet());
-        return Stream.concat(RunStore.at(trials).list().stream().map(RunSummary::directory), Stream.of(original))
+        return Stream.concat(RunStore.at(trials).runs().stream(), Stream.of(original))
                 .filter(sought::occursIn)
                 .map(run -> of(run, ids, setup.number(Setup.NODES)))
                 .filter(found -> !ids.isEmpty() && found.steps.keySet().equals(ids))
@@ -42,7 +40,7 @@ record ConcreteFaults(Path run, Map<Long, String> steps) {
         Map<Long, String> steps = new HashMap<>();
         for (FaultWindow fault : nodes.size() == clusterSize ? run.readFaults() : List.<FaultWindow>of()) {
             if (ids.contains(fault.id()) && fault.begun() != null) {
-                steps.put(fault.id(), FaultStep.describe(fault, nodes, run.readRoles()));
+                steps.put(fault.id(), fault.asStep(nodes, run.readRoles()));
             }
         }
         return new ConcreteFaults(run.path(), steps);

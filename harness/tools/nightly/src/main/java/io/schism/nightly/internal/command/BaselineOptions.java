@@ -1,7 +1,7 @@
 package io.schism.nightly.internal.command;
 
 import io.schism.checkers.spi.Formats;
-import io.schism.cli.internal.console.BaselineReader;
+import io.schism.cli.spi.console.BaselineReader;
 import io.schism.cli.spi.console.UsageException;
 import io.schism.core.internal.plugin.Plugins;
 import io.schism.core.spi.verdict.Baseline;

@@ -3,8 +3,8 @@ package io.schism.nightly.internal.command;
 import io.schism.api.bugs.KnownBug;
 import io.schism.api.bugs.KnownBug.Expected;
 import io.schism.api.environment.EnvironmentException;
+import io.schism.checkers.spi.Formats;
 import io.schism.cli.Main;
-import io.schism.cli.spi.console.Columns;
 import io.schism.cli.spi.console.ExitCode;
 import io.schism.cli.spi.console.HelpPosition;
 import io.schism.cli.spi.console.Interrupts;
@@ -12,7 +12,7 @@ import io.schism.cli.spi.console.Subcommand;
 import io.schism.cli.spi.console.UsageException;
 import io.schism.core.internal.plugin.Plugins;
 import io.schism.nightly.internal.campaign.BugCatalog;
-import io.schism.results.internal.report.CommandLine;
+import io.schism.results.spi.report.CommandLine;
 import io.schism.workloads.catalog.Workloads;
 import java.io.PrintWriter;
 import java.nio.file.Path;
@@ -270,7 +270,7 @@ public final class BugsCommand extends Subcommand {
                 KnownBug::fault,
                 bug -> bug.expected().label(),
                 bug -> bug.measured().describe());
-        return Columns.aligned(List.of("NAME", "SOFTWARE", "WORKLOAD", "FAULT", "EXPECTED", "MEASURED"), bugs, columns);
+        return Formats.table(List.of("NAME", "SOFTWARE", "WORKLOAD", "FAULT", "EXPECTED", "MEASURED"), bugs, columns);
     }
 
     private static String outcome(List<BugReport> reports) {
@@ -281,7 +281,7 @@ public final class BugsCommand extends Subcommand {
                 report -> report.control().describe(),
                 report -> report.asExpected() ? "as expected" : "NOT AS EXPECTED");
         long wrong = reports.stream().filter(report -> !report.asExpected()).count();
-        return Columns.aligned(List.of("NAME", "EXPECTED", "MEASURED", "CONTROL RUN", ""), reports, columns)
+        return Formats.table(List.of("NAME", "EXPECTED", "MEASURED", "CONTROL RUN", ""), reports, columns)
                 + String.format(Locale.ROOT, "%n%d of %d as expected%n", reports.size() - wrong, reports.size());
     }
 }

@@ -3,8 +3,8 @@ package io.schism.nightly.internal.report;
 import io.schism.checkers.Verdict;
 import io.schism.checkers.spi.Formats;
 import io.schism.results.Assessment;
-import io.schism.results.internal.report.Headline;
 import io.schism.results.internal.store.Json;
+import io.schism.results.spi.page.Page;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -22,7 +22,7 @@ final class CampaignExports {
     /** Returns a summary in GitHub-flavoured Markdown. */
     static String markdown(CampaignReport campaign) {
         StringBuilder text =
-                new StringBuilder("## " + Headline.glyph(campaign.verdict()) + " Nightly campaign " + campaign.name()
+                new StringBuilder("## " + Page.glyph(campaign.verdict()) + " Nightly campaign " + campaign.name()
                         + ": " + campaign.verdict().id() + "\n\n" + escapeMarkdown(campaign.reason()) + ".\n");
         text.append("\n| result | verdict | reason |\n| --- | --- | --- |\n");
         campaign.results()

@@ -8,10 +8,8 @@ import io.schism.core.spi.verdict.Limits;
 import io.schism.results.Assessment;
 import io.schism.results.Assessment.Result;
 import io.schism.results.Failure;
-import io.schism.results.internal.page.Page;
-import io.schism.results.internal.report.CommandLine;
-import io.schism.results.internal.report.GuaranteeSummary;
-import io.schism.results.internal.report.Headline;
+import io.schism.results.spi.page.Page;
+import io.schism.results.spi.report.CommandLine;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
@@ -271,8 +269,7 @@ public final class CampaignReport {
         List<String> lines = new ArrayList<>();
         byTarget.forEach((target, guarantees) -> {
             guarantees.sort(Comparator.comparing(Guarantee::id));
-            new GuaranteeSummary(Guarantee.merge(guarantees))
-                    .notTested()
+            Guarantee.notTested(Guarantee.merge(guarantees))
                     .ifPresent(names -> lines.add("Not tested in any run on " + target + ": " + names));
         });
         return lines;
@@ -335,7 +332,7 @@ public final class CampaignReport {
     }
 
     String glyph() {
-        return Headline.glyph(verdict());
+        return Page.glyph(verdict());
     }
 
     List<Line> lines() {

@@ -4,8 +4,8 @@ import io.schism.checkers.spi.Formats;
 import io.schism.core.spi.verdict.Baseline;
 import io.schism.core.spi.verdict.Fingerprint;
 import io.schism.results.Failure;
-import io.schism.results.internal.report.CommandLine;
-import io.schism.results.internal.report.SvgImage;
+import io.schism.results.spi.page.Page;
+import io.schism.results.spi.report.CommandLine;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -235,7 +235,7 @@ record FailureKind(
         try {
             return run.directory().isEmpty() || !Files.isRegularFile(picture)
                     ? ""
-                    : SvgImage.dataUri(Files.readString(picture)).orElse("");
+                    : Page.image(Files.readString(picture)).orElse("");
         } catch (IOException e) {
             return ""; // the diagram is optional here, because the run's report also shows it
         }

@@ -1,6 +1,6 @@
 package io.schism.tune.internal.command;
 
-import io.schism.cli.spi.console.Columns;
+import io.schism.checkers.spi.Formats;
 import java.util.List;
 import java.util.function.Function;
 import java.util.stream.IntStream;
@@ -19,6 +19,6 @@ record Table(String title, List<String> headers, List<Row> rows) {
         List<Function<Row, String>> columns = IntStream.range(0, headers.size())
                 .<Function<Row, String>>mapToObj(column -> row -> row.cells.get(column))
                 .toList();
-        return title + "\n" + Columns.aligned(headers, rows, columns).indent(2);
+        return title + "\n" + Formats.table(headers, rows, columns).indent(2);
     }
 }

@@ -5,7 +5,6 @@ import io.schism.api.environment.provider.OwnEnvironment;
 import io.schism.api.system.timeouts.Timeouts;
 import io.schism.checkers.Verdict;
 import io.schism.checkers.spi.Formats;
-import io.schism.cli.spi.console.Columns;
 import io.schism.cli.spi.console.UsageException;
 import io.schism.results.internal.store.Json;
 import io.schism.tune.internal.Check;
@@ -91,7 +90,7 @@ record TuneComparison(
                         .map(best -> "With " + best.setting() + ", failover takes about " + outage(best, 50) + ".")
                         .orElse("No setting can be recommended.")
                 + "\n");
-        lines.add(Columns.aligned(
+        lines.add(Formats.table(
                 List.of("setting", "verdict", "failovers", "p50", "max", "pauses with election"),
                 rows,
                 List.of(

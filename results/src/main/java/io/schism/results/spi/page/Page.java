@@ -1,0 +1,172 @@
+package io.schism.results.spi.page;
+
+import com.samskivert.mustache.Mustache;
+import io.schism.checkers.Verdict;
+import io.schism.results.internal.page.SvgImage;
+import io.schism.results.internal.store.Json;
+import io.schism.results.spi.file.ResourceText;
+import java.io.StringReader;
+import java.nio.charset.StandardCharsets;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Builds a self-contained HTML page from a template, styles, scripts and data. Its content security policy allows only
+ * its own styles and scripts, by hash, so text from the system under test cannot load or run anything.
+ */
+public final class Page {
+    private static final String D3 = "/META-INF/resources/webjars/d3/7.9.0/dist/d3.min.js";
+    private static final String STYLE = readResource("page.css");
+    private static final List<String> CHARTS =
+            List.of("cluster.js", "timeline.js", "charts.js", "resources.js", "logs.js", "issue.js");
+    private static final List<String> RAFT_VIEW = List.of("texts.js", "dom.js", "topology.js", "raft.js", "replay.js");
+    private static final Mustache.Compiler TEMPLATES = Mustache.compiler()
+            .escapeHTML(true)
+            .strictSections(true)
+            .emptyStringIsFalse(true)
+            .withLoader(name -> new StringReader(readResource(name + ".mustache")));
+
+    private Page() {}
+
+    /**
+     * Renders a page with run charts.
+     *
+     * @param title the window title
+     * @param template the template name, without {@code .mustache}
+     * @param model the template's model; every value is escaped, and a missing name is an error
+     * @param data the data for the scripts, which is embedded as JSON
+     */
+    public static String withCharts(String title, String template, Object model, Object data) {
+        return withData(title, template, model, data, CHARTS, STYLE);
+    }
+
+    /** Like {@link #withCharts}, with a player for the member {@code replay} of the data. */
+    public static String withReplay(String title, String template, Object model, Object data) {
+        List<String> scripts = new ArrayList<>(CHARTS);
+        scripts.addAll(RAFT_VIEW);
+        scripts.add("report-replay.js");
+        return withData(title, template, model, data, scripts, STYLE + readResource("raft.css"));
+    }
+
+    /** Renders a page with timeout-tuning charts. The parameters are those of {@link #withCharts}. */
+    public static String withTimeouts(String title, String template, Object model, Object data) {
+        return withData(title, template, model, data, List.of("tune.js"), STYLE);
+    }
+
+    /**
+     * Renders a page that fetches its data from the server that serves it. Its scripts can use D3, the helpers of
+     * {@code page.js}, the cluster timeline and the view of Raft.
+     *
+     * @param body trusted HTML
+     * @param style rules in addition to those of all pages
+     * @param ownScripts the source code of the page's scripts
+     * @param data the data for the scripts, which is embedded as JSON
+     */
+    public static String live(String title, String body, String style, List<String> ownScripts, Object data) {
+        List<String> scripts = new ArrayList<>(List.of(read(D3), readResource("page.js"), readResource("cluster.js")));
+        RAFT_VIEW.forEach(script -> scripts.add(readResource(script)));
+        scripts.addAll(ownScripts);
+        return assemble(
+                title,
+                body + dataElement(data),
+                scripts,
+                STYLE + readResource("raft.css") + style,
+                "; connect-src 'self'");
+    }
+
+    /** Renders a page without scripts. */
+    public static String plain(String title, String template, Object model) {
+        return assemble(title, fill(template, model), List.of());
+    }
+
+    /** Returns the verdict as a symbol. */
+    public static String glyph(Verdict verdict) {
+        return switch (verdict) {
+            case VALID -> "✓";
+            case INVALID -> "✗";
+            case UNKNOWN -> "?";
+        };
+    }
+
+    /** Returns an SVG image as a data URI, in which it can run no script; empty if it is malformed or too large. */
+    public static Optional<String> image(String svg) {
+        return SvgImage.dataUri(svg);
+    }
+
+    /** Renders only the template, without the surrounding page, for example for a standalone SVG. */
+    public static String fill(String template, Object model) {
+        return TEMPLATES.compile(readResource(template + ".mustache")).execute(model);
+    }
+
+    private static String withData(
+            String title, String template, Object model, Object data, List<String> scriptNames, String style) {
+        List<String> scripts = new ArrayList<>(List.of(read(D3), readResource("page.js")));
+        for (String script : scriptNames) {
+            scripts.add(readResource(script));
+        }
+        return assemble(title, fill(template, model) + dataElement(data), scripts, style, "");
+    }
+
+    private static String dataElement(Object data) {
+        return "<script type=\"application/json\" id=\"data\">" + embeddableJson(data) + "</script>";
+    }
+
+    /**
+     * Returns JSON that is safe inside a {@code <script>} element. In JSON, {@code <} occurs only in strings, so
+     * escaping it preserves the meaning and hides {@code </script>} and {@code <!--} from the HTML parser.
+     */
+    private static String embeddableJson(Object data) {
+        return Json.line(data)
+                .replace("<", "\\u003c")
+                .replace("\u2028", "\\u2028")
+                .replace("\u2029", "\\u2029");
+    }
+
+    private static String assemble(String title, String body, List<String> scripts) {
+        return assemble(title, body, scripts, STYLE, "");
+    }
+
+    private static String assemble(String title, String body, List<String> scripts, String style, String directives) {
+        List<String> hashes = new ArrayList<>();
+        StringBuilder elements = new StringBuilder();
+        for (String script : scripts) {
+            hashes.add(hash(script));
+            elements.append("<script>").append(script).append("</script>\n");
+        }
+        String allowed = scripts.isEmpty() ? "'none'" : String.join(" ", hashes);
+        String policy = "default-src 'none'; script-src " + allowed + "; style-src " + hash(style)
+                + "; img-src data:; base-uri 'none'; form-action 'self'" + directives;
+        return "<!doctype html>\n<html lang=\"en\">\n<head>\n<meta charset=\"utf-8\">\n"
+                + "<meta http-equiv=\"Content-Security-Policy\" content=\"" + policy + "\">\n"
+                + "<meta name=\"viewport\" content=\"width=device-width, initial-scale=1\">\n"
+                + "<meta name=\"color-scheme\" content=\"light dark\">\n"
+                + "<title>" + escape(title) + "</title>\n<style>" + style + "</style>\n</head>\n<body>\n"
+                + body + "\n" + elements + "</body>\n</html>\n";
+    }
+
+    private static String hash(String text) {
+        try {
+            byte[] digest = MessageDigest.getInstance("SHA-256").digest(text.getBytes(StandardCharsets.UTF_8));
+            return "'sha256-" + Base64.getEncoder().encodeToString(digest) + "'";
+        } catch (NoSuchAlgorithmException e) {
+            throw new IllegalStateException("every Java platform has SHA-256", e);
+        }
+    }
+
+    private static String escape(String text) {
+        return text.replace("&", "&amp;").replace("<", "&lt;").replace(">", "&gt;");
+    }
+
+    /** Reads a text resource of this package. */
+    private static String readResource(String name) {
+        return read("/io/schism/results/internal/page/" + name);
+    }
+
+    private static String read(String path) {
+        return ResourceText.read(Page.class, path);
+    }
+}

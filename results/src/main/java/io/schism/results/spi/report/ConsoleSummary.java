@@ -1,0 +1,363 @@
+package io.schism.results.spi.report;
+
+import io.schism.checkers.CheckResult;
+import io.schism.checkers.Verdict;
+import io.schism.checkers.availability.AvailabilityMetrics;
+import io.schism.checkers.spi.Formats;
+import io.schism.checkers.spi.raft.ProtocolReport;
+import io.schism.checkers.stats.UnexpectedErrors;
+import io.schism.nemesis.Coverage;
+import io.schism.results.Failure;
+import io.schism.results.RunInfo;
+import io.schism.results.RunRecord;
+import io.schism.results.internal.cluster.RunDiagram;
+import io.schism.results.internal.metrics.OperationMetrics;
+import io.schism.results.internal.metrics.RunMetrics;
+import io.schism.results.internal.report.GuaranteeSummary;
+import io.schism.results.internal.report.Headline;
+import io.schism.results.internal.report.RunDescription;
+import io.schism.results.internal.report.SummaryLayout;
+import io.schism.results.internal.report.SummaryLayout.Priority;
+import io.schism.results.internal.report.Tables;
+import io.schism.results.spi.CoverageSummary;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The console summary of a run: the verdict, its reason, key metrics and the commands to run next. The HTML report has
+ * the rest. The summary of a valid run is cut to {@value #MAX_LINES_IF_VALID} lines, but always names the guarantees
+ * that were not tested, and a new violation of a Raft rule.
+ */
+public final class ConsoleSummary {
+    /** The number of anomalies that are described in addition to the headline's. */
+    private static final int MAX_FURTHER_ANOMALIES = 6;
+
+    private static final int INDENT = 8;
+    private static final int WIDTH = 80;
+    private static final int MAX_LINES_IF_VALID = 15;
+    private static final String BOLD = "\u001b[1m";
+    private static final String RESET = "\u001b[0m";
+
+    private final SummaryLayout layout = new SummaryLayout();
+    private final boolean colours;
+
+    private ConsoleSummary(boolean colours) {
+        this.colours = colours;
+    }
+
+    /**
+     * Returns the summary. Every line ends with a newline.
+     *
+     * @param directory the run directory, as the user typed it
+     * @param colours whether to use ANSI colours
+     */
+    public static String of(RunRecord run, String directory, boolean colours) {
+        return of(run, Headline.of(run.result()).verdict(), directory, colours);
+    }
+
+    /** Returns the summary with a status, such as {@code accepted}, in place of the verdict. */
+    public static String of(RunRecord run, String status, String directory, boolean colours) {
+        ConsoleSummary summary = new ConsoleSummary(colours);
+        summary.verdict(run, status);
+        summary.events(run);
+        summary.nextSteps(run.info(), directory);
+        if (run.result() != null && run.result().verdict() == Verdict.VALID) {
+            summary.layout.fit(MAX_LINES_IF_VALID);
+        }
+        return summary.layout.text();
+    }
+
+    /**
+     * Returns the message for a failed test. For an invalid run, this is the counterexample and the report's path. For
+     * any other run it is the whole summary, because the problem may appear in any section.
+     *
+     * @param directory the run directory
+     */
+    public static String ofFailure(RunRecord run, String directory) {
+        if (run.result() == null || run.result().verdict() != Verdict.INVALID) {
+            return of(run, directory, false);
+        }
+        ConsoleSummary summary = new ConsoleSummary(false);
+        summary.verdict(run, Verdict.INVALID.id());
+        summary.nextSteps(run.info(), directory);
+        return summary.layout.text();
+    }
+
+    private void verdict(RunRecord run, String status) {
+        Headline headline = Headline.of(run.result());
+        RunInfo info = run.info();
+        layout.add(
+                Priority.ESSENTIAL,
+                List.of(styled(colour(status), status.toUpperCase(Locale.ROOT)) + "  " + info.workload() + " on "
+                        + info.system() + ", " + info.environment() + ", seed " + info.seed()));
+        blankLine();
+        paragraph("", headline.reason(), BOLD);
+        for (CheckResult checker : Headline.checkers(run.result())) {
+            String content = checker.checker() + ": " + checker.reason();
+            boolean inHeadline = headline.reason().equals(content)
+                    || headline.reason().equals(checker.reason())
+                    || headline.results().stream().anyMatch(row -> row.reason().endsWith(checker.reason()));
+            if (checker.verdict() != Verdict.VALID && !inHeadline) {
+                paragraph("", "also " + checker.verdict().id() + ", " + content, "");
+            }
+        }
+        if (run.result() != null && run.result().verdict() == Verdict.INVALID) {
+            violation(run);
+        }
+        if (!headline.results().isEmpty()) {
+            blankLine();
+            headline.results()
+                    .forEach(row -> paragraph(
+                            Priority.DETAIL, "", row.name() + ": " + row.verdict() + " (" + row.reason() + ")"));
+        }
+        blankLine();
+    }
+
+    private void violation(RunRecord run) {
+        RunDiagram diagram = RunDiagram.of(run, Report.end(run));
+        if (!diagram.table().isEmpty()) {
+            blankLine();
+            diagram.table().forEach(row -> line("", row.replaceAll("[\\p{Cc}\\p{Cf}]", "\uFFFD"), ""));
+        }
+        if (!diagram.cause().isEmpty()) {
+            blankLine();
+            paragraph("", diagram.cause(), "");
+        }
+        List<String> facts = diagram.facts();
+        if (!facts.isEmpty()) {
+            blankLine();
+            facts.forEach(fact -> paragraph("", fact.replaceAll("[\\p{Cc}\\p{Cf}]", "\uFFFD"), ""));
+        }
+    }
+
+    /** Lists the anomalies if a checker found several kinds, because its reason describes only one. */
+    private void anomalies(String headline, List<Failure> failures) {
+        if (failures.stream().map(Failure::checker).distinct().count() < failures.size()) {
+            paragraph(
+                    "found",
+                    failures.stream()
+                            .map(failure -> failure.anomaly() + " × " + Formats.count(failure.count()))
+                            .collect(Collectors.joining(", ")),
+                    "");
+            failures.stream()
+                    .map(Failure::message)
+                    .filter(message -> !headline.contains(message))
+                    .limit(MAX_FURTHER_ANOMALIES)
+                    .forEach(message -> paragraph("also", message.replaceAll("[\\p{Cc}\\p{Cf}]", "\uFFFD"), ""));
+        }
+    }
+
+    private void events(RunRecord run) {
+        if (run.result() != null) {
+            List<Failure> failures = Failure.in(run.result());
+            anomalies(
+                    run.result().reason(),
+                    failures.stream()
+                            .filter(failure -> failure.systemFailure().isEmpty())
+                            .toList());
+            failures.stream()
+                    .filter(failure -> failure.systemFailure().isPresent())
+                    .forEach(failure ->
+                            paragraph("system", failure.anomaly() + " × " + Formats.count(failure.count()), ""));
+        }
+        load(run);
+        errors(run.activity().unexpected(), run.isExcerpt() ? "history/" : "history.jsonl");
+        for (CheckResult checker : Headline.checkers(run.result())) {
+            checker.details(CheckResult.Summary.class)
+                    .ifPresent(metrics -> paragraph(Priority.NOTE, "metrics", metrics.summary()));
+        }
+        line("faults", RunDescription.faultCounts(run.faults()), "");
+        list(Priority.DETAIL, RunDescription.faultFamilies(run.faults()));
+        guarantees(run.result());
+        Headline.checkers(run.result()).stream()
+                .filter(checker -> checker.checker().equals(ProtocolReport.NAME) && checker.verdict() == Verdict.VALID)
+                .forEach(this::protocol);
+        if (run.result() != null && run.result().verdict() == Verdict.VALID) {
+            coverage(CoverageSummary.counts(run.result()));
+        }
+        RunDescription.caveats(run).forEach(concern -> paragraph(Priority.NOTE, "note", concern));
+        blankLine();
+    }
+
+    /** Known deviations may be cut short, but neither a new violation nor a gap in the check. */
+    private void protocol(CheckResult result) {
+        boolean routine = result.details(ProtocolReport.class)
+                .filter(report -> report.notChecked().isEmpty())
+                .filter(report -> report.findings().stream()
+                        .allMatch(finding -> finding.deviation().isPresent()))
+                .isPresent();
+        paragraph(routine ? Priority.NOTE : Priority.ESSENTIAL, "raft", result.reason());
+    }
+
+    private void guarantees(@Nullable CheckResult result) {
+        GuaranteeSummary summary = GuaranteeSummary.of(result);
+        boolean valid = result != null && result.verdict() == Verdict.VALID;
+        if (summary.notTested().isPresent() || (valid && summary.any())) {
+            line("tested", summary.totals(), "");
+            summary.notTested().ifPresent(names -> paragraph("", "not tested: " + names, ""));
+        }
+    }
+
+    private void load(RunRecord run) {
+        RunMetrics metrics = run.activity().metrics();
+        long total = metrics.all().total();
+        if (total + metrics.bookkeeping() == 0) {
+            line("load", "No operation was recorded.", "");
+            return;
+        }
+        line(
+                "load",
+                Formats.count(total, "operation") + " in " + Formats.duration(metrics.span())
+                        + RunDescription.bookkeeping(metrics),
+                "");
+        list(Priority.ESSENTIAL, RunDescription.outcomes(metrics));
+        if (total == 0) {
+            return;
+        }
+        AvailabilityMetrics availability = AvailabilityMetrics.in(RunDescription.availability(run));
+        List<Tables.Gaps> gaps = Tables.Gaps.of(availability);
+        unavailability("max unavailable", gaps, Tables.Gaps::longest);
+        if (run.result() != null && run.result().verdict() == Verdict.INVALID) {
+            return; // keep the violation on screen
+        }
+        // Also print the unavailability while a majority was up, which --max-outage limits.
+        if (gaps.stream().anyMatch(kind -> !kind.longest().equals(kind.withMajority()))) {
+            unavailability("max unavailable with a majority up", gaps, Tables.Gaps::withMajority);
+        }
+        performance(
+                "p50 / p99",
+                Stream.concat(latency("reads", metrics.reads()), latency("writes", metrics.writes()))
+                        .toList());
+    }
+
+    private void unavailability(String title, List<Tables.Gaps> gaps, Function<Tables.Gaps, String> duration) {
+        performance(
+                title,
+                gaps.stream()
+                        .map(kind -> kind.kind() + " " + duration.apply(kind))
+                        .toList());
+    }
+
+    private static Stream<String> latency(String kind, OperationMetrics metrics) {
+        return metrics.ok() == 0
+                ? Stream.empty()
+                : Stream.of(kind + " " + Formats.duration(metrics.p50()) + " / " + Formats.duration(metrics.p99()));
+    }
+
+    private void performance(String title, List<String> values) {
+        if (!values.isEmpty()) {
+            paragraph(Priority.PERFORMANCE, "", title + ": " + String.join(", ", values));
+        }
+    }
+
+    private void errors(UnexpectedErrors errors, String history) {
+        if (errors.total() > 0) {
+            List<String> lines =
+                    new ArrayList<>(List.of(pad("errors") + Formats.count(errors.total()) + " unexpected"));
+            // Not wrapped, so that a message can be searched for.
+            errors.groups().forEach(error -> lines.add(pad("") + RunDescription.error(error)));
+            long hidden = errors.total()
+                    - errors.groups().stream()
+                            .mapToLong(UnexpectedErrors.Group::count)
+                            .sum();
+            if (hidden > 0) {
+                lines.add(pad("") + "and " + Formats.count(hidden) + " more in " + history);
+            }
+            layout.add(Priority.NOTE, lines);
+        }
+    }
+
+    private void coverage(Map<Coverage, @Nullable Long> counts) {
+        if (!counts.isEmpty()) {
+            long covered = counts.values().stream()
+                    .filter(count -> count != null && count > 0)
+                    .count();
+            line(
+                    "covered",
+                    covered + " of " + counts.size() + " failure conditions"
+                            + (covered < counts.size() ? "; the report names the rest" : ""),
+                    "");
+        }
+    }
+
+    /** Prints comma-separated items, breaking lines only between items. */
+    private void list(Priority priority, List<String> items) {
+        List<String> parts = new ArrayList<>();
+        items.forEach(item -> parts.add(printable(item) + (parts.size() + 1 < items.size() ? "," : "")));
+        layout.add(priority, wrap("", parts, ""));
+    }
+
+    private void nextSteps(RunInfo info, String directory) {
+        command("report", directory + "/report.html");
+        if (!info.commandLine().isEmpty()) {
+            command("repeat", CommandLine.of(info.commandLine()));
+            return;
+        }
+        command("repeat", "the same test with seed = " + info.seed());
+    }
+
+    /** Prints a label, followed by text that is wrapped in its own column. */
+    private void paragraph(String name, String content, String style) {
+        layout.add(Priority.ESSENTIAL, wrap(name, CommandLine.unbreakableParts(printable(content)), style));
+    }
+
+    private void paragraph(Priority priority, String name, String content) {
+        layout.add(priority, wrap(name, CommandLine.unbreakableParts(printable(content)), ""));
+    }
+
+    private List<String> wrap(String name, List<String> words, String style) {
+        List<String> lines = new ArrayList<>();
+        for (String word : words) {
+            int last = lines.size() - 1;
+            if (last >= 0 && INDENT + lines.get(last).length() + word.length() < WIDTH) {
+                lines.set(last, lines.get(last) + " " + word);
+            } else {
+                lines.add(word);
+            }
+        }
+        for (int i = 0; i < lines.size(); i++) {
+            lines.set(i, pad(i == 0 ? name : "") + styled(style, lines.get(i)));
+        }
+        return lines;
+    }
+
+    private void line(String name, String content, String style) {
+        layout.add(Priority.ESSENTIAL, List.of(pad(name) + styled(style, content.stripTrailing())));
+    }
+
+    private void blankLine() {
+        layout.add(Priority.SPACING, List.of(""));
+    }
+
+    /** Prints a command without wrapping, so that it can be copied. */
+    private void command(String name, String command) {
+        line(name, printable(command), BOLD);
+    }
+
+    private static String pad(String name) {
+        return name + " ".repeat(INDENT - name.length());
+    }
+
+    private String styled(String style, String content) {
+        return colours && !style.isEmpty() ? style + content + RESET : content;
+    }
+
+    /** Removes control characters: text from a tested system must not move the cursor or change colours. */
+    private static String printable(String content) {
+        return content.replaceAll("\\s+", " ").replaceAll("[\\p{Cc}\\p{Cf}]", "\uFFFD");
+    }
+
+    private static String colour(String verdict) {
+        return switch (verdict) {
+            case "valid" -> "\u001b[1;32m";
+            case "invalid" -> "\u001b[1;31m";
+            default -> "\u001b[1;33m";
+        };
+    }
+}

@@ -1,0 +1,352 @@
+package io.schism.results.spi.report;
+
+import io.schism.checkers.CheckResult;
+import io.schism.checkers.Verdict;
+import io.schism.checkers.availability.AvailabilityMetrics;
+import io.schism.checkers.history.History;
+import io.schism.checkers.spi.Formats;
+import io.schism.nemesis.internal.crash.CrashPointEntry;
+import io.schism.results.BugLabel;
+import io.schism.results.FaultWindow;
+import io.schism.results.RunInfo;
+import io.schism.results.RunRecord;
+import io.schism.results.internal.cluster.DetailWindow;
+import io.schism.results.internal.cluster.RunDiagram;
+import io.schism.results.internal.metrics.NodeRecovery;
+import io.schism.results.internal.metrics.RunMetrics;
+import io.schism.results.internal.report.ChartData;
+import io.schism.results.internal.report.CheckerSection;
+import io.schism.results.internal.report.CrashPointTable;
+import io.schism.results.internal.report.EvidencePage;
+import io.schism.results.internal.report.EvidenceSection;
+import io.schism.results.internal.report.EvidenceSections;
+import io.schism.results.internal.report.GuaranteeSummary;
+import io.schism.results.internal.report.Headline;
+import io.schism.results.internal.report.IssueText;
+import io.schism.results.internal.report.LeaseIds;
+import io.schism.results.internal.report.ProtocolSection;
+import io.schism.results.internal.report.ResourceSection;
+import io.schism.results.internal.report.RunDescription;
+import io.schism.results.internal.report.Tables;
+import io.schism.results.internal.report.ViolationReplay;
+import io.schism.results.internal.store.JsonLines;
+import io.schism.results.internal.store.RunDirectory;
+import io.schism.results.internal.timeline.Timeline;
+import io.schism.results.logs.LogFormat;
+import io.schism.results.logs.MergedLog;
+import io.schism.results.logs.MergedLog.Moment;
+import io.schism.results.spi.cluster.Diagram;
+import io.schism.results.spi.page.Page;
+import io.schism.results.spi.replay.RaftReplay;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.time.ZoneOffset;
+import java.time.format.DateTimeFormatter;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** Renders {@code report.html}, a self-contained page about one run. */
+public final class Report {
+    private static final int MAX_SURROUNDING_CALLS = 80;
+    private static final long MAX_BYTES = 4_900_000;
+    private static final int MAX_LOG_BYTES = 2_000_000;
+    private static final int LOG_MARKUP_BYTES = 100_000;
+
+    /** The width of the log window around a fault, relative to that around the violation. */
+    private static final double SECONDARY_WEIGHT = 0.1;
+
+    private static final DateTimeFormatter WALL_CLOCK = DateTimeFormatter.ofPattern(
+                    "d MMMM yyyy HH:mm:ss 'UTC'", Locale.ROOT)
+            .withZone(ZoneOffset.UTC);
+
+    private Report() {}
+
+    /**
+     * Renders the page of a stored run, with its node logs and known bug. The page stays under 5 MB however long the run
+     * was.
+     */
+    public static String html(RunRecord run, RunDirectory directory, LogFormat logFormat) {
+        String path = directory.path().toString();
+        Optional<BugLabel> bug = directory.readBugLabel();
+        MergedLog logs = logs(run, directory, logFormat, MAX_LOG_BYTES);
+        CrashPointTable points = CrashPointTable.of(
+                JsonLines.read(directory.path().resolve(CrashPointEntry.FILE), CrashPointEntry.class),
+                run.faults(),
+                run.result() == null ? OptionalLong.empty() : run.result().firstViolationTime());
+        Optional<RaftReplay> replay = ViolationReplay.of(run, directory.path());
+        String html = html(run, path, bug, points, replay, logs, EvidenceSections.MAX_SECTIONS);
+        if (bytes(html) <= MAX_BYTES) {
+            return html;
+        }
+        Fitted bare = withoutLogs(run, path, bug, points, replay);
+        long room = Math.min(MAX_LOG_BYTES, MAX_BYTES - LOG_MARKUP_BYTES - bytes(bare.html()));
+        return room <= 0
+                ? bare.html()
+                : html(run, path, bug, points, replay, logs(run, directory, logFormat, room), bare.sections());
+    }
+
+    /** A page, and the maximum number of evidence sections with which it was rendered. */
+    private record Fitted(String html, int sections) {}
+
+    /** Renders the page without node logs, and halves the evidence until it fits. Large values can fill a page. */
+    private static Fitted withoutLogs(
+            RunRecord run,
+            String directory,
+            Optional<BugLabel> bug,
+            CrashPointTable points,
+            Optional<RaftReplay> replay) {
+        for (int sections = EvidenceSections.MAX_SECTIONS; ; sections /= 2) {
+            String html = html(run, directory, bug, points, replay, MergedLog.EMPTY, sections);
+            if (bytes(html) <= MAX_BYTES || sections == 0) {
+                return new Fitted(html, sections);
+            }
+        }
+    }
+
+    /**
+     * Renders the page without node logs.
+     *
+     * @param directory the run directory, as the user typed it
+     */
+    public static String html(RunRecord run, String directory) {
+        return withoutLogs(run, directory, Optional.empty(), CrashPointTable.EMPTY, Optional.empty())
+                .html();
+    }
+
+    private static int bytes(String html) {
+        return html.getBytes(StandardCharsets.UTF_8).length;
+    }
+
+    /** Reads the log lines around the violations, the faults and the end of the run, in this order of priority. */
+    private static MergedLog logs(RunRecord run, RunDirectory directory, LogFormat format, long maxBytes) {
+        Instant origin = run.info().origin();
+        if (origin == null) {
+            return MergedLog.EMPTY;
+        }
+        List<Moment> moments = new ArrayList<>();
+        OptionalLong violation = RunDiagram.violationTime(run);
+        moments.add(new Moment(violation.orElse(end(run)), 1));
+        if (run.result() != null) {
+            run.result().firstViolationTime().ifPresent(first -> moments.add(new Moment(first, SECONDARY_WEIGHT)));
+        }
+        moments.add(new Moment(end(run), SECONDARY_WEIGHT));
+        DetailWindow.of(run).faults().stream()
+                .flatMap(fault -> Stream.of(fault.begun(), fault.healed()))
+                .filter(Objects::nonNull)
+                .forEach(time -> moments.add(new Moment(time, SECONDARY_WEIGHT)));
+        return MergedLog.read(directory.path(), origin, format, moments, maxBytes);
+    }
+
+    private static String html(
+            RunRecord run,
+            String directory,
+            Optional<BugLabel> label,
+            CrashPointTable points,
+            Optional<RaftReplay> replay,
+            MergedLog logs,
+            int maxSections) {
+        RunInfo info = run.info();
+        RunMetrics metrics = run.activity().metrics();
+        AvailabilityMetrics availability = AvailabilityMetrics.in(RunDescription.availability(run));
+        DetailWindow focus = DetailWindow.of(run);
+        ChartData charts = new ChartData(run.activity().series());
+        NodeRecovery serving = new NodeRecovery(run);
+        EvidenceSections evidence = EvidenceSections.of(
+                run.result(),
+                new EvidenceSection.Context(run.history(), focus.faults(), info, MAX_SURROUNDING_CALLS),
+                maxSections);
+        RunDiagram cluster = RunDiagram.of(run, end(run));
+        Headline headline = Headline.of(run.result()).withWeaknessWarning(metrics, availability.longestGapMs());
+        // The stored label does not apply if the history was checked again with another result.
+        Optional<BugLabel> bug = label.filter(unused -> headline.verdict().equals(Verdict.INVALID.id()));
+        String heading = heading(info, headline, evidence);
+        LeaseIds leaseIds = LeaseIds.of(run, cluster, logs.format());
+        Model model = new Model(
+                headline,
+                cluster,
+                replay.isPresent(),
+                heading,
+                subheading(info),
+                bug.orElse(null),
+                IssueText.of(run, heading, bug, cluster, logs, Path.of(directory)),
+                logs,
+                leaseIds,
+                info.origin() == null,
+                RunDescription.of(run, metrics),
+                evidence,
+                !charts.empty(),
+                Formats.duration(charts.interval()),
+                charts.sampled(),
+                info.concurrency() > 0 && !info.nodes().isEmpty(),
+                ResourceSection.of(run.resources()),
+                focus.faults().stream()
+                        .map(fault -> Tables.Fault.of(fault, availability, serving))
+                        .toList(),
+                focus.describeOmitted(),
+                points,
+                run.isExcerpt(),
+                Tables.Metrics.of(metrics.operations()),
+                Tables.Errors.of(run.activity().errors()),
+                info.concurrency() > 0 ? info.nodes() : List.of(),
+                Tables.Gaps.of(availability),
+                Tables.Outage.of(availability),
+                GuaranteeSummary.of(run.result()),
+                ProtocolSection.of(Headline.checkers(run.result())),
+                CheckerSection.of(Headline.checkers(run.result())),
+                Tables.Setting.of(info.configuration()),
+                info.versions().entrySet().stream()
+                        .map(version -> new Tables.Setting(version.getKey(), version.getValue()))
+                        .toList(),
+                CommandLine.of(info.commandLine()),
+                CommandLine.schism(List.of("check", directory)) + budgetOption(run.result()));
+        Data data = new Data(
+                evidence.drawings(),
+                new Axis(
+                        end(run),
+                        evidence.violationTimes(),
+                        RunDiagram.violationTime(run).orElse(-1)),
+                cluster.empty() ? null : cluster.json(),
+                replay.orElse(null),
+                charts.empty()
+                        ? null
+                        : charts.json(
+                                Stream.concat(focus.faults().stream(), focus.stalls().stream())
+                                        .toList(),
+                                focus.omitted()),
+                ResourceSection.json(run.resources()),
+                logs.empty() ? null : logs.json(),
+                leaseIds.all(),
+                info.origin() == null ? null : info.origin().toEpochMilli());
+        String title = model.headline().verdict() + ": " + model.heading() + ", seed " + info.seed();
+        return replay.isPresent()
+                ? Page.withReplay(title, "report", model, data)
+                : Page.withCharts(title, "report", model, data);
+    }
+
+    /**
+     * Renders the page of a history that was checked without a run. It stays under 2 MB for any history.
+     *
+     * @param name the history's file name
+     * @param command the command that repeats the check, split into arguments; may be empty
+     */
+    public static String ofHistory(String name, History history, CheckResult result, List<String> command) {
+        return EvidencePage.html(name, history, result, command);
+    }
+
+    /** Returns the violation as a standalone SVG; empty if the run has none. */
+    public static Optional<String> picture(RunRecord run) {
+        return run.result() == null || run.result().verdict() != Verdict.INVALID
+                ? Optional.empty()
+                : RunDiagram.of(run, end(run)).picture();
+    }
+
+    /** Returns the time of the run's last event, in nanoseconds since its start. */
+    public static long end(RunRecord run) {
+        return run.faults().stream()
+                .map(FaultWindow::healed)
+                .filter(Objects::nonNull)
+                .reduce(run.activity().end(), Math::max);
+    }
+
+    /** Suggests a larger budget for an unknown verdict, since the checker may have run out of time. */
+    private static String budgetOption(@Nullable CheckResult result) {
+        return result != null && result.verdict() == Verdict.UNKNOWN ? " --budget 10m" : "";
+    }
+
+    /** Names the anomaly and the system, or else the workload and the system. */
+    private static String heading(RunInfo info, Headline headline, EvidenceSections evidence) {
+        return headline.verdict().equals(Verdict.INVALID.id()) && evidence.any()
+                ? evidence.sections().get(0).title() + " in " + info.software()
+                : info.workload() + " on " + info.software();
+    }
+
+    private static String subheading(RunInfo info) {
+        return "Workload " + info.workload() + ", " + Formats.count(info.nodes().size(), "node")
+                + (info.settings().isEmpty() ? "" : " with " + info.describeSettings())
+                + ", environment " + info.environment() + ", seed " + info.seed() + ", "
+                + WALL_CLOCK.format(info.started()) + (info.ended() == null ? ", unfinished" : "");
+    }
+
+    /** The model for {@code report.mustache}. */
+    record Model(
+            Headline headline,
+            RunDiagram cluster,
+            boolean replay,
+            String heading,
+            String subheading,
+            @Nullable BugLabel bug,
+            String issue,
+            MergedLog logs,
+            LeaseIds leaseIds,
+            boolean lacksOrigin,
+            List<String> summary,
+            EvidenceSections evidence,
+            boolean charts,
+            String percentileInterval,
+            String sampled,
+            boolean nodeChart,
+            ResourceSection resources,
+            List<Tables.Fault> faults,
+            String omittedFaults,
+            CrashPointTable crashPoints,
+            boolean excerpt,
+            List<Tables.Metrics> metrics,
+            List<Tables.Errors> errors,
+            List<String> nodes,
+            List<Tables.Gaps> gaps,
+            List<Tables.Outage> outages,
+            GuaranteeSummary guarantees,
+            List<ProtocolSection> protocol,
+            List<CheckerSection> checkers,
+            List<Tables.Setting> configuration,
+            List<Tables.Setting> versions,
+            String repeat,
+            String checkAgain) {
+        @Nullable
+        String notTested() {
+            return guarantees.notTested().orElse(null);
+        }
+
+        boolean hasFaults() {
+            return !faults.isEmpty();
+        }
+
+        boolean hasErrors() {
+            return !errors.isEmpty();
+        }
+
+        boolean hasOutages() {
+            return !outages.isEmpty();
+        }
+
+        boolean hasConfiguration() {
+            return !configuration.isEmpty();
+        }
+
+        boolean hasVersions() {
+            return !versions.isEmpty();
+        }
+    }
+
+    private record Axis(long end, List<Long> marks, long violation) {}
+
+    /** The data for the scripts. */
+    private record Data(
+            Map<String, Timeline> timelines,
+            Axis axis,
+            Diagram.@Nullable Data cluster,
+            @Nullable RaftReplay replay,
+            ChartData.@Nullable Charts charts,
+            Map<String, ResourceSection.Plot> resources,
+            MergedLog.@Nullable Data logs,
+            List<LeaseIds.Id> leaseIds,
+            @Nullable Long origin) {}
+}

@@ -1,0 +1,265 @@
+package io.schism.results.spi.report;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.schism.checkers.Budget;
+import io.schism.checkers.CheckResult;
+import io.schism.checkers.ExemptionRule;
+import io.schism.checkers.Verdict;
+import io.schism.checkers.ViolationCollector;
+import io.schism.checkers.history.History;
+import io.schism.checkers.history.Operation;
+import io.schism.checkers.internal.raft.SequenceDiagram.Step;
+import io.schism.checkers.spi.raft.ProtocolMode;
+import io.schism.checkers.spi.raft.ProtocolReport;
+import io.schism.checkers.spi.raft.ProtocolReport.Finding;
+import io.schism.checkers.stats.Statistics;
+import io.schism.results.FaultWindow;
+import io.schism.results.RunRecord;
+import io.schism.results.SampleRuns;
+import io.schism.results.internal.store.Json;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.Test;
+
+class ConsoleSummaryTest {
+    @Test
+    void beginsWithTheVerdictAndEndsWithTheCommand() {
+        String text = ConsoleSummary.of(SampleRuns.invalid(900), "runs/register/x y", false);
+
+        assertThat(text)
+                .startsWith("INVALID  register on ratis, local, seed 42\n")
+                .contains("\n        Stale read: read ")
+                .containsPattern("\n        ✗ process \\d+ on n\\d +\\d+\\.\\d+ s +\\d+\\.\\d+ s  key \\S+: read → ")
+                .contains("\nreport  runs/register/x y/report.html\n")
+                .endsWith("./schism test --system ratis --set read=default --seed 42\n")
+                .doesNotContain("\u001b");
+        assertThat(text.lines()).hasSizeLessThanOrEqualTo(24).allMatch(line -> line.length() <= 80);
+    }
+
+    @Test
+    void listsOnlyTheLatestOfManyFaultsBesideTheEvidence() {
+        RunRecord run = SampleRuns.invalid(900);
+        long end = run.history().operations().get(run.history().size() - 1).time();
+        List<FaultWindow> faults = LongStream.rangeClosed(1, 20)
+                .mapToObj(id -> new FaultWindow(
+                        id,
+                        "kill",
+                        "one",
+                        "crash " + id + ".",
+                        List.of(),
+                        0L,
+                        0L,
+                        end + id,
+                        true,
+                        "",
+                        "",
+                        null,
+                        List.of(),
+                        List.of()))
+                .toList();
+
+        String text = ConsoleSummary.of(
+                new RunRecord(run.info(), run.history(), faults, run.result(), List.of(), List.of()), "run", false);
+
+        assertThat(text.lines().filter(line -> line.strip().matches("fault .* s  crash .*")))
+                .hasSize(8)
+                .anyMatch(line -> line.endsWith("crash 20."));
+        assertThat(text).contains("and 12 earlier faults; see the report for all");
+    }
+
+    @Test
+    void printsReasonsOnlyForCheckersThatAreNotValid() {
+        CheckResult result = CheckResult.compose(
+                "run",
+                List.of(
+                        CheckResult.invalid("set-full", "element 3 was lost", Map.of(), List.of()),
+                        CheckResult.valid("statistics", "9 operations"),
+                        CheckResult.unknown("nemesis", "kill n1 was not verified")));
+        RunRecord run =
+                new RunRecord(SampleRuns.info(), History.of(List.of()), List.of(), result, List.of(), List.of());
+
+        assertThat(ConsoleSummary.of(run, "r", false).lines())
+                .contains("        element 3 was lost", "        also unknown, nemesis: kill n1 was not verified")
+                .noneMatch(line -> line.contains("also invalid"))
+                .noneMatch(line -> line.contains("9 operations"));
+    }
+
+    @Test
+    void listsAnomaliesOnlyIfACheckerFoundSeveralKinds() {
+        assertThat(summaryOf("lost", "lost")).doesNotContain("found");
+        assertThat(summaryOf("lost", "lost", "stale").lines())
+                .contains("found   lost × 2, stale × 1")
+                .contains("also    a stale value")
+                .doesNotContain("also    a lost value");
+    }
+
+    @Test
+    void saysWhenNoWritesRaced() {
+        assertThat(summaryWithRacingWrites(0)).contains("note    No two writes to the same key overlapped");
+        assertThat(summaryWithRacingWrites(7))
+                .contains("covered 1 of 1 failure conditions")
+                .doesNotContain("No two writes");
+    }
+
+    private static String summaryWithRacingWrites(long count) {
+        CheckResult coverage = CheckResult.of("coverage", Verdict.VALID, "", Map.of("racing-write", count));
+        return ConsoleSummary.of(
+                SampleRuns.valid(50).with(CheckResult.compose("run", List.of(coverage)), List.of()), "r", false);
+    }
+
+    private static String summaryOf(String... anomalies) {
+        ViolationCollector findings = new ViolationCollector("checker");
+        for (String anomaly : anomalies) {
+            findings.add(anomaly, "a " + anomaly + " value", List.of(), Map.of());
+        }
+        CheckResult result = CheckResult.compose("run", List.of(findings.result(Map.of(), null, "")));
+        return ConsoleSummary.of(
+                new RunRecord(SampleRuns.info(), History.of(List.of()), List.of(), result, List.of(), List.of()),
+                "r",
+                false);
+    }
+
+    @Test
+    void summaryAndReportNameTheGuaranteesThatWereNotTested() {
+        ViolationCollector findings = new ViolationCollector("lease");
+        findings.guarantee("revocation").checked(3);
+        findings.guarantee("expiry")
+                .excuse(
+                        new ExemptionRule("skew", "a <clock> jumped").on(List.of("n2"), 1_000_000_000, 2_000_000_000),
+                        8);
+        CheckResult result = CheckResult.compose("run", List.of(findings.result(Map.of(), null, "fine")));
+        RunRecord run =
+                new RunRecord(SampleRuns.info(), History.of(List.of()), List.of(), result, List.of(), List.of());
+
+        assertThat(ConsoleSummary.of(run, "r", false).lines())
+                .containsSequence(
+                        "tested  1 of 2 guarantees: 3 cases checked, 8 excused", "        not tested: expiry (skew)");
+        assertThat(Report.html(run, "r"))
+                .contains("<b>Not tested:</b> expiry (skew)", "a &lt;clock&gt; jumped", "n2 from 1.000 s to 2.000 s");
+    }
+
+    @Test
+    void fitsAValidRunIn15LinesAndStillSaysWhatWasNotTested() {
+        ViolationCollector findings = new ViolationCollector("lease");
+        findings.guarantee("revocation").checked(3);
+        findings.guarantee("expiry");
+        CheckResult result = CheckResult.compose("run", List.of(findings.result(Map.of(), null, "fine")));
+        List<String> notes = new ArrayList<>();
+        for (int count = 1; count <= 12; count++) {
+            notes.add("Remark " + count + " is long" + ", very long".repeat(9));
+            RunRecord run = new RunRecord(
+                    SampleRuns.info(), SampleRuns.valid(50).history(), List.of(), result, notes, List.of());
+
+            String text = ConsoleSummary.of(run, "r", false);
+
+            assertThat(text.lines()).hasSizeLessThanOrEqualTo(15).allMatch(line -> line.length() <= 80);
+            assertThat(text).contains("VALID", "not tested: expiry", "Remark 1 ", "\nreport", "\nrepeat");
+            long hidden =
+                    count - text.lines().filter(line -> line.contains("Remark")).count();
+            if (hidden > 0) {
+                assertThat(text).contains("The report has " + hidden + " more notes.");
+            }
+        }
+    }
+
+    @Test
+    void shortensKnownRaftDeviationsButNoNewViolation() {
+        List<Finding> findings = new ArrayList<>();
+        for (int i = 0; i < 30; i++) {
+            findings.add(finding(Optional.of("a-well-known-deviation-" + i)));
+        }
+        assertThat(summaryWith(findings).lines())
+                .hasSizeLessThanOrEqualTo(15)
+                .anyMatch(line -> line.startsWith("raft    no new violation"));
+
+        findings.add(finding(Optional.empty()));
+        assertThat(summaryWith(findings)).contains("n1 voted twice", "--protocol advisory");
+    }
+
+    private static Finding finding(Optional<String> deviation) {
+        return new Finding(
+                "one-vote-per-term", "", deviation, 1, "n1 voted twice", List.of(new Step(1, "n1", "n2", "vote")));
+    }
+
+    private static String summaryWith(List<Finding> findings) {
+        ProtocolReport report = new ProtocolReport(9, 9, 1, 0, Map.of(), 0, findings, List.of());
+        CheckResult result = CheckResult.compose(
+                "run",
+                List.of(CheckResult.of("set", Verdict.VALID, "fine", Map.of()), report.result(ProtocolMode.ADVISORY)));
+        return ConsoleSummary.of(
+                new RunRecord(SampleRuns.info(), History.of(List.of()), List.of(), result, List.of(), List.of()),
+                "r",
+                false);
+    }
+
+    @Test
+    void usesColoursOnlyWhenEnabled() {
+        assertThat(ConsoleSummary.of(SampleRuns.empty(), "r", true)).startsWith("\u001b[1;33mUNKNOWN\u001b[0m");
+    }
+
+    @Test
+    void showsUnverifiedFaultsAndNotes() {
+        String text = ConsoleSummary.of(SampleRuns.valid(900), "r", false).replaceAll("\\s+", " ");
+
+        assertThat(text)
+                .contains("Fault 4 (partition n3 | rest) was not verified, so it does not count")
+                .contains("Fault 5 (kill n1) had a problem: n1 did not restart within 10 s.")
+                .contains("n1 did not stop within 5 s");
+    }
+
+    @Test
+    void groupsUnverifiedFaultsByFamily() {
+        FaultWindow unverified = SampleRuns.faults().get(3);
+        RunRecord run = new RunRecord(
+                SampleRuns.info(),
+                History.of(List.of()),
+                List.of(unverified, unverified, unverified),
+                CheckResult.unknown("run", "nothing succeeded"),
+                List.of(),
+                List.of());
+
+        assertThat(ConsoleSummary.of(run, "r", false).replaceAll("\\s+", " "))
+                .containsOnlyOnce("was not verified")
+                .contains("0 bytes held. The same goes for 2 more partition faults; see faults.jsonl.");
+    }
+
+    @Test
+    void showsUnexpectedErrorsBoundedAndEscaped() {
+        List<String> errors = new ArrayList<>(List.of("given up: no response", "unavailable: connection reset"));
+        for (int i = 0; i < 3; i++) {
+            errors.add("other: database space exceeded on member " + i);
+        }
+        errors.add("other: <b>\u001b[2J" + "x".repeat(5_000));
+        "ghijk".chars().forEach(letter -> errors.add("IllegalStateException: " + (char) letter));
+        List<Operation> events = new ArrayList<>();
+        for (int i = 0; i < errors.size(); i++) {
+            long time = i * 1_000_000_000L;
+            events.add(new Operation(2L * i, time, i, Operation.Type.INVOKE, "write", null, 1L, null));
+            events.add(new Operation(2L * i + 1, time, i, Operation.Type.INFO, "write", null, 1L, errors.get(i)));
+        }
+        History history = History.of(events);
+        CheckResult result = new Statistics().check(history, Budget.ofDefaults());
+        RunRecord run = new RunRecord(SampleRuns.info(), history, List.of(), result, List.of(), List.of());
+
+        assertThat(ConsoleSummary.of(run, "r", false))
+                .contains(
+                        "errors  9 unexpected\n        3 × database space exceeded on member 0 (2.000 s to 4.000 s)\n")
+                .contains("and 2 more in history.jsonl")
+                .doesNotContain("\u001b", "x".repeat(200), "connection reset");
+        assertThat(Report.html(run, "r"))
+                .contains("<td>database space exceeded on member …</td>", "&lt;b&gt;")
+                .doesNotContain("<td>other</td>", "<b>\uFFFD", "x".repeat(200));
+        assertThat(Json.line(result.details()))
+                .contains("{\"message\":\"database space exceeded on member 0\",\"count\":3,")
+                .doesNotContain("x".repeat(200));
+    }
+
+    @Test
+    void quotesACommandForTheShell() {
+        assertThat(CommandLine.of(List.of("a", "b c", "it's", "", "x=y"))).isEqualTo("a 'b c' 'it'\\''s' '' x=y");
+    }
+}
