@@ -2,8 +2,8 @@ package io.schism.checkers;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.schism.checkers.counter.CounterBounds;
 import io.schism.checkers.history.Operation;
+import io.schism.checkers.internal.counter.CounterBounds;
 import io.schism.checkers.set.SetFull;
 import java.util.List;
 import java.util.Map;

@@ -2,7 +2,7 @@ package io.schism.checkers.simulated;
 
 import io.schism.checkers.Checker;
 import io.schism.checkers.bank.Bank;
-import io.schism.checkers.counter.CounterBounds;
+import io.schism.checkers.internal.counter.CounterBounds;
 import io.schism.checkers.internal.election.Election;
 import io.schism.checkers.internal.fork.LongFork;
 import io.schism.checkers.internal.ids.UniqueIds;
@@ -10,7 +10,7 @@ import io.schism.checkers.internal.lease.Lease;
 import io.schism.checkers.internal.lock.Fencing;
 import io.schism.checkers.internal.lock.MutualExclusion;
 import io.schism.checkers.internal.monotonic.Monotonic;
-import io.schism.checkers.queue.TotalQueue;
+import io.schism.checkers.internal.queue.TotalQueue;
 import io.schism.checkers.set.FinalSet;
 import io.schism.checkers.set.SetFull;
 import io.schism.checkers.simulated.Clients.Request;

@@ -74,12 +74,7 @@ public record ProtocolReport(
         private Evidence evidence() {
             String events = steps.stream().map(SequenceDiagram.Step::describe).collect(Collectors.joining("\n"));
             return new Evidence(
-                    rule,
-                    describe(),
-                    statement + "\n" + events,
-                    List.of(),
-                    new Details(deviation, time()),
-                    svg());
+                    rule, describe(), statement + "\n" + events, List.of(), new Details(deviation, time()), svg());
         }
     }
 

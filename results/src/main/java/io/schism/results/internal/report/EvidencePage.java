@@ -53,5 +53,4 @@ public final class EvidencePage {
             List<CheckerSection> checkers,
             List<Tables.Metrics> metrics,
             String command) {}
-
 }

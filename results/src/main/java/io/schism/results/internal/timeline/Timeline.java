@@ -36,7 +36,8 @@ public record Timeline(
             String where,
             String operations,
 
-            @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable String error,
+            @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable
+            String error,
 
             @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean marked) {}
 

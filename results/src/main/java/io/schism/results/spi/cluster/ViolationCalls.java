@@ -96,8 +96,7 @@ public record ViolationCalls(Evidence evidence, List<RecordedCall> calls, Record
                 .filter(call -> call.outcome() == Operation.Type.OK && call.end() <= offending.start())
                 .filter(call -> Set.of("add", "write", "cas", "put", "delete", "txn")
                         .contains(call.invocation().f()))
-                .filter(call -> call.revision() == 0
-                        || call.revision() > offending.revision())
+                .filter(call -> call.revision() == 0 || call.revision() > offending.revision())
                 .max(Comparator.comparingLong(RecordedCall::end));
     }
 }

@@ -14,7 +14,7 @@ import io.schism.checkers.history.Operation;
 import io.schism.checkers.history.OperationJson;
 import io.schism.checkers.history.RecordedHistory;
 import io.schism.checkers.model.NullRead;
-import io.schism.cli.internal.console.BaselineReader;
+import io.schism.cli.spi.console.BaselineReader;
 import io.schism.cli.spi.console.ExitCode;
 import io.schism.cli.spi.console.HelpPosition;
 import io.schism.cli.spi.console.Subcommand;

@@ -367,7 +367,9 @@ public final class RunOptions {
             }
             return Optional.empty();
         }
-        if (image != null || program != null || !(selectedEnvironment(registry) instanceof ImageStore.Provider reader)) {
+        if (image != null
+                || program != null
+                || !(selectedEnvironment(registry) instanceof ImageStore.Provider reader)) {
             throw new IllegalArgumentException(
                     "--compose defines the nodes and their images; omit --env, --image and --binary");
         }

@@ -42,8 +42,7 @@ final class LessonRuns implements Playthrough.ExperimentRunner {
         List<String> arguments = new ArrayList<>(List.of(run.arguments().split(" ")));
         arguments.addAll(List.of("--seed", Integer.toString(attempt), "--runs", runs.toString()));
         Main.withConventions(new CommandLine(options)).parseArgs(arguments.toArray(new String[0]));
-        List<String> command =
-                new ArrayList<>(List.of(io.schism.results.spi.report.CommandLine.launcher(), "test"));
+        List<String> command = new ArrayList<>(List.of(io.schism.results.spi.report.CommandLine.launcher(), "test"));
         command.addAll(arguments);
         return options.commandLine(command).build();
     }

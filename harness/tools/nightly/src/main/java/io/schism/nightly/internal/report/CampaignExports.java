@@ -22,8 +22,8 @@ final class CampaignExports {
     /** Returns a summary in GitHub-flavoured Markdown. */
     static String markdown(CampaignReport campaign) {
         StringBuilder text =
-                new StringBuilder("## " + Page.glyph(campaign.verdict()) + " Nightly campaign " + campaign.name()
-                        + ": " + campaign.verdict().id() + "\n\n" + escapeMarkdown(campaign.reason()) + ".\n");
+                new StringBuilder("## " + Page.glyph(campaign.verdict()) + " Nightly campaign " + campaign.name() + ": "
+                        + campaign.verdict().id() + "\n\n" + escapeMarkdown(campaign.reason()) + ".\n");
         text.append("\n| result | verdict | reason |\n| --- | --- | --- |\n");
         campaign.results()
                 .forEach(row -> text.append(

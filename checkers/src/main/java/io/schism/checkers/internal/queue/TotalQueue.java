@@ -1,4 +1,4 @@
-package io.schism.checkers.queue;
+package io.schism.checkers.internal.queue;
 
 import io.schism.checkers.Budget;
 import io.schism.checkers.CheckResult;

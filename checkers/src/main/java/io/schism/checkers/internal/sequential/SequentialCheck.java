@@ -1,6 +1,6 @@
-package io.schism.checkers.sequential;
+package io.schism.checkers.internal.sequential;
 
-import static io.schism.checkers.sequential.Access.NONE;
+import static io.schism.checkers.internal.sequential.Access.NONE;
 
 import io.schism.checkers.BudgetMeter;
 import io.schism.checkers.BudgetMeter.BudgetExceededException;

@@ -1,4 +1,4 @@
-package io.schism.checkers.counter;
+package io.schism.checkers.internal.counter;
 
 import io.schism.checkers.Budget;
 import io.schism.checkers.CheckResult;

@@ -1,4 +1,4 @@
-package io.schism.checkers.queue;
+package io.schism.checkers.internal.queue;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

@@ -1,4 +1,4 @@
-package io.schism.checkers.counter;
+package io.schism.checkers.internal.counter;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

@@ -1,4 +1,4 @@
-package io.schism.checkers.sequential;
+package io.schism.checkers.internal.sequential;
 
 /**
  * A read, write or compare-and-set that succeeded or is indeterminate. Values are represented by ids, one for each pair

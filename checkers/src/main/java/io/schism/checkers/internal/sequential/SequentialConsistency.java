@@ -1,4 +1,4 @@
-package io.schism.checkers.sequential;
+package io.schism.checkers.internal.sequential;
 
 import io.schism.checkers.Budget;
 import io.schism.checkers.BudgetMeter;

@@ -1,4 +1,4 @@
-package io.schism.checkers.sequential;
+package io.schism.checkers.internal.sequential;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
