@@ -55,6 +55,7 @@ final class LeaseCheck {
     private final Violations violations;
     private final FaultTimeline faults;
     private final LeaseTiming timing;
+    private final long slack;
     private final GuaranteeTally earlyExpiry;
     private final GuaranteeTally lateExpiry;
     private final Map<Long, Lease> leases = new HashMap<>();
@@ -134,17 +135,22 @@ final class LeaseCheck {
         }
     }
 
-    /** A lease that no request has extended since a time. Both values are in nanoseconds. */
-    record IdleLease(long since, long ttl) {
+    /**
+     * A lease that no request has extended since a time. All values are in nanoseconds.
+     *
+     * @param slack for how long its keys may outlive it
+     */
+    record IdleLease(long since, long ttl, long slack) {
         long end() {
             return since + ttl;
         }
     }
 
-    LeaseCheck(ChangeLog log, FaultTimeline faults, LeaseTiming timing, Violations violations) {
+    LeaseCheck(ChangeLog log, FaultTimeline faults, LeaseTiming timing, Duration slack, Violations violations) {
         this.log = log;
         this.faults = faults;
         this.timing = timing;
+        this.slack = slack.toNanos();
         this.violations = violations;
         this.earlyExpiry = violations.guarantee(LeaseTiming.NO_EARLY_EXPIRY);
         this.lateExpiry = violations.guarantee(LeaseTiming.NO_LATE_EXPIRY);
@@ -161,7 +167,7 @@ final class LeaseCheck {
         if (call.request() instanceof KeepAlive keepAlive) {
             Lease lease = use(keepAlive.lease(), index);
             long sent = call.invocation().time();
-            if (lease.keepAlivesInFlight == 0 && sent - lease.lastActivity > Replay.LEASE_SLACK.toNanos()) {
+            if (lease.keepAlivesInFlight == 0 && sent - lease.lastActivity > slack) {
                 lease.idlePeriods.put(lease.lastActivity, sent);
             }
             lease.keepAlivesInFlight++;
@@ -253,12 +259,17 @@ final class LeaseCheck {
 
     // ---- checking
 
-    /** Returns whether the revocation of a lease was acknowledged before a call was sent. */
-    boolean revokedBefore(long id, StoreCall call) {
+    /** Returns the revoke of a lease if it was acknowledged before a call was sent, or else null. */
+    @Nullable StoreCall revocationBefore(long id, StoreCall call) {
         Lease lease = leases.get(id);
-        return lease != null
-                && lease.revocation != null
-                && lease.revocation.completion().index() < call.invocation().index();
+        StoreCall revoke = lease == null ? null : lease.revocation;
+        return revoke != null && revoke.completion().index() < call.invocation().index() ? revoke : null;
+    }
+
+    /** Returns whether a grant shows that the leader of a term had a quorum after a time. False for term 0. */
+    boolean hadQuorumAfter(long leader, long time) {
+        Term term = terms.get(leader);
+        return leader != 0 && term != null && term.quorumUntil > time;
     }
 
     /**
@@ -293,9 +304,9 @@ final class LeaseCheck {
         long ttl = lease.grant.until - lease.grant.sent();
         Map.Entry<Long, Long> period = lease.idlePeriods.floorEntry(time);
         if (period != null && time < period.getValue()) {
-            return new IdleLease(period.getKey(), ttl);
+            return new IdleLease(period.getKey(), ttl, ttl + slack);
         }
-        return lease.keepAlivesInFlight > 0 ? null : new IdleLease(lease.lastActivity, ttl);
+        return lease.keepAlivesInFlight > 0 ? null : new IdleLease(lease.lastActivity, ttl, ttl + slack);
     }
 
     /**

@@ -17,7 +17,7 @@ import java.util.concurrent.TimeUnit;
 /**
  * Finds keys that outlive their lease. Grants are the reference points, because their responses carry both a revision
  * and the leader's term. A new leader restarts every TTL, and etcd extends it by an election timeout, which is shorter
- * than the TTL. The slack is therefore one TTL plus {@link Replay#LEASE_SLACK}. Not thread-safe.
+ * than the TTL. The slack is therefore one TTL plus that of the {@link Replay}. Not thread-safe.
  */
 final class OverdueLeases {
     private static final ExemptionRule UNKNOWN_TERM =
@@ -63,7 +63,7 @@ final class OverdueLeases {
         nextReference = sent + INTERVAL_NANOS;
         for (Entry key : log.leased(grant.revision())) {
             IdleLease lease = leases.idleAt(key.lease(), sent);
-            if (lease == null || sent <= lease.end() + slack(lease) || reported.contains(key.lease())) {
+            if (lease == null || sent <= lease.end() + lease.slack() || reported.contains(key.lease())) {
                 continue;
             }
             Suspect earlier = suspects.get(key.lease());
@@ -90,15 +90,11 @@ final class OverdueLeases {
         }
     }
 
-    private static long slack(IdleLease lease) {
-        return lease.ttl() + Replay.LEASE_SLACK.toNanos();
-    }
-
     /** Returns whether a suspect is excused, and counts that once per lease. */
     private boolean excuse(Suspect suspect) {
         IdleLease lease = suspect.lease;
         Optional<Exemption> exemption = suspect.termKnown
-                ? timing.mayOutlive(lease.end(), lease.ttl(), slack(lease), suspect.observed())
+                ? timing.mayOutlive(lease.end(), lease.ttl(), lease.slack(), suspect.observed())
                 : Optional.of(UNKNOWN_TERM.between(lease.end(), suspect.observed()));
         if (exemption.isPresent() && !excused.contains(suspect.key.lease())) {
             excused.add(suspect.key.lease());

@@ -18,6 +18,7 @@ import io.schism.checkers.replay.StoreRequest.KeepAlive;
 import io.schism.checkers.replay.StoreResponse.WatchResponse;
 import io.schism.checkers.spi.Formats;
 import io.schism.checkers.spi.json.Fields;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -59,6 +60,7 @@ final class Pass {
     private final Writes writes;
     private final LeaseCheck leases;
     private final OverdueLeases overdueLeases;
+    private final RevokedLeases revokedLeases;
     private final ChangeSources sources;
     private final WatchCheck watches;
     private final StuckWatches stuckWatches;
@@ -110,7 +112,7 @@ final class Pass {
      */
     private record Waiting(long revision, long index, boolean watch, Runnable check) {}
 
-    Pass(Retention window, Budget budget, BudgetMeter meter, HistoryArchive archive) {
+    Pass(Retention window, Duration leaseSlack, Budget budget, BudgetMeter meter, HistoryArchive archive) {
         this.window = window;
         this.meter = meter;
         this.archive = archive;
@@ -118,7 +120,8 @@ final class Pass {
         this.log = new ChangeLog(violations);
         this.writes = new Writes(window);
         LeaseTiming timing = new LeaseTiming(faults);
-        this.leases = new LeaseCheck(log, faults, timing, violations);
+        this.leases = new LeaseCheck(log, faults, timing, leaseSlack, violations);
+        this.revokedLeases = new RevokedLeases(leases, violations);
         this.overdueLeases = new OverdueLeases(log, leases, timing, violations);
         this.responses = new ResponseCheck(log, writes, leases, overdueLeases, violations);
         this.sources = new ChangeSources(log, writes, leases, violations, meter);
@@ -161,6 +164,7 @@ final class Pass {
     private void decideUntil(long time) {
         sources.decideExpiriesUntil(time);
         overdueLeases.decideUntil(time);
+        revokedLeases.decideUntil(time);
         watches.decideUntil(time);
     }
 
@@ -255,6 +259,7 @@ final class Pass {
         if (call.wellFormed() && !stalled) {
             writes.completed(call, response);
             leases.completed(call, response);
+            revokedLeases.completed(call, response);
             stuckWatches.completed(call, completion, response);
             responses.checkShape(call, completion);
             compactions.completed(call, completion);

@@ -28,8 +28,8 @@ final class PendingViolation {
         CONTINUITY,
         FILTERED_WATCH,
         RESPONSE,
-        /** Released etcd versions expire leases early. That comes last, so that it cannot hide another violation. */
-        EARLY_EXPIRY
+        /** Released etcd versions have these lease bugs. They come last, so that they cannot hide another violation. */
+        LEASE
     }
 
     private final Stage stage;
@@ -64,7 +64,7 @@ final class PendingViolation {
      * @param key the key whose changes before and after the revision are shown, or null
      */
     static PendingViolation of(String title, StoreCall call, String message, @Nullable String key, long revision) {
-        Stage stage = title.equals(LeaseCheck.EXPIRED_EARLY) ? Stage.EARLY_EXPIRY : Stage.RESPONSE;
+        Stage stage = title.equals(LeaseCheck.EXPIRED_EARLY) || title.equals(RevokedLeases.RENEWED) ? Stage.LEASE : Stage.RESPONSE;
         PendingViolation violation =
                 new PendingViolation(stage, call.completion().index(), title, message);
         violation.key = key;

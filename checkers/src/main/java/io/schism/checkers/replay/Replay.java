@@ -30,7 +30,8 @@ import java.time.Duration;
  *   <li>Compactions: exactly the revisions before the compaction revision are rejected ({@code wrong-response},
  *       {@code watch-cancelled-wrongly}).
  *   <li>Leases: keys live exactly as long as their lease ({@code lease-expired-early}, {@code lease-never-expired},
- *       {@code key-survived-revocation}, {@code revoked-lease-accepted}, {@code lease-granted-twice}).
+ *       {@code key-survived-revocation}, {@code revoked-lease-accepted}, {@code renewed-after-revocation},
+ *       {@code lease-granted-twice}).
  *   <li>Locks: a lock is not granted while an older waiter's key exists ({@code lock-held-twice}), and a release
  *       deletes the key ({@code lock-not-released}).
  * </ul>
@@ -48,7 +49,7 @@ import java.time.Duration;
  * Immutable.
  */
 public final class Replay implements IncrementalChecker {
-    /** The grace period: a lease is overdue only after twice its TTL plus this duration. */
+    /** The default grace period: a lease is overdue only after twice its TTL plus this duration. */
     public static final Duration LEASE_SLACK = Duration.ofSeconds(10);
 
     /**
@@ -90,13 +91,28 @@ public final class Replay implements IncrementalChecker {
     static final String NAME = "replay";
 
     private final Retention window;
+    private final Duration leaseSlack;
 
     public Replay() {
         this(Retention.DEFAULT);
     }
 
+    /**
+     * Creates a checker with another grace period than {@link #LEASE_SLACK}, which allows for a store under full load.
+     *
+     * @throws IllegalArgumentException if the duration is negative
+     */
+    public Replay(Duration leaseSlack) {
+        if (leaseSlack.isNegative()) {
+            throw new IllegalArgumentException("leaseSlack (" + leaseSlack + ") must not be negative");
+        }
+        this.window = Retention.DEFAULT;
+        this.leaseSlack = leaseSlack;
+    }
+
     Replay(Retention window) {
         this.window = window;
+        this.leaseSlack = LEASE_SLACK;
     }
 
     @Override
@@ -106,6 +122,6 @@ public final class Replay implements IncrementalChecker {
 
     @Override
     public IncrementalCheck start(Budget budget, HistoryArchive archive) {
-        return new ReplayCheck(window, budget, archive);
+        return new ReplayCheck(window, leaseSlack, budget, archive);
     }
 }

@@ -1,5 +1,6 @@
 package io.schism.checkers.replay;
 
+import java.time.Duration;
 import io.schism.checkers.Budget;
 import io.schism.checkers.BudgetMeter;
 import io.schism.checkers.BudgetMeter.BudgetExceededException;
@@ -20,18 +21,20 @@ import org.jspecify.annotations.Nullable;
  * window, or says what is unchecked. Not thread-safe.
  */
 final class ReplayCheck implements IncrementalCheck {
+    private final Duration leaseSlack;
     private final Budget budget;
     private final HistoryArchive archive;
     private final BudgetMeter meter;
     private Retention window;
     private Pass pass;
 
-    ReplayCheck(Retention window, Budget budget, HistoryArchive archive) {
+    ReplayCheck(Retention window, Duration leaseSlack, Budget budget, HistoryArchive archive) {
         this.window = window;
+        this.leaseSlack = leaseSlack;
         this.budget = budget;
         this.archive = archive;
         this.meter = BudgetMeter.start(budget);
-        this.pass = new Pass(window, budget, meter, archive);
+        this.pass = new Pass(window, leaseSlack, budget, meter, archive);
         meter.pause();
     }
 
@@ -61,7 +64,7 @@ final class ReplayCheck implements IncrementalCheck {
         while (pass.needsLargerWindow()) {
             window = window.widened();
             pass.release();
-            pass = new Pass(window, budget, meter, archive);
+            pass = new Pass(window, leaseSlack, budget, meter, archive);
             try {
                 archive.read(0, end, this::reread);
                 if (pass.operations() != operations) {

@@ -237,7 +237,7 @@ final class ResponseCheck {
             }
         }
         for (long lease : list.leases()) {
-            if (leases.revokedBefore(lease, call)) {
+            if (leases.revocationBefore(lease, call) != null) {
                 String message =
                         wrongResponse(call, "lease " + lease, "it had been revoked before the request was sent");
                 violations.add(PendingViolation.of("wrong-response", call, message, null, call.revision())
@@ -289,7 +289,7 @@ final class ResponseCheck {
                     .withState(mismatch.scope()));
         }
         for (Entry change : execution.changes()) {
-            if (change.lease() != 0 && leases.revokedBefore(change.lease(), call)) {
+            if (change.lease() != 0 && leases.revocationBefore(change.lease(), call) != null) {
                 violations.add(PendingViolation.of(
                                 "revoked-lease-accepted",
                                 call,

@@ -1,5 +1,7 @@
 package io.schism.checkers.replay;
 
+import org.junit.jupiter.api.Test;
+import java.time.Duration;
 import static io.schism.checkers.Lines.call;
 import static io.schism.checkers.Lines.fault;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -109,6 +111,92 @@ class LeaseCheckTest {
 
         assertThat(outcome(leased(",'leader':1") + otherGrant(20_000, 2, term) + later))
                 .isEqualTo(expected);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "1200, 1, 1300, 1, renewed-after-revocation",
+        "1200, 1, 1150, 1, renewed-after-revocation",
+        "1200, 1, 1050, 1, excused by unconfirmed-keep-alive",
+        "1200, 1, 1300, 2, excused by unconfirmed-keep-alive",
+        "1200, 0, 1300, 0, excused by unconfirmed-keep-alive",
+        "1050, 1, 1300, 1, valid"
+    })
+    void revokedLeaseMayBeRenewedOnlyByAStaleLeader(
+            long renewed, long leader, long granted, long grantLeader, String expected) {
+        String revoke = call(1_100, "revoke", "{'lease':7}", "{'at':3}") + deleted(1_101);
+
+        assertThat(outcome(leased(",'leader':" + leader)
+                        + revoke
+                        + renewed(renewed, ",'leader':" + leader)
+                        + otherGrant(granted, granted < 1_100 ? 2 : 3, grantLeader)))
+                .isEqualTo(expected);
+    }
+
+    @Test
+    void keepAliveMaySucceedWhileTheRevokeIsInFlight() {
+        String revoke = "1 invoke revoke {\"lease\":7} @1100\n1 ok revoke {\"at\":3} @1250\n";
+        String later = renewed(1_200, ",'leader':1") + deleted(1_300) + otherGrant(1_400, 3, 1);
+
+        assertThat(outcome(leased(",'leader':1") + revoke + later)).isEqualTo("valid");
+    }
+
+    /** With this slack, the lease is overdue at 9 s. */
+    private static String outcomeWithShortSlack(String lines) {
+        History history = Lines.history(Lines.byTime(leased(",'leader':1") + lines));
+        return Outcomes.of(LaterFaults.check(new Replay(Duration.ofSeconds(4)), history));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"8900, valid", "9100, lease-never-expired"})
+    void slackBoundsALateExpiry(long time, String expected) {
+        assertThat(outcomeWithShortSlack(otherGrant(time, 2, 1))).isEqualTo(expected);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "kill, 8000, 25000, excused by expiry-delayed",
+        "kill, 8000, 19000, lease-never-expired",
+        "kill, 10000, 25000, lease-never-expired",
+        "clock, 500, 1500, excused by clock-skew",
+        "clock, 4000, 5000, lease-never-expired"
+    })
+    void faultPostponesOnlyADeadlineThatHasNotPassed(String family, long from, long to, String expected) {
+        assertThat(outcomeWithShortSlack(fault(family, from, to) + otherGrant(30_000, 2, 1)))
+                .isEqualTo(expected);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "10, 60000, lease-never-expired",
+        "500, 60000, excused by expiry-delayed",
+        "10, 5000, excused by expiry-delayed"
+    })
+    void frequentFaultsExcuseNothingWhileOneLeaderCommitsPromptly(long latency, long termLength, String expected) {
+        StringBuilder lines = new StringBuilder();
+        for (long time = 2_000; time < 30_000; time += 1_000) {
+            lines.append(fault("partition", time, time + 900))
+                    .append("""
+                    1 invoke grant {"seconds":2} @%d
+                    1 ok grant {"at":2,"lease":%d,"seconds":2,"leader":%d} @%d
+                    """.formatted(time, time, 1 + time / termLength, time + latency));
+        }
+
+        assertThat(outcomeWithShortSlack(lines.toString())).isEqualTo(expected);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1, 12000, lease-never-expired", "2, 12000, excused by ttl-restarted", "2, 17000, lease-never-expired"})
+    void electionRestartsTheTtlOnce(long term, long time, String expected) {
+        assertThat(outcomeWithShortSlack(otherGrant(8_000, 2, term) + otherGrant(time, 2, term)))
+                .isEqualTo(expected);
+    }
+
+    @Test
+    void expiredKeyMustNotReturn() {
+        String read = call(3_300, "get", "{'key':'a'}", "{'at':3,'count':1,'entries':[['a',2,'x',1,2,7]]}");
+
+        assertThat(outcome(leased("") + deleted(3_100) + read)).isEqualTo("wrong-response");
     }
 
     @ParameterizedTest
