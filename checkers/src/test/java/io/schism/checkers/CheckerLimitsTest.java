@@ -8,7 +8,6 @@ import io.schism.checkers.internal.counter.CounterBounds;
 import io.schism.checkers.internal.election.Election;
 import io.schism.checkers.internal.fork.LongFork;
 import io.schism.checkers.internal.ids.UniqueIds;
-import io.schism.checkers.internal.lease.Lease;
 import io.schism.checkers.internal.lock.Fencing;
 import io.schism.checkers.internal.lock.MutualExclusion;
 import io.schism.checkers.internal.monotonic.Monotonic;
@@ -28,7 +27,6 @@ import io.schism.checkers.txn.RwRegister;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
@@ -115,7 +113,6 @@ class CheckerLimitsTest {
                 new Bank(Optional.of(Map.of("a", 10L, "b", 0L))),
                 new MutualExclusion(),
                 new Fencing(),
-                new Lease(Duration.ofSeconds(2)),
                 new Election(),
                 new Saga(),
                 new Monotonic(Monotonic.Scope.REALTIME),

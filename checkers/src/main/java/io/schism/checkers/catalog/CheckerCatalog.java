@@ -9,7 +9,6 @@ import io.schism.checkers.internal.counter.CounterBounds;
 import io.schism.checkers.internal.election.Election;
 import io.schism.checkers.internal.fork.LongFork;
 import io.schism.checkers.internal.ids.UniqueIds;
-import io.schism.checkers.internal.lease.Lease;
 import io.schism.checkers.internal.lock.Fencing;
 import io.schism.checkers.internal.lock.MutualExclusion;
 import io.schism.checkers.internal.monotonic.Monotonic;
@@ -23,7 +22,6 @@ import io.schism.checkers.set.FinalSet;
 import io.schism.checkers.set.SetFull;
 import io.schism.checkers.txn.ListAppend;
 import io.schism.checkers.txn.RwRegister;
-import java.time.Duration;
 import java.util.Collections;
 import java.util.EnumSet;
 import java.util.HashSet;
@@ -44,9 +42,6 @@ import java.util.function.Function;
  * Each checker ignores the options that do not apply to it.
  */
 public final class CheckerCatalog {
-    /** How long a key may outlive its lease before the lease checker reports a violation. */
-    private static final Duration LEASE_GRACE_PERIOD = Duration.ofSeconds(2);
-
     private static final SortedMap<String, Entry> CHECKERS = checkers();
 
     private CheckerCatalog() {}
@@ -104,7 +99,6 @@ public final class CheckerCatalog {
         checkers.put("monotonic-session", new Entry(options -> new Monotonic(Monotonic.Scope.SESSION)));
         checkers.put("lock", new Entry(options -> new MutualExclusion()));
         checkers.put("fencing", new Entry(options -> new Fencing()));
-        checkers.put("lease", new Entry(options -> new Lease(LEASE_GRACE_PERIOD)));
         checkers.put("election", new Entry(options -> new Election()));
         checkers.put("saga", new Entry(options -> new Saga()));
         checkers.put("liveness", new Entry(options -> Liveness.asGuarantee()));

@@ -20,18 +20,7 @@ public enum OperationKind {
     BOOKKEEPING;
 
     private static final Set<String> READS = Set.of(
-            "read",
-            "r",
-            "get",
-            "get-leader",
-            "list",
-            "list-leases",
-            "poll",
-            "discover",
-            "observe",
-            "inspect",
-            "check",
-            "contains");
+            "read", "r", "get", "get-leader", "list", "list-leases", "poll", "observe", "inspect", "check", "contains");
 
     /** The writes that exist to return data. */
     private static final Set<String> REMOVALS = Set.of("dequeue", "drain");
@@ -41,16 +30,7 @@ public enum OperationKind {
     private static final Set<String> OTHER_WRITES =
             Set.of("cas", "create", "update", "delete", "remove", "add-and-get");
     private static final Set<String> BOOKKEEPING_NAMES = Set.of(
-            "changes",
-            "watch",
-            "follow",
-            "renew",
-            "keep-alive",
-            "compact",
-            "assign",
-            "subscribe",
-            "listen",
-            "unsubscribe");
+            "changes", "watch", "renew", "keep-alive", "compact", "assign", "subscribe", "listen", "unsubscribe");
 
     /** Returns the stable id used in files: {@code read}, {@code write} or {@code bookkeeping}. */
     public String id() {

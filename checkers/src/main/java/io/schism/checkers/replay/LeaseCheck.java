@@ -8,7 +8,6 @@ import io.schism.checkers.history.FaultTimeline;
 import io.schism.checkers.history.HistoryArchive;
 import io.schism.checkers.history.Operation;
 import io.schism.checkers.internal.LongSet;
-import io.schism.checkers.internal.lease.LeaseTiming;
 import io.schism.checkers.replay.StoreRequest.Grant;
 import io.schism.checkers.replay.StoreRequest.KeepAlive;
 import io.schism.checkers.replay.StoreRequest.Put;
@@ -260,7 +259,8 @@ final class LeaseCheck {
     // ---- checking
 
     /** Returns the revoke of a lease if it was acknowledged before a call was sent, or else null. */
-    @Nullable StoreCall revocationBefore(long id, StoreCall call) {
+    @Nullable
+    StoreCall revocationBefore(long id, StoreCall call) {
         Lease lease = leases.get(id);
         StoreCall revoke = lease == null ? null : lease.revocation;
         return revoke != null && revoke.completion().index() < call.invocation().index() ? revoke : null;

@@ -4,7 +4,6 @@ import io.schism.checkers.Exemption;
 import io.schism.checkers.ExemptionRule;
 import io.schism.checkers.GuaranteeTally;
 import io.schism.checkers.internal.LongSet;
-import io.schism.checkers.internal.lease.LeaseTiming;
 import io.schism.checkers.replay.LeaseCheck.IdleLease;
 import io.schism.checkers.replay.StoreResponse.LeaseResponse;
 import io.schism.checkers.spi.Formats;

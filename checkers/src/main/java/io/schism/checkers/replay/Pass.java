@@ -11,7 +11,6 @@ import io.schism.checkers.history.History;
 import io.schism.checkers.history.HistoryArchive;
 import io.schism.checkers.history.Operation;
 import io.schism.checkers.history.PowerFailures;
-import io.schism.checkers.internal.lease.LeaseTiming;
 import io.schism.checkers.replay.PendingViolation.Stage;
 import io.schism.checkers.replay.StoreRequest.Changes;
 import io.schism.checkers.replay.StoreRequest.KeepAlive;

@@ -64,7 +64,9 @@ final class PendingViolation {
      * @param key the key whose changes before and after the revision are shown, or null
      */
     static PendingViolation of(String title, StoreCall call, String message, @Nullable String key, long revision) {
-        Stage stage = title.equals(LeaseCheck.EXPIRED_EARLY) || title.equals(RevokedLeases.RENEWED) ? Stage.LEASE : Stage.RESPONSE;
+        Stage stage = title.equals(LeaseCheck.EXPIRED_EARLY) || title.equals(RevokedLeases.RENEWED)
+                ? Stage.LEASE
+                : Stage.RESPONSE;
         PendingViolation violation =
                 new PendingViolation(stage, call.completion().index(), title, message);
         violation.key = key;

@@ -1,6 +1,5 @@
 package io.schism.checkers.replay;
 
-import java.time.Duration;
 import io.schism.checkers.Budget;
 import io.schism.checkers.BudgetMeter;
 import io.schism.checkers.BudgetMeter.BudgetExceededException;
@@ -10,6 +9,7 @@ import io.schism.checkers.Unchecked;
 import io.schism.checkers.Verdict;
 import io.schism.checkers.history.HistoryArchive;
 import io.schism.checkers.history.Operation;
+import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;

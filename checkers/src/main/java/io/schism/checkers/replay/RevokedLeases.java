@@ -1,6 +1,5 @@
 package io.schism.checkers.replay;
 
-import io.schism.checkers.internal.lease.LeaseTiming;
 import io.schism.checkers.GuaranteeTally;
 import io.schism.checkers.history.ErrorKind;
 import io.schism.checkers.history.Operation;

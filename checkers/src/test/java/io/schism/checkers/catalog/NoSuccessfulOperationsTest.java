@@ -44,7 +44,6 @@ class NoSuccessfulOperationsTest {
             Map.entry("monotonic-session", "read null -> 1; read null -> 2"),
             Map.entry("lock", "acquire null; release null"),
             Map.entry("fencing", "acquire null -> 1; release null"),
-            Map.entry("lease", "grant {\"ttl\":1000}; read null -> true"),
             Map.entry("election", "look null -> {\"term\":1,\"leader\":\"a\"}"),
             Map.entry(
                     "saga",

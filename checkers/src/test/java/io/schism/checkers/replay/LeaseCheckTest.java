@@ -1,7 +1,5 @@
 package io.schism.checkers.replay;
 
-import org.junit.jupiter.api.Test;
-import java.time.Duration;
 import static io.schism.checkers.Lines.call;
 import static io.schism.checkers.Lines.fault;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -11,6 +9,8 @@ import io.schism.checkers.Lines;
 import io.schism.checkers.Outcomes;
 import io.schism.checkers.history.ErrorKind;
 import io.schism.checkers.history.History;
+import java.time.Duration;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 

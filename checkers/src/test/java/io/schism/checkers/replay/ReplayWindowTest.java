@@ -93,7 +93,8 @@ class ReplayWindowTest {
 
     @Test
     void checksLongHistoryWithLittleMemoryAndNoArchive() {
-        ReplayCheck check = new ReplayCheck(SMALL, Budget.ofDefaults().withBytes(300_000), DELETED);
+        ReplayCheck check =
+                new ReplayCheck(SMALL, Replay.LEASE_SLACK, Budget.ofDefaults().withBytes(300_000), DELETED);
         new EndlessStore(1, check::accept).run(40_000);
 
         assertThat(check.violated()).isFalse();
@@ -179,7 +180,8 @@ class ReplayWindowTest {
 
     @Test
     void saysThatItHasStoppedWhenTheBudgetIsExhausted() {
-        ReplayCheck check = new ReplayCheck(SMALL, Budget.ofDefaults().withBytes(1_000), DELETED);
+        ReplayCheck check =
+                new ReplayCheck(SMALL, Replay.LEASE_SLACK, Budget.ofDefaults().withBytes(1_000), DELETED);
         assertThat(check.unchecked()).isEqualTo(Unchecked.NOTHING);
         new EndlessStore(1, check::accept).run(500);
 
@@ -197,7 +199,7 @@ class ReplayWindowTest {
                 9 invoke changes {"from":1}
                 9 ok changes {"at":1,"changes":[]}
                 """);
-        ReplayCheck check = new ReplayCheck(SMALL, Budget.ofDefaults(), HistoryArchive.of(history));
+        ReplayCheck check = new ReplayCheck(SMALL, Replay.LEASE_SLACK, Budget.ofDefaults(), HistoryArchive.of(history));
         history.operations().forEach(check::accept);
 
         assertThat(check.unchecked()).isEqualTo(new Unchecked(false, List.of(new Unchecked.Range(0, Long.MAX_VALUE))));

@@ -24,7 +24,6 @@ import org.junit.jupiter.params.provider.MethodSource;
 class ClaimsTest {
     private static final int SEEDS = 100;
     private static final int OPERATIONS = 60;
-    private static final double MILLI = 1e6;
 
     private static final MessageVerifier CLAIMS = new MessageVerifier()
             .add(
@@ -103,33 +102,7 @@ class ClaimsTest {
                             .allMatch(leader -> history.ok("look").stream()
                                     .map(call -> (Map<?, ?>) Objects.requireNonNull(call.response()))
                                     .anyMatch(seen -> seen.get("term").equals(number(match, 1))
-                                            && seen.get("leader").equals(match.group(leader)))))
-            .add(
-                    "Lease expired early: read by process (\\d+) did not find the key(?: at \\S+ s)?,"
-                            + " with at least (\\d+) ms of the TTL left",
-                    (history, match) -> history.ok("read").stream()
-                            .filter(by(match, 1).and(read -> Boolean.FALSE.equals(read.response())))
-                            .anyMatch(read -> renewals(history)
-                                    .filter(call -> call.end() < read.begin())
-                                    .anyMatch(call -> (call.invocation().time()
-                                                                    - read.completion()
-                                                                            .time())
-                                                            / MILLI
-                                                    + 20
-                                            >= number(match, 2))))
-            .add(
-                    "Lease expired late: read by process (\\d+) still found the key(?: at \\S+ s)?,"
-                            + " at least (\\d+) ms after the lease had ended",
-                    (history, match) -> history.ok("read").stream()
-                            .filter(by(match, 1).and(read -> Boolean.TRUE.equals(read.response())))
-                            .anyMatch(read -> renewals(history)
-                                    .filter(call -> call.begin() < read.end())
-                                    .allMatch(call -> (read.invocation().time()
-                                                                    - call.completion()
-                                                                            .time())
-                                                            / MILLI
-                                                    - 20
-                                            >= number(match, 2))));
+                                            && seen.get("leader").equals(match.group(leader)))));
 
     static List<Scenario> scenarios() {
         return Scenarios.all();
@@ -270,9 +243,5 @@ class ClaimsTest {
 
     private static long token(Call call) {
         return call.response() instanceof Map<?, ?> map && map.get("token") instanceof Long token ? token : -1;
-    }
-
-    private static Stream<Call> renewals(CallHistory history) {
-        return Stream.concat(history.ok("grant").stream(), history.ok("keep-alive").stream());
     }
 }

@@ -79,8 +79,7 @@ class IncrementalTest {
                 "monotonic",
                 "lock",
                 "fencing",
-                "election",
-                "lease"
+                "election"
             })
     void agreesWithBaseline(String model) {
         Scenario scenario = scenarios().stream()

@@ -1,12 +1,10 @@
 package io.schism.checkers.simulated;
 
-import io.schism.checkers.Checker;
 import io.schism.checkers.bank.Bank;
 import io.schism.checkers.internal.counter.CounterBounds;
 import io.schism.checkers.internal.election.Election;
 import io.schism.checkers.internal.fork.LongFork;
 import io.schism.checkers.internal.ids.UniqueIds;
-import io.schism.checkers.internal.lease.Lease;
 import io.schism.checkers.internal.lock.Fencing;
 import io.schism.checkers.internal.lock.MutualExclusion;
 import io.schism.checkers.internal.monotonic.Monotonic;
@@ -14,7 +12,6 @@ import io.schism.checkers.internal.queue.TotalQueue;
 import io.schism.checkers.set.FinalSet;
 import io.schism.checkers.set.SetFull;
 import io.schism.checkers.simulated.Clients.Request;
-import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -30,7 +27,6 @@ import java.util.random.RandomGenerator;
 
 /** Provides one scenario for each checker in this module that checks a store's client history. */
 public final class Scenarios {
-    private static final long MILLI = 1_000_000;
 
     private Scenarios() {}
 
@@ -50,17 +46,7 @@ public final class Scenarios {
                 monotonic(Monotonic.Scope.SESSION),
                 new Scenario(new MutualExclusion(), Scenarios::lock, lockCalls(), List.of()),
                 new Scenario(new Fencing(), Scenarios::fenced, fencedCalls(), List.of()),
-                new Scenario(new Election(), Scenarios::election, random -> new Request("look", null), List.of()),
-                lease(0.3, sparseLeaseCalls()),
-                lease(3, sparseLeaseCalls()));
-    }
-
-    /**
-     * Returns scenarios whose histories may be too ambiguous to reveal the seeded bug. The checker may miss the bug,
-     * but must never report the correct store as invalid.
-     */
-    public static List<Scenario> ambiguous() {
-        return List.of(lease(0.3, leaseCalls()));
+                new Scenario(new Election(), Scenarios::election, random -> new Request("look", null), List.of()));
     }
 
     private static Function<RandomGenerator, Request> adds() {
@@ -274,54 +260,6 @@ public final class Scenarios {
             }
             long leader = random.nextDouble() < bugProbability ? 9 : term[1];
             return Map.of("term", term[0], "leader", "n" + leader, "node", "n1");
-        };
-    }
-
-    /** Seeded bug: the lease lasts {@code factor} times its TTL. */
-    private static Scenario lease(double factor, Function<RandomGenerator, Request> calls) {
-        Scenario.StoreFactory factory = (random, bugProbability) -> {
-            long[] until = {Long.MIN_VALUE};
-            double length = bugProbability > 0 ? factor : 1;
-            return (f, value, time) -> {
-                boolean alive = time < until[0];
-                switch (f) {
-                    case "grant" -> until[0] = time + (long) (length * 20 * MILLI);
-                    case "keep-alive" -> {
-                        if (!alive) {
-                            throw new Store.RefusedException();
-                        }
-                        until[0] = time + (long) (length * 20 * MILLI);
-                    }
-                    case "revoke" -> until[0] = Long.MIN_VALUE;
-                    default -> {
-                        return alive;
-                    }
-                }
-                return value;
-            };
-        };
-        Checker checker = new Lease(Duration.ofMillis(2));
-        return new Scenario(checker, factory, calls, List.of());
-    }
-
-    private static Function<RandomGenerator, Request> leaseCalls() {
-        return random -> switch (random.nextInt(60)) {
-            case 0 -> new Request("revoke", null);
-            case 1, 2, 3, 4 -> new Request("keep-alive", null);
-            case 5, 6, 7 -> new Request("grant", Map.of("ttl", 20L));
-            default -> new Request("read", null);
-        };
-    }
-
-    /** Generates a grant, one keep-alive and many reads, so that the reads observe the lease expiring. */
-    private static Function<RandomGenerator, Request> sparseLeaseCalls() {
-        AtomicLong calls = new AtomicLong();
-        return random -> {
-            long call = calls.getAndIncrement() % 200;
-            if (call == 0) {
-                return new Request("grant", Map.of("ttl", 20L));
-            }
-            return new Request(call == 20 ? "keep-alive" : "read", null);
         };
     }
 }

@@ -11,7 +11,6 @@ import io.schism.checkers.Verdict;
 import io.schism.checkers.history.History;
 import java.util.List;
 import java.util.random.RandomGeneratorFactory;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -26,11 +25,6 @@ class SeededBugTest {
         return Scenarios.all();
     }
 
-    static List<Scenario> all() {
-        return Stream.concat(Scenarios.all().stream(), Scenarios.ambiguous().stream())
-                .toList();
-    }
-
     private static CheckResult check(Scenario scenario, long seed, double bugProbability) {
         return scenario.checker().check(history(scenario, seed, bugProbability), Budget.ofDefaults());
     }
@@ -42,7 +36,7 @@ class SeededBugTest {
     }
 
     @ParameterizedTest
-    @MethodSource("all")
+    @MethodSource("scenarios")
     void neverReportsInvalidForCorrectStore(Scenario scenario) {
         int valid = 0;
         for (long seed = 0; seed < SEEDS; seed++) {

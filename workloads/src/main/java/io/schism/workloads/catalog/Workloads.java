@@ -4,10 +4,8 @@ import io.schism.workloads.SessionWorkload;
 import io.schism.workloads.internal.application.ApplicationWorkload;
 import io.schism.workloads.internal.bank.BankWorkload;
 import io.schism.workloads.internal.counter.CounterWorkload;
-import io.schism.workloads.internal.discovery.DiscoveryWorkload;
 import io.schism.workloads.internal.election.ElectionWorkload;
 import io.schism.workloads.internal.ids.UniqueIdsWorkload;
-import io.schism.workloads.internal.lease.LeaseWorkload;
 import io.schism.workloads.internal.lock.LockWorkload;
 import io.schism.workloads.internal.lock.TimedLockWorkload;
 import io.schism.workloads.internal.pipeline.PipelineWorkload;
@@ -46,11 +44,11 @@ public final class Workloads {
             LockWorkload.fencedByNext(),
             TimedLockWorkload.tooLong(),
             TimedLockWorkload.early(),
-            new LeaseWorkload(),
+            MixWorkload.lease(),
             MixWorkload.watch(),
             MixWorkload.kubernetes(),
             new ElectionWorkload(),
-            new DiscoveryWorkload(),
+            MixWorkload.serviceDiscovery(),
             new ApplicationWorkload(),
             new PipelineWorkload());
 

@@ -26,6 +26,10 @@ public enum Bug {
     LEASES_NEVER_END,
     /** The first node acknowledges keep-alives but does not apply them. */
     RENEWALS_LOST,
+    /** The first node acknowledges keep-alives of revoked leases. */
+    REVOKED_LEASES_RENEWED,
+    /** A revocation leaves the keys of the lease. */
+    REVOKED_KEYS_STAY,
     /** Watches drop every tenth event. */
     EVENTS_LOST,
     /** Single-key watches drop every tenth event. */

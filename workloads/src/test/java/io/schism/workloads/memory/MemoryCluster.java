@@ -35,9 +35,6 @@ public final class MemoryCluster implements SessionFactory {
     /** The TTL of every granted lease. */
     final Map<Long, Duration> leaseTtls = new HashMap<>();
 
-    /** The leader's term. With {@link Bug#RENEWALS_LOST}, the first node always responds to keep-alives in term 1. */
-    long term = 1;
-
     private final MemoryRevisionedStore revisionedStore;
     private final boolean appends;
     private final boolean leases;
@@ -65,7 +62,7 @@ public final class MemoryCluster implements SessionFactory {
     /** Returns an etcd-like cluster whose first node is a stale leader that still acknowledges keep-alives. */
     public static MemoryCluster withStaleLeader() {
         MemoryCluster cluster = with(Bug.RENEWALS_LOST);
-        cluster.term = 2;
+        cluster.revisionedStore.term = 2;
         return cluster;
     }
 
@@ -106,7 +103,7 @@ public final class MemoryCluster implements SessionFactory {
         capabilities.put(KeyValue.class, member);
         capabilities.put(Locks.class, new Locks(member));
         if (leases) {
-            capabilities.put(Leases.class, new MemoryLeases(this, member, node % NODES));
+            capabilities.put(Leases.class, new MemoryLeases(this, member));
             capabilities.put(LeaseStore.class, member);
             capabilities.put(FilteredWatchStore.class, revisionedStore.on(this, node % NODES));
         }

@@ -28,9 +28,11 @@ import io.schism.workloads.client.RevisionedStore.TransactionalStore;
 import io.schism.workloads.client.StoreException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 
 /**
@@ -51,6 +53,10 @@ final class MemoryRevisionedStore implements Keyspace {
     /** The expiry time of each lease, in nanoseconds. */
     private final Map<Long, Long> leases = new TreeMap<>();
 
+    /** The leader's term. With {@link Bug#RENEWALS_LOST}, the first node always responds to keep-alives in term 1. */
+    long term = 1;
+
+    private final Set<Long> revoked = new HashSet<>();
     private long lastLeaseId = 100;
     private boolean fixedLeaseGranted;
     private long compacted;
@@ -88,7 +94,7 @@ final class MemoryRevisionedStore implements Keyspace {
 
     private LeaseResponse extend(long lease, long now) {
         leases.put(lease, now + LEASE.toNanos() / (bug == Bug.LEASES_END_EARLY ? 2 : 1));
-        return new LeaseResponse(revision(), lease, LEASE.toSeconds(), 0, 1);
+        return new LeaseResponse(revision(), lease, LEASE.toSeconds(), 0, term);
     }
 
     private long requireAlive(long lease) {
@@ -137,10 +143,23 @@ final class MemoryRevisionedStore implements Keyspace {
             return extend(++lastLeaseId, now);
         }
         if (request instanceof KeepAlive renew) {
+            if (node == 0 && bug == Bug.RENEWALS_LOST) {
+                // A stale leader does not know that a lease has ended.
+                long lease = term == 1 ? requireAlive(renew.lease()) : renew.lease();
+                return new LeaseResponse(revision(), lease, LEASE.toSeconds(), 0, 1);
+            }
+            if (node == 0 && bug == Bug.REVOKED_LEASES_RENEWED && revoked.contains(renew.lease())) {
+                return new LeaseResponse(revision(), renew.lease(), LEASE.toSeconds(), 0, term);
+            }
             return extend(requireAlive(renew.lease()), now);
         }
         if (request instanceof Revoke revoke) {
-            end(requireAlive(revoke.lease()));
+            if (bug == Bug.REVOKED_KEYS_STAY) {
+                leases.remove(requireAlive(revoke.lease()));
+            } else {
+                end(requireAlive(revoke.lease()));
+            }
+            revoked.add(revoke.lease());
             return new EmptyResponse(revision());
         }
         if (request instanceof Compact compact) {

@@ -22,7 +22,13 @@ public final class SeededBugs {
             expectation("saga", Bug.TORN, Bug.WRITES_LOST, Bug.GUARDS_IGNORED),
             expectation("lock-fenced", Bug.DISK_LOST),
             expectation("lock-timed-early", Bug.DISK_LOST),
-            expectation("lease", Bug.LEASES_END_EARLY, Bug.LEASES_NEVER_END, Bug.RENEWALS_LOST),
+            expectation(
+                    "lease",
+                    Bug.LEASES_END_EARLY,
+                    Bug.LEASES_NEVER_END,
+                    Bug.RENEWALS_LOST,
+                    Bug.REVOKED_LEASES_RENEWED,
+                    Bug.REVOKED_KEYS_STAY),
             expectation(
                     "watch",
                     Bug.EVENTS_LOST,

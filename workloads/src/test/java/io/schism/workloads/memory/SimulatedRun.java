@@ -97,9 +97,13 @@ public final class SimulatedRun {
 
     /** Returns the combined result of the workload's checkers for a history. */
     public static CheckResult check(Workload workload, History history) {
+        return check(workload, history, Budget.ofDefaults());
+    }
+
+    public static CheckResult check(Workload workload, History history, Budget budget) {
         List<CheckResult> results = new ArrayList<>();
         for (Checker checker : workload.checkers(CheckerOptions.ofDefaults())) {
-            results.add(checker.check(history, Budget.ofDefaults()));
+            results.add(checker.check(history, budget));
         }
         return CheckResult.compose("rehearsal", results);
     }

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  */
 public record Attempt(Operation invocation, @Nullable Operation completion, long end) {
     /** Operations that wait for another client by design, so that a timeout is no sign of an outage. */
-    private static final Set<String> BLOCKING = Set.of("acquire", "lock", "campaign", "watch", "follow", "changes");
+    private static final Set<String> BLOCKING = Set.of("acquire", "lock", "campaign", "watch", "changes");
 
     /** Errors that say that the requested data does not exist, and so show that the node is working. */
     private static final Set<ErrorKind> ABSENT = Set.of(ErrorKind.NOT_FOUND, ErrorKind.COMPACTED);

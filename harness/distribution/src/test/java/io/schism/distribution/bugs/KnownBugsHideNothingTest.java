@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.schism.api.bugs.KnownBugs;
 import io.schism.api.bugs.KnownBugs.Recognizable;
+import io.schism.checkers.Budget;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Verdict;
 import io.schism.checkers.catalog.CheckerOptions;
@@ -64,10 +65,10 @@ class KnownBugsHideNothingTest {
                             .contains("");
                 }
                 // Revisions order the whole store, so an occurrence can only follow the seeded history.
-                History base = workload.equals("store") ? history : duringFaults;
+                History base = Set.of("store", "lease").contains(workload) ? history : duringFaults;
                 scenario.addOccurrence(base)
                         .ifPresent(both -> assertThat(
-                                        scenario.bugs(both, SimulatedRun.check(Workloads.named(workload), both)))
+                                        scenario.bugs(both, checkListingAll(workload, both)))
                                 .as("beside an occurrence of %s", known.id())
                                 .contains("", known.id()));
             }
@@ -87,6 +88,11 @@ class KnownBugsHideNothingTest {
                             .contains(""));
             assertThat(reported).as("with %s", scenario.known.id()).isTrue();
         }
+    }
+
+    /** Lists every violation, because a known bug is looked for only if it is among the listed ones. */
+    private static CheckResult checkListingAll(String workload, History history) {
+        return SimulatedRun.check(Workloads.named(workload), history, Budget.ofDefaults().withEvidence(2_000));
     }
 
     /** Lazily returns the histories that show a bug, shortest first. */
@@ -144,17 +150,18 @@ class KnownBugsHideNothingTest {
                     .mapToLong(RecordedCall::revision)
                     .max()
                     .orElseThrow();
+            baseRevision = revision;
             switch (workload + " " + known.id()) {
                 case "register ratis-default-reads",
                         "register ratis-linearizable-reads",
                         "register etcd-stale-linearizable-reads" -> staleRead("known", 2);
                 case "lease etcd-renewed-leases",
                         "lease etcd-leases-after-pause",
-                        "lease etcd-leases-after-partition" -> expiredLease("known", 10, 2, 22.5);
-                case "lease etcd-renewed-after-revocation" -> renewRevokedLease();
-                case "store etcd-renewed-leases",
+                        "lease etcd-leases-after-partition",
+                        "store etcd-renewed-leases",
                         "store etcd-leases-after-pause",
-                        "store etcd-leases-after-partition" -> expireALeaseOfTheStore(revision);
+                        "store etcd-leases-after-partition" -> expiredLease("known", 10, 2, 22.5);
+                case "lease etcd-renewed-after-revocation" -> renewRevokedLease();
                 case "store etcd-first-event-lacks-previous-value" -> omitPreviousValue(revision);
                 case "store kine-revision-reused" -> reuseRevision(revision);
                 default -> {

@@ -2,10 +2,8 @@ package io.schism.distribution.bugs;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.schism.checkers.internal.lease.Lease;
 import io.schism.results.NodeEvent;
 import io.schism.results.RoleChange.Role;
-import java.time.Duration;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -48,13 +46,6 @@ class LeaseRecognitionTest extends RecognitionFixture {
                 .isEqualTo("resembles " + bug);
     }
 
-    @Test
-    void confirmsEarlyExpiryFoundByReplayChecker() {
-        pauseAndExpireALeaseOfTheStore();
-
-        assertThat(outcome("etcd", ETCD)).isEqualTo("etcd-leases-after-pause");
-    }
-
     @ParameterizedTest
     @CsvSource({
         "pause,     n3, REVOCATION_FAILED,  29.1, 29.3, etcd-leases-after-pause",
@@ -74,7 +65,7 @@ class LeaseRecognitionTest extends RecognitionFixture {
         roles.add(role("n2", expirySecond - 0.3, Role.LEADER, 4));
         logged(node, kind, logSecond);
         expiredLease("a", 10, 2, expirySecond);
-        call("a", 0, expirySecond - 1, "keep-alive", null, null);
+        renew("a", expirySecond - 1, expirySecond - 1, 2, 0);
 
         assertThat(outcome("etcd", ETCD)).isEqualTo(expected);
     }
@@ -94,17 +85,18 @@ class LeaseRecognitionTest extends RecognitionFixture {
         logged("n3", NodeEvent.Kind.REVOCATION_FAILED, 23);
         expiredLease("due during the pause", 12, 6, 23.1);
         expiredLease("due afterwards", 12, 6, 23.1);
-        call("due afterwards", 0, 16.9, "keep-alive", null, null);
+        renew("due afterwards", 16.9, 16.9, 6, 0);
 
         assertThat(failures("etcd", ETCD))
-                .containsExactly("1 expired-early etcd-leases-after-pause", "1 expired-early");
+                .containsExactly("1 lease-expired-early etcd-leases-after-pause", "1 lease-expired-early");
         assertThat(reason("etcd", ETCD)).contains("due afterwards");
     }
 
     @Test
     void ignoresTheOtherLeasesOfTheStore() {
-        pauseAndExpireALeaseOfTheStore();
-        call(null, 0, 16, "grant", Map.of("seconds", 60L), Map.of("at", 2L, "lease", 8L, "seconds", 60L));
+        fault("pause", "");
+        expiredLease("a", 10, 2, 22.5);
+        grant("other", 16, 16, 60, 0);
 
         assertThat(outcome("etcd", ETCD)).isEqualTo("etcd-leases-after-pause");
     }
@@ -133,6 +125,40 @@ class LeaseRecognitionTest extends RecognitionFixture {
         assertThat(reason("etcd", ETCD)).isEqualTo("the leader n2 had already applied the revocation");
     }
 
+    /** The revocation is acknowledged at second 31, while n1 leads. */
+    @ParameterizedTest
+    @CsvSource({
+        "32.9, n1, 0,  0,  ''",
+        "33.1, n1, 0,  0,  'resembles '",
+        "36,   n1, 30, 35, ''",
+        "38,   n1, 30, 35, 'resembles '",
+        "36,   n2, 30, 35, 'resembles '",
+        "36,   n1, 34, 37, 'resembles '"
+    })
+    void confirmsARenewalOnlyWhileTheLeaderCanBeBehind(
+            double renewed, String node, double from, double to, String prefix) {
+        fault("disk", "slow-db-fsync", node, from, to);
+        renewRevokedLease(renewed);
+
+        assertThat(outcome("etcd", ETCD)).isEqualTo(prefix + "etcd-renewed-after-revocation");
+    }
+
+    @Test
+    void doesNotConfirmARenewalAfterTheLeaderHasAppliedALaterEntry() {
+        renewRevokedLease();
+        grant("later", 31.5, 31.6, 9, 3);
+
+        assertThat(reason("etcd", ETCD)).isEqualTo("the leader n1 had already applied the revocation");
+    }
+
+    @Test
+    void doesNotConfirmARenewalIfNoLeaderWasRecorded() {
+        renewRevokedLease();
+        roles.clear();
+
+        assertThat(reason("etcd", ETCD)).isEqualTo("no leader was recorded");
+    }
+
     /** The lease is due between seconds 39 and 39.1. */
     @ParameterizedTest
     @CsvSource({
@@ -154,12 +180,11 @@ class LeaseRecognitionTest extends RecognitionFixture {
             double renewed,
             double gone,
             String expected) {
-        checker = new Lease(Duration.ofSeconds(10));
         fault(family, "", node, from, to);
-        slowCall("a", 0, 30, 30.1, "grant", Map.of("ttl", 9_000L));
-        slowCall("a", 0, sent, renewed, "keep-alive", null);
-        slowCall("a", 0, 41, 41.1, "keep-alive", null);
-        slowCall("a", 1, gone - 0.1, gone, "read", false);
+        grant("a", 30, 30.1, 9, 0);
+        leasedKey("a", 30.2, gone);
+        renew("a", sent, renewed, 9, 0);
+        renew("a", 41, 41.1, 9, 0);
 
         assertThat(outcome("etcd", ETCD)).isEqualTo(expected);
     }

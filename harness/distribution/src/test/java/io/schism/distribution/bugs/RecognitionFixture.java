@@ -11,7 +11,6 @@ import io.schism.checkers.history.History;
 import io.schism.checkers.history.HistoryArchive;
 import io.schism.checkers.history.Operation;
 import io.schism.checkers.history.Operation.Type;
-import io.schism.checkers.internal.lease.Lease;
 import io.schism.checkers.linear.Linearizable;
 import io.schism.checkers.model.Models;
 import io.schism.checkers.replay.Replay;
@@ -26,13 +25,14 @@ import io.schism.results.RoleChange.Role;
 import io.schism.results.RunInfo;
 import io.schism.results.RunRecord;
 import io.schism.results.internal.store.Excerpt;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.function.LongFunction;
 import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -58,7 +58,21 @@ abstract class RecognitionFixture {
     /** Whether the record holds only an excerpt of the history, like that of a long run. */
     boolean excerpt;
 
+    /** The revision of the store before the first lease request. */
+    long baseRevision = 1;
+
     private final int origin;
+    private final List<LeaseCall> leaseCalls = new ArrayList<>();
+
+    /** A call whose request and response depend on the revision, which is known only when all calls are ordered. */
+    private record LeaseCall(
+            int node,
+            double from,
+            double to,
+            String f,
+            boolean writes,
+            LongFunction<Object> request,
+            LongFunction<Object> response) {}
 
     RecognitionFixture() {
         this(0);
@@ -73,40 +87,88 @@ abstract class RecognitionFixture {
         roles.add(role("n3", 22.1, Role.FOLLOWER, 3));
     }
 
+    /** Adds a lease that is revoked through n2 at second 31, and renewed through n1 at second 32. */
     void renewRevokedLease() {
-        checker = new Lease(Duration.ofSeconds(10));
-        call("r", 0, 30, "grant", Map.of("ttl", 9_000L), null);
-        call("r", 1, 31, "revoke", null, Map.of("term", 3L));
-        call("r", 0, 32, "keep-alive", null, Map.of("term", 3L));
+        renewRevokedLease(32);
+    }
+
+    void renewRevokedLease(double renewSecond) {
+        grant("revoked", 30, 30, 9, 3);
+        leaseCalls.add(new LeaseCall(
+                1, 31, 31, "revoke", false, at -> Map.of("lease", leaseId("revoked")), at -> Map.of("at", at)));
+        renew("revoked", renewSecond, renewSecond, 9, 3);
+        grant("confirms the leader", renewSecond + 0.1, renewSecond + 0.1, 9, 3);
+    }
+
+    /** Adds a grant through n1, by the leader of a term, which is 0 if the store reports none. */
+    void grant(String name, double from, double to, long ttlSeconds, long term) {
+        checker = new Replay();
+        leaseCalls.add(new LeaseCall(
+                0, from, to, "grant", false, at -> Map.of("seconds", ttlSeconds), lease(name, ttlSeconds, term)));
+    }
+
+    void renew(String name, double from, double to, long ttlSeconds, long term) {
+        leaseCalls.add(new LeaseCall(
+                0, from, to, "renew", false, at -> Map.of("lease", leaseId(name)), lease(name, ttlSeconds, term)));
+    }
+
+    private static LongFunction<Object> lease(String name, long ttlSeconds, long term) {
+        return at -> Map.of("at", at, "lease", leaseId(name), "seconds", ttlSeconds, "leader", term);
+    }
+
+    private static long leaseId(String name) {
+        return 1_000_000 + Integer.toUnsignedLong(name.hashCode());
+    }
+
+    /** Adds a key that is attached to the lease of the same name, and its deletion. */
+    void leasedKey(String key, double putSecond, double expirySecond) {
+        long id = leaseId(key);
+        Map<String, Object> put = Map.of("key", key, "value", "x", "lease", id);
+        leaseCalls.add(new LeaseCall(0, putSecond, putSecond, "put", true, at -> put, at -> Map.of("at", at)));
+        deliver(putSecond, false, at -> List.of(key, at, "x", 1L, at, id));
+        deliver(expirySecond, true, at -> List.of(key, at));
+    }
+
+    private void deliver(double second, boolean writes, LongFunction<Object> event) {
+        leaseCalls.add(new LeaseCall(
+                1,
+                second,
+                second,
+                "changes",
+                writes,
+                at -> Map.of("from", at == 2 ? 1 : at),
+                at -> Map.of("at", at, "changes", List.of(event.apply(at)))));
+    }
+
+    /** Returns the operations of the lease requests. Each call has a process of its own, so that calls can overlap. */
+    private List<Operation> leaseOperations() {
+        List<Operation> all = new ArrayList<>();
+        long revision = baseRevision;
+        for (LeaseCall call : leaseCalls.stream()
+                .sorted(Comparator.comparingDouble(LeaseCall::to))
+                .toList()) {
+            revision += call.writes ? 1 : 0;
+            int process = (10_000 + all.size()) * NODES.size() + call.node;
+            long offset = call.from == call.to ? all.size() * 10L : 0;
+            long end = nanos(call.to) + (call.from == call.to ? offset + 5 : 0);
+            all.add(new Operation(
+                    0,
+                    nanos(call.from) + offset,
+                    process,
+                    Type.INVOKE,
+                    call.f,
+                    null,
+                    call.request.apply(revision),
+                    null));
+            all.add(new Operation(0, end, process, Type.OK, call.f, null, call.response.apply(revision), null));
+        }
+        return all;
     }
 
     void readRepeatedly(double second, int count, String f, Object request, Object response) {
         for (int i = 0; i < count; i++) {
             call(null, 2, second, f, request, response);
         }
-    }
-
-    void pauseAndExpireALeaseOfTheStore() {
-        checker = new Replay();
-        fault("pause", "");
-        expireALeaseOfTheStore(1);
-    }
-
-    void expireALeaseOfTheStore(long revision) {
-        long id = 777_777;
-        Map<String, Object> lease = Map.of("at", revision, "lease", id, "seconds", 2L);
-        call(null, 0, 10, "grant", Map.of("seconds", 2L), lease);
-        call(null, 0, 11, "put", Map.of("key", "a", "value", "x", "lease", id), Map.of("at", revision + 1));
-        call(null, 0, 22, "renew", Map.of("lease", id), lease);
-        List<Object> changes =
-                List.of(List.of("a", revision + 1, "x", 1L, revision + 1, id), List.of("a", revision + 2));
-        call(
-                null,
-                1,
-                22.5,
-                "changes",
-                Map.of("from", revision == 1 ? 1 : revision + 1),
-                Map.of("at", revision + 2, "changes", changes));
     }
 
     /** Adds a write of key a that a power failure at second 40 loses, and a write of key b that reuses its revision. */
@@ -151,10 +213,9 @@ abstract class RecognitionFixture {
     }
 
     void expiredLease(String key, double grantSecond, long ttlSeconds, double expirySecond) {
-        checker = new Lease(Duration.ofSeconds(10));
-        call(key, 0, grantSecond, "grant", Map.of("ttl", ttlSeconds * 1_000), null);
-        call(key, 0, expirySecond - 0.45, "keep-alive", null, null);
-        call(key, 1, expirySecond, "read", null, false);
+        grant(key, grantSecond, grantSecond, ttlSeconds, 0);
+        leasedKey(key, grantSecond, expirySecond);
+        renew(key, expirySecond - 0.45, expirySecond - 0.45, ttlSeconds, 0);
     }
 
     /** Adds a write that the new leader acknowledges, and a later read by the given process that misses the write. */
@@ -217,7 +278,7 @@ abstract class RecognitionFixture {
 
     History history() {
         List<Operation> ordered = new ArrayList<>();
-        operations.stream()
+        Stream.concat(operations.stream(), leaseOperations().stream())
                 .sorted(Comparator.comparingLong(Operation::time))
                 .forEach(each -> ordered.add(each.withIndex(ordered.size())));
         return History.of(ordered);

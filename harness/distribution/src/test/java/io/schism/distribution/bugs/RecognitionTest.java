@@ -12,8 +12,8 @@ import io.schism.checkers.CheckResult;
 import io.schism.checkers.Checker;
 import io.schism.checkers.Evidence;
 import io.schism.checkers.Verdict;
+import io.schism.checkers.ViolationCollector;
 import io.schism.checkers.catalog.CheckerCatalog;
-import io.schism.checkers.catalog.CheckerOptions;
 import io.schism.checkers.history.History;
 import io.schism.checkers.history.HistoryArchive;
 import io.schism.checkers.history.Operation;
@@ -37,7 +37,6 @@ import io.schism.results.internal.store.RoleLog;
 import io.schism.results.internal.store.RunDirectory;
 import io.schism.results.internal.store.RunStore;
 import io.schism.results.logs.LogFormat;
-import io.schism.workloads.internal.discovery.DiscoveryWorkload;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -132,17 +131,18 @@ class RecognitionTest extends RecognitionFixture {
     @Test
     void keepsAnUnexplainedViolationApartFromAKnownBugWithTheSameAnomaly() {
         pauseAndExpireMoreLeasesThanAReportLists();
-        assertThat(failures("etcd", ETCD)).containsExactly("12 expired-early etcd-leases-after-pause");
+        assertThat(failures("etcd", ETCD)).containsExactly("12 lease-expired-early etcd-leases-after-pause");
 
         expiredLease("long after the pause", 12, 2, 50);
 
         assertThat(failures("etcd", ETCD))
-                .containsExactly("12 expired-early etcd-leases-after-pause", "1 expired-early");
+                .containsExactly("12 lease-expired-early etcd-leases-after-pause", "1 lease-expired-early");
     }
 
     @Test
     void keepsALostWriteApartFromAKnownLeaseBug() {
-        pauseAndExpireALeaseOfTheStore();
+        fault("pause", "");
+        expiredLease("a", 10, 2, 22.5);
         call(null, 0, 23, "put", Map.of("key", "b", "value", "y"), Map.of("at", 4L));
         call(null, 0, 24, "put", Map.of("key", "b", "value", "z"), Map.of("at", 4L));
         List<Object> events = List.of(List.of("b", 4L, "z", 1L, 4L));
@@ -162,7 +162,7 @@ class RecognitionTest extends RecognitionFixture {
                 .contains("etcd-leases-after-pause", "etcd-renewed-after-revocation");
         assertThat(failures("etcd", ETCD))
                 .containsExactlyInAnyOrder(
-                        "1 expired-early etcd-leases-after-pause",
+                        "1 lease-expired-early etcd-leases-after-pause",
                         "1 renewed-after-revocation etcd-renewed-after-revocation");
     }
 
@@ -181,23 +181,34 @@ class RecognitionTest extends RecognitionFixture {
 
     @Test
     void attributesEachCheckOfACompositeChecker() {
-        fault("pause", "");
-        for (int i = 0; i < 12; i++) {
-            call("k" + i, 0, 10 + i * 0.1, "grant", Map.of("ttl", 2_000L), Map.of("ttl", 2_000L));
-            call("k" + i, 0, 22.05, "keep-alive", null, null);
-        }
-        call(null, 1, 22.5, "discover", null, Map.of("instances", List.of()));
-        checker = new DiscoveryWorkload().checkers(CheckerOptions.ofDefaults()).get(0);
+        pauseAndExpireMoreLeasesThanAReportLists();
+        Checker leases = checker;
+        List<CheckResult> others = new ArrayList<>();
+        checker = new Checker() {
+            @Override
+            public String name() {
+                return "composite";
+            }
+
+            @Override
+            public CheckResult check(History history, Budget budget) {
+                List<CheckResult> parts = new ArrayList<>(others);
+                parts.add(0, leases.check(history, budget));
+                return CheckResult.compose(name(), parts);
+            }
+        };
 
         assertThat(outcome("etcd", ETCD)).isEqualTo("etcd-leases-after-pause");
         assertThat(classify("etcd", ETCD).failures())
                 .extracting(Failure::name, Failure::count)
-                .containsExactly(tuple("discovery: expired-early", 12L));
+                .containsExactly(tuple("composite: lease-expired-early", 12L));
 
-        call(null, 1, 40, "discover", null, Map.of("instances", List.of("never registered")));
+        ViolationCollector ghosts = new ViolationCollector("ghosts");
+        ghosts.add("ghost", "never registered", history().operations().subList(0, 2), Map.of());
+        others.add(ghosts.result(Map.of(), null, ""));
 
         assertThat(outcome("etcd", ETCD)).isEqualTo("resembles etcd-leases-after-pause");
-        assertThat(failures("etcd", ETCD)).contains("12 expired-early etcd-leases-after-pause", "1 ghost");
+        assertThat(failures("etcd", ETCD)).contains("12 lease-expired-early etcd-leases-after-pause", "1 ghost");
     }
 
     @Test
@@ -218,7 +229,7 @@ class RecognitionTest extends RecognitionFixture {
             }
         };
 
-        assertThat(failures("etcd", ETCD)).containsExactly("1 expired-early etcd-leases-after-pause", "1");
+        assertThat(failures("etcd", ETCD)).containsExactly("1 lease-expired-early etcd-leases-after-pause", "1");
         assertThat(classify("etcd", ETCD).label().orElseThrow().describe()).contains("Resembles", "something else");
     }
 
@@ -397,7 +408,7 @@ class RecognitionTest extends RecognitionFixture {
         pauseAndExpireMoreLeasesThanAReportLists();
         budget = budget.withTime(Duration.ofNanos(1));
 
-        assertThat(failures("etcd", ETCD)).containsExactly("12 expired-early");
+        assertThat(failures("etcd", ETCD)).containsExactly("12 lease-expired-early");
         assertThat(reason("etcd", ETCD)).startsWith("the time budget ran out");
     }
 

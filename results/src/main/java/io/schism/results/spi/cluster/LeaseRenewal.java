@@ -21,12 +21,11 @@ import org.jspecify.annotations.Nullable;
  * @param ttl the TTL that the lease was granted
  */
 public record LeaseRenewal(long sent, long acknowledged, long ttl) {
-    private static final Set<String> ANOMALIES = Set.of("expired-early", "lease-expired-early");
-    private static final Set<String> FUNCTIONS = Set.of("grant", "renew", "keep-alive");
+    private static final Set<String> FUNCTIONS = Set.of("grant", "renew");
 
     /** Returns whether an anomaly is the early expiry of a lease. */
     public static boolean isEarlyExpiry(String anomaly) {
-        return ANOMALIES.contains(anomaly);
+        return anomaly.equals("lease-expired-early");
     }
 
     /** Returns whether an operation belongs to a grant or a keep-alive. */
@@ -45,7 +44,7 @@ public record LeaseRenewal(long sent, long acknowledged, long ttl) {
         // A lease can be much older than the excerpt of a long run, but the evidence may have its grant.
         List<RecordedCall> shown = EvidenceCalls.of(evidence.operations(), history);
         long observed = evidence.completedAt().orElse(0);
-        // A later keep-alive than the checker shows has at most extended other leases of the group.
+        // A later keep-alive than the checker shows was no longer sent to a live lease.
         long last = shown.stream()
                 .filter(call -> renews(call.invocation()))
                 .mapToLong(RecordedCall::end)
@@ -60,7 +59,6 @@ public record LeaseRenewal(long sent, long acknowledged, long ttl) {
         long ttl = 0;
         for (RecordedCall call : calls) {
             if (call.invocation().f().equals("grant")) {
-                renewals.clear(); // a key can have one lease after another
                 ttl = ttl(call);
             }
             if (ttl > 0) {
@@ -75,22 +73,14 @@ public record LeaseRenewal(long sent, long acknowledged, long ttl) {
         return sent + ttl;
     }
 
-    /** The replay checker reports a lease's ID, whereas the lease checker identifies it by the key of its operations. */
     private static boolean concerns(RecordedCall call, Evidence evidence) {
         Optional<Long> lease = evidence.subject().lease();
-        if (lease.isPresent()) {
-            return number(call.completion(), "lease").equals(lease);
-        }
-        Object key = call.invocation().key();
-        return key != null && evidence.operations().stream().anyMatch(shown -> key.equals(shown.key()));
+        return lease.isPresent() && number(call.completion(), "lease").equals(lease);
     }
 
     private static long ttl(RecordedCall grant) {
         return number(grant.completion(), "seconds")
                 .map(TimeUnit.SECONDS::toNanos)
-                .or(() -> number(grant.completion(), "ttl")
-                        .or(() -> number(grant.invocation(), "ttl"))
-                        .map(TimeUnit.MILLISECONDS::toNanos))
                 .orElse(0L);
     }
 

@@ -19,13 +19,11 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 
 /**
- * Waits for the leases that clients stopped keeping alive to expire. Each such lease has a marker key attached. After
- * all faults are healed, the run polls until the marker keys of the leases granted in the first half of the run are
- * gone. On a correct store they usually already are, so this costs one read.
+ * Waits for the leases that clients stopped keeping alive to expire. After all faults are healed, the run polls until
+ * their keys are gone. Frequent faults excuse those keys until then, so only this period shows whether they ever expire.
  */
 final class AbandonedLeases implements FinalPhase {
     private static final String PREFIX = "left";
-    private static final Get ALL = new Get(KeyRange.prefix(PREFIX));
 
     /** A lease grant with a short TTL. The final phase does not wait for leases with a longer TTL to expire. */
     private static final Grant SHORT = new Grant(2);
@@ -33,7 +31,7 @@ final class AbandonedLeases implements FinalPhase {
     private static final Duration POLL_INTERVAL = Duration.ofMillis(200);
 
     /**
-     * How long to poll for the marker keys to disappear: slightly longer than the {@link Replay} checker allows for a
+     * How long to poll for the keys to disappear: slightly longer than the {@link Replay} checker allows for a
      * lease to expire.
      */
     private static final Duration EXPIRY_TIMEOUT = Replay.LEASE_SLACK.plusSeconds(2 * SHORT.seconds() + 2);
@@ -44,11 +42,34 @@ final class AbandonedLeases implements FinalPhase {
     /** Maps the ID of each recent lease to its grant, oldest first. */
     private final Map<Long, Granted> recent = new LinkedHashMap<>();
 
+    private final Get all;
+
+    /** The share of the main phase, from its start, whose leases are awaited. */
+    private final double share;
+
     private long operations;
     private long firstShortGrant = Long.MAX_VALUE;
 
     /** A grant, with the number of operations that preceded its response. */
     private record Granted(long position, boolean shortTtl) {}
+
+    private AbandonedLeases(String prefix, double share) {
+        this.all = new Get(KeyRange.prefix(prefix));
+        this.share = share;
+    }
+
+    /**
+     * Waits for the {@linkplain #mark marked} leases from the first half of the run. On a correct store they are
+     * usually gone already, so this costs one read.
+     */
+    static AbandonedLeases marked() {
+        return new AbandonedLeases(PREFIX, 0.5);
+    }
+
+    /** Waits for the leases of all keys with a prefix. */
+    static AbandonedLeases under(String prefix) {
+        return new AbandonedLeases(prefix, 1);
+    }
 
     /** Returns the put that creates the lease's marker key. */
     static Put mark(long lease, String value) {
@@ -71,16 +92,16 @@ final class AbandonedLeases implements FinalPhase {
     }
 
     /**
-     * Polls until the marker keys are gone. Reads alternate with lease grants, whose responses carry the term and so
+     * Polls until the keys are gone. Reads alternate with lease grants, whose responses carry the term and so
      * show the checker that the leader did not change.
      */
     @Override
     public Generator generator() {
-        if (firstShortGrant >= operations / 2) {
+        if (firstShortGrant >= operations * share) {
             return Generators.nothing();
         }
         Generator polling = Generators.unfold(true, (reads, random) -> {
-            StoreRequest request = reads ? ALL : SHORT;
+            StoreRequest request = reads ? all : SHORT;
             return Task.of(request.f(), request.json()).then(!reads);
         });
         return Generators.timeLimit(
@@ -89,13 +110,13 @@ final class AbandonedLeases implements FinalPhase {
 
     private boolean awaited(long lease) {
         Granted grant = recent.get(lease);
-        return grant == null || (grant.shortTtl() && grant.position() < operations / 2);
+        return grant == null || (grant.shortTtl() && grant.position() < operations * share);
     }
 
     private boolean allExpired(Operation completion) {
         return completion.type() == Operation.Type.OK
-                && completion.f().equals(ALL.f())
-                && StoreResponse.of(ALL, completion.value()) instanceof GetResult found
+                && completion.f().equals(all.f())
+                && StoreResponse.of(all, completion.value()) instanceof GetResult found
                 && found.entries().stream().noneMatch(entry -> awaited(entry.lease()));
     }
 }

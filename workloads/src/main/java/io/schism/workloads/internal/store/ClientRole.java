@@ -13,6 +13,10 @@ enum ClientRole {
     API_SERVER,
     LEASE_CHURNER,
     LEASE_KEEPER,
+    /** Maintains the {@link SharedLeases}. */
+    LEASE_HOLDER,
+    /** Lists the keys of the {@link SharedLeases}. */
+    LISTER,
     LOCKER,
     FUTURE_WATCHER,
     PAST_WATCHER,
@@ -35,6 +39,8 @@ enum ClientRole {
                     case EVERYTHING -> ofAllRequests(rank, known.store, options);
                     case WATCH -> watcherOr(WRITER, rank);
                     case KUBERNETES -> watcherOr(API_SERVER, rank);
+                    case LEASE -> rank == 0 ? FULL_WATCHER : rank == 2 ? LISTER : LEASE_HOLDER;
+                    case SERVICE_DISCOVERY -> watcherOr(rank % 4 == 3 ? LISTER : LEASE_HOLDER, rank);
                 };
         boolean watches = role == FULL_WATCHER || role == PAST_WATCHER || role == FUTURE_WATCHER;
         return watches && !known.store.watches() ? READER_WRITER : role;

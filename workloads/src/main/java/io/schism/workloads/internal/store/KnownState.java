@@ -12,6 +12,7 @@ import io.schism.checkers.replay.StoreResponse.AcquireResponse;
 import io.schism.checkers.replay.StoreResponse.GetResult;
 import io.schism.checkers.replay.StoreResponse.TxnResult;
 import io.schism.checkers.replay.StoreResponse.WatchResponse;
+import io.schism.workloads.WorkloadOptions;
 import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -68,6 +69,7 @@ final class KnownState {
 
     QuietPhase quiet = QuietPhase.NONE;
     LargeValues large = LargeValues.NONE;
+    SharedLeases sharedLeases;
 
     /** A lease of the {@link ColdKeys} that has been revoked, or 0. */
     long revokedLease;
@@ -161,8 +163,10 @@ final class KnownState {
         }
     }
 
-    KnownState(int count, int nodes, StoreCapabilities store) {
-        this.store = store;
+    KnownState(int count, WorkloadOptions options, RequestMix mix) {
+        int nodes = options.nodes();
+        store = StoreCapabilities.of(options, mix);
+        sharedLeases = SharedLeases.of(mix, options);
         latest = new Entry[KEYS];
         from = new long[nodes];
         ahead = new long[nodes];
@@ -192,6 +196,7 @@ final class KnownState {
         swarm = other.swarm;
         quiet = other.quiet;
         large = other.large;
+        sharedLeases = other.sharedLeases;
         revokedLease = other.revokedLease;
         slowWatchStart = other.slowWatchStart.clone();
         ahead = other.ahead.clone();

@@ -10,6 +10,7 @@ import io.schism.workloads.SessionWorkload;
 import io.schism.workloads.WorkloadOptions;
 import io.schism.workloads.client.Client;
 import io.schism.workloads.client.FilteredWatchStore;
+import io.schism.workloads.client.RevisionedStore.LeaseStore;
 import io.schism.workloads.client.RevisionedStore.MultiVersionStore;
 import io.schism.workloads.client.RevisionedStore.RangeStore;
 import io.schism.workloads.client.RevisionedStore.TransactionalStore;
@@ -17,11 +18,18 @@ import io.schism.workloads.client.Session;
 import io.schism.workloads.generate.Generator;
 import io.schism.workloads.generate.Generators;
 import io.schism.workloads.generate.Task;
+import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 
 /** A narrower {@link RequestMix} of {@link StoreWorkload}, at a modest rate. */
 public final class MixWorkload implements SessionWorkload {
+    /**
+     * The slack for a late expiry under a light load. With a TTL of 2 s, a key may then outlive its lease by 6 s: an
+     * overloaded machine can cause an election without any fault, after which the new leader restarts every TTL.
+     */
+    private static final Duration LEASE_SLACK = Duration.ofSeconds(4);
+
     private final RequestMix mix;
     private final List<Class<?>> capabilities;
     private final Description description;
@@ -68,9 +76,44 @@ public final class MixWorkload implements SessionWorkload {
                         "lease keep-alives, single-object reads"));
     }
 
+    /** Returns the {@code lease} workload. */
+    public static MixWorkload lease() {
+        return new MixWorkload(
+                RequestMix.LEASE,
+                List.of(LeaseStore.class),
+                new Description(
+                        "attach keys to leases, keep the leases alive for a while, then revoke them or let them expire",
+                        "a key exists exactly as long as its lease",
+                        "This is a narrower mix of `store`, with the same checker. Up to 300 leases with a TTL of 2 to"
+                                + " 10 s are kept alive through every node for up to a minute. A revoked lease gets one"
+                                + " more keep-alive through each node, which must fail. A key may outlive its lease by"
+                                + " one TTL plus 4 s, and longer after a fault or an election; the run ends by waiting"
+                                + " for such keys. It may disappear early if a clock fault overlaps its TTL. Keep-alives"
+                                + " acknowledged by a stale leader are ignored",
+                        "leases that expire early, keep-alives that succeed after an acknowledged revocation, keys that never expire, and stale reads of keys",
+                        "whether the leases with a longer TTL than 2 s expire after the run",
+                        "transactions, historical reads"));
+    }
+
+    /** Returns the {@code service-discovery} workload. */
+    public static MixWorkload serviceDiscovery() {
+        return new MixWorkload(
+                RequestMix.SERVICE_DISCOVERY,
+                List.of(LeaseStore.class, FilteredWatchStore.class),
+                new Description(
+                        "register service instances under leases, and list or watch them",
+                        "lists and watches show exactly the live instances",
+                        "This is a narrower mix of `store`, with the same checker and the rules of `lease`. Each"
+                                + " instance keeps a 2 s lease alive for up to 4 s, then deregisters or dies. Every list"
+                                + " and every watch must show the instances as of its revision",
+                        "live instances that disappear, dead instances that remain, lists that mix two revisions, and lost events",
+                        "watches that lag during a fault, because watch latency is not checked",
+                        "transactions, historical reads"));
+    }
+
     @Override
     public String name() {
-        return mix.name().toLowerCase(Locale.ROOT);
+        return mix.name().toLowerCase(Locale.ROOT).replace('_', '-');
     }
 
     @Override
@@ -88,10 +131,38 @@ public final class MixWorkload implements SessionWorkload {
         return new StoreClient(session, mix);
     }
 
-    /** Returns enough for two watches and two writers. */
+    /** Returns enough for two watches and two writers, or for hundreds of keep-alives per second. */
     @Override
     public int defaultProcessesPerNode() {
-        return 4;
+        return switch (mix) {
+            case LEASE -> 10;
+            case SERVICE_DISCOVERY -> 6;
+            default -> 4;
+        };
+    }
+
+    @Override
+    public double defaultRate() {
+        return mix.sharesLeases() ? 0 : SessionWorkload.super.defaultRate();
+    }
+
+    /** Leaves out the racing writes where leases set the pace, because no two clients write the same key. */
+    @Override
+    public Generator pacedGenerator(WorkloadOptions options) {
+        return mix.sharesLeases()
+                ? Generators.timeLimit(options.timeLimit(), Generators.rate(options.rate(), generator(options)))
+                : SessionWorkload.super.pacedGenerator(options);
+    }
+
+    /** Returns enough time for the cluster to recover and for a lease to become overdue. */
+    @Override
+    public Duration quietPeriod() {
+        return mix.sharesLeases() ? Duration.ofSeconds(30) : SessionWorkload.super.quietPeriod();
+    }
+
+    @Override
+    public Duration finalPhaseTimeout() {
+        return mix.sharesLeases() ? Duration.ofSeconds(45) : SessionWorkload.super.finalPhaseTimeout();
     }
 
     @Override
@@ -99,31 +170,35 @@ public final class MixWorkload implements SessionWorkload {
         return new StoreGenerator(options, ScaleParameters.of(options.seed()), mix);
     }
 
-    /** Lists the objects, if there are any, and then collects the recent events from every node. */
+    /** Lists the objects or waits for the leases, if there are any, and then collects the recent events from every node. */
     @Override
     public FinalPhase finalPhase(WorkloadOptions options) {
         Task list = Task.of(KubernetesRequests.LIST.f(), KubernetesRequests.LIST.json());
-        Generator lists = mix == RequestMix.KUBERNETES
-                ? FinalReads.onEveryNode(List.of(list), options.nodes())
-                : Generators.nothing();
+        FinalPhase first =
+                switch (mix) {
+                    case KUBERNETES -> FinalPhase.of(FinalReads.onEveryNode(List.of(list), options.nodes()));
+                    case LEASE, SERVICE_DISCOVERY -> AbandonedLeases.under(mix.prefix);
+                    case EVERYTHING, WATCH -> FinalPhase.of(Generators.nothing());
+                };
         return new FinalPhase() {
             private DeliveredEvents delivered = DeliveredEvents.NONE;
 
             @Override
             public void accept(Operation operation) {
+                first.accept(operation);
                 delivered = delivered.after(operation);
             }
 
             @Override
             public Generator generator() {
                 return new FinalWatchGenerator.After(
-                        lists, delivered, options.nodes(), StoreCapabilities.of(options, mix));
+                        first.generator(), delivered, options.nodes(), StoreCapabilities.of(options, mix));
             }
         };
     }
 
     @Override
     public List<Checker> checkers(CheckerOptions options) {
-        return List.of(new Replay());
+        return List.of(mix.sharesLeases() ? new Replay(LEASE_SLACK) : new Replay());
     }
 }

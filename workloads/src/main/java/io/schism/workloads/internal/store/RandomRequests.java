@@ -192,6 +192,7 @@ final class RandomRequests {
             case EVERYTHING -> watchOfFewKeys();
             case WATCH -> new WatchOptions(KeyRange.prefix("k0"), true, 0);
             case KUBERNETES -> KubernetesRequests.watch(known.store);
+            case LEASE, SERVICE_DISCOVERY -> new WatchOptions(KeyRange.prefix(known.store.mix().prefix), false, 0);
         };
     }
 

@@ -72,13 +72,7 @@ final class StoreGenerator implements Generator {
     private final KnownState known;
 
     StoreGenerator(WorkloadOptions options, ScaleParameters sizes, RequestMix mix) {
-        this(
-                options,
-                sizes,
-                new KnownState(
-                        clients(options.concurrency(), options.nodes(), mix),
-                        options.nodes(),
-                        StoreCapabilities.of(options, mix)));
+        this(options, sizes, new KnownState(clients(options.concurrency(), options.nodes(), mix), options, mix));
     }
 
     private StoreGenerator(WorkloadOptions options, ScaleParameters sizes, KnownState known) {
@@ -177,8 +171,9 @@ final class StoreGenerator implements Generator {
     private boolean due(int client, long time) {
         ClientState state = known.clients[client];
         long sent = state.sent();
-        // The narrow mixes have a rate limit, which polls must not use up. A stream buffers its events meanwhile.
-        boolean narrow = known.store.mix() != RequestMix.EVERYTHING;
+        // Polls must not use up a rate limit. A stream buffers its events meanwhile.
+        RequestMix mix = known.store.mix();
+        boolean narrow = mix != RequestMix.EVERYTHING && (options.rate() > 0 || !mix.sharesLeases());
         ClientRole role = role(client);
         if (known.quiet.active() && role.pausesWhenQuiet(client / nodes)) {
             return false;
@@ -190,6 +185,9 @@ final class StoreGenerator implements Generator {
             case FULL_WATCHER -> !narrow || sent + 2 * POLL_INTERVAL_NANOS <= time;
             case FILTERED_WATCHER -> sent + (narrow ? 2 : 1) * POLL_INTERVAL_NANOS <= time;
             case LEASE_CHURNER, FUTURE_WATCHER -> sent + POLL_INTERVAL_NANOS <= time;
+            case LISTER -> sent + 2 * POLL_INTERVAL_NANOS <= time;
+            case LEASE_HOLDER ->
+                sent + SharedLeases.REQUEST_INTERVAL <= time && known.sharedLeases.due(client % nodes, time);
             case LEASE_KEEPER -> sent + Math.min(POLL_INTERVAL_NANOS, MIN_TTL.toNanos() / 3 / pool()) <= time;
             case LOCKER -> mayLock(time) || LockRequests.unfinished(state);
             case PAST_WATCHER -> sent + 3 * POLL_INTERVAL_NANOS <= time;
@@ -259,6 +257,8 @@ final class StoreGenerator implements Generator {
                     case AUDITOR -> audit(after, client, context.time(), random);
                     case LEASE_CHURNER -> LeaseRequests.next(after, client, context.time(), random);
                     case LEASE_KEEPER -> keepLeases(after, client);
+                    case LEASE_HOLDER -> known.sharedLeases.request(after, node, context.time(), random);
+                    case LISTER -> SharedLeases.list(known.store.mix(), random);
                     case LOCKER -> LockRequests.next(after, client, context.time(), random, options);
                     case READER -> probeRead(after, node);
                     case READER_WRITER -> steered(after, client, context, random);
@@ -390,6 +390,9 @@ final class StoreGenerator implements Generator {
         }
         if (request == null) {
             return new StoreGenerator(options, sizes, after);
+        }
+        if (role(client) == ClientRole.LEASE_HOLDER) {
+            after.sharedLeases = known.sharedLeases.completed(request, event, known.clients[client].sent());
         }
         if (event.type() == Operation.Type.OK) {
             onSuccess(after, client, request, event, context.time());

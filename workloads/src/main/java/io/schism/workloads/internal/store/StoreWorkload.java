@@ -130,7 +130,7 @@ public final class StoreWorkload implements SessionWorkload {
         }
         return new FinalPhase() {
             private DeliveredEvents delivered = DeliveredEvents.NONE;
-            private final FinalPhase leases = new AbandonedLeases();
+            private final FinalPhase leases = AbandonedLeases.marked();
             private final FinalPhase situations = WatchSituations.phase(options, () -> delivered.revision());
 
             @Override

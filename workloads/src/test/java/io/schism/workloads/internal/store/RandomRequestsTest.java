@@ -19,7 +19,7 @@ class RandomRequestsTest {
                 .nodes(1)
                 .capabilities(Set.of(MultiVersionStore.class))
                 .build();
-        KnownState known = new KnownState(8, 1, StoreCapabilities.of(options));
+        KnownState known = new KnownState(8, options, RequestMix.EVERYTHING);
         known.revision = revision;
         RandomRequests requests = new RandomRequests(known, new Random(1), options, ScaleParameters.of(1));
 

@@ -144,7 +144,7 @@ class SwarmTest {
     @ValueSource(ints = {0, 81, 84, 997, 999, 1_500})
     void requestedPhaseEndsWithAnAsynchronousCompactionOfWholeBatches(int liveKeys) {
         WorkloadOptions options = options(ALL);
-        KnownState known = new KnownState(60, 3, StoreCapabilities.of(options));
+        KnownState known = new KnownState(60, options, RequestMix.EVERYTHING);
         known.quiet =
                 known.quiet.at(Context.of(240, 0).at(PHASE).lacking(Set.of(Workload.QUIET_COMPACTION)), known, options);
         long revision = 10;

@@ -41,8 +41,8 @@ record CoveredCall(
         Map<?, ?> response = completion != null && completion.value() instanceof Map<?, ?> value ? value : Map.of();
         String f = invocation.f();
         Object lease = null;
-        if (call.ending() == Ending.OK && (f.equals("grant") || f.equals("renew") || f.equals("keep-alive"))) {
-            lease = response.get("lease") != null ? response.get("lease") : String.valueOf(invocation.key());
+        if (call.ending() == Ending.OK && (f.equals("grant") || f.equals("renew"))) {
+            lease = response.get("lease");
         }
         return new CoveredCall(
                 f,

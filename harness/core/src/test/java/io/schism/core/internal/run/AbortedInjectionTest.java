@@ -2,17 +2,14 @@ package io.schism.core.internal.run;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.schism.checkers.Budget;
 import io.schism.checkers.Verdict;
 import io.schism.checkers.history.FaultPeriod;
 import io.schism.checkers.history.FaultTimeline;
 import io.schism.checkers.history.History;
-import io.schism.checkers.history.Operation.Type;
 import io.schism.nemesis.control.Node;
 import io.schism.nemesis.internal.run.FaultEvent;
 import io.schism.nemesis.schedule.PlannedFault;
 import io.schism.results.internal.store.RunStore;
-import io.schism.workloads.internal.lease.FaultAwareLeaseChecker;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -29,12 +26,14 @@ class AbortedInjectionTest {
 
     @Test
     void excusesLateLeaseExpiry() {
-        assertThat(verdict(lateExpiry(new FaultEvent.Aborted(ATTEMPT, true)))).isEqualTo(Verdict.VALID);
+        assertThat(ScriptedLease.verdict(lateExpiry(new FaultEvent.Aborted(ATTEMPT, true))))
+                .isEqualTo(Verdict.VALID);
     }
 
     @Test
     void skippedFaultExcusesNothing() {
-        assertThat(verdict(lateExpiry(new FaultEvent.Skipped("no snapshot")))).isEqualTo(Verdict.INVALID);
+        assertThat(ScriptedLease.verdict(lateExpiry(new FaultEvent.Skipped("no snapshot"))))
+                .isEqualTo(Verdict.INVALID);
     }
 
     @Test
@@ -61,11 +60,9 @@ class AbortedInjectionTest {
     private History lateExpiry(FaultEvent.Details outcome) {
         AtomicLong clock = new AtomicLong();
         try (ScriptedRun run = new ScriptedRun(RunStore.at(runs).create(ScriptedRun.INFO), clock::get)) {
-            run.recorder().record(0, Type.INVOKE, "grant", "k", Map.of("ttl", 2_000L), null);
-            run.recorder().record(0, Type.OK, "grant", "k", Map.of("ttl", 2_000L), null);
+            ScriptedLease.grant(run, 2);
             clock.set(ATTEMPT.toNanos());
-            run.recorder().record(0, Type.INVOKE, "read", "k", null, null);
-            run.recorder().record(0, Type.OK, "read", "k", true, null);
+            ScriptedLease.stillExists(run);
             PlannedFault planned =
                     new PlannedFault(1, Duration.ZERO, Duration.ZERO, "restore", "snapshot", 1, Map.of());
             run.fault(new FaultEvent(planned, clock.get(), "restore", List.of(new Node("n1")), outcome));
@@ -75,9 +72,5 @@ class AbortedInjectionTest {
                     .filter(operation -> !operation.f().equals(FaultPeriod.STALL))
                     .toList());
         }
-    }
-
-    private static Verdict verdict(History history) {
-        return new FaultAwareLeaseChecker().check(history, Budget.ofDefaults()).verdict();
     }
 }

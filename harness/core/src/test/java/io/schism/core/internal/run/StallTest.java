@@ -3,7 +3,6 @@ package io.schism.core.internal.run;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
 
-import io.schism.checkers.Budget;
 import io.schism.checkers.Verdict;
 import io.schism.checkers.history.History;
 import io.schism.checkers.history.Operation.Type;
@@ -12,12 +11,10 @@ import io.schism.core.spi.verdict.RunOutcome;
 import io.schism.results.FaultWindow;
 import io.schism.results.internal.store.RunDirectory;
 import io.schism.results.internal.store.RunStore;
-import io.schism.workloads.internal.lease.FaultAwareLeaseChecker;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -80,33 +77,31 @@ class StallTest {
 
     @Test
     void acceptsLateLeaseExpiryDuringStall() {
-        History history = readAfterStall(2_000, true);
+        History history = readAfterStall(2, true);
         History withoutStall = History.of(history.operations().stream()
                 .filter(operation -> operation.ofClient())
                 .toList());
 
-        assertThat(verdict(history)).isEqualTo(Verdict.VALID);
-        assertThat(verdict(withoutStall)).isEqualTo(Verdict.INVALID);
+        assertThat(ScriptedLease.verdict(history)).isEqualTo(Verdict.VALID);
+        assertThat(ScriptedLease.verdict(withoutStall)).isEqualTo(Verdict.INVALID);
     }
 
     @Test
     void reportsEarlyLeaseExpiryDespiteStall() {
-        assertThat(verdict(readAfterStall(60_000, false))).isEqualTo(Verdict.INVALID);
+        assertThat(ScriptedLease.verdict(readAfterStall(60, false))).isEqualTo(Verdict.INVALID);
     }
 
-    private History readAfterStall(long ttlMillis, boolean found) {
+    private History readAfterStall(long ttlSeconds, boolean found) {
         try (ScriptedRun run = new ScriptedRun(directory, clock::get)) {
-            run.recorder().record(0, Type.INVOKE, "grant", "k", Map.of("ttl", ttlMillis), null);
-            run.recorder().record(0, Type.OK, "grant", "k", Map.of("ttl", ttlMillis), null);
+            ScriptedLease.grant(run, ttlSeconds);
             clock.set(20 * SECOND);
-            run.recorder().record(0, Type.INVOKE, "read", "k", null, null);
-            run.recorder().record(0, Type.OK, "read", "k", found, null);
+            if (found) {
+                ScriptedLease.stillExists(run);
+            } else {
+                ScriptedLease.expired(run);
+            }
             run.close();
             return run.recorder().history();
         }
-    }
-
-    private static Verdict verdict(History history) {
-        return new FaultAwareLeaseChecker().check(history, Budget.ofDefaults()).verdict();
     }
 }

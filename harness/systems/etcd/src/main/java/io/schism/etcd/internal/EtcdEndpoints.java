@@ -206,8 +206,7 @@ final class EtcdEndpoints implements AutoCloseable {
                             .setRangeEnd(Bytes.prefixEnd(prefix))
                             .build());
             for (int i = 0; i < leases.size(); i += REVOCATIONS_AT_ONCE) {
-                var unused = new EtcdLeases(channel)
-                        .revokeAll(leases.subList(i, Math.min(leases.size(), i + REVOCATIONS_AT_ONCE)));
+                new EtcdLeases(channel).revokeAll(leases.subList(i, Math.min(leases.size(), i + REVOCATIONS_AT_ONCE)));
             }
         }
     }

@@ -89,6 +89,7 @@ enum EtcdIssue {
                     case "store" -> EnumSet.allOf(EtcdIssue.class);
                     case "kubernetes", "application" -> EnumSet.of(PROGRESS, COMPACTION);
                     case "watch" -> EnumSet.of(PROGRESS);
+                    case "lease", "service-discovery" -> EnumSet.of(PROGRESS, LEASES);
                     default -> Set.of();
                 };
         return reachable.stream()

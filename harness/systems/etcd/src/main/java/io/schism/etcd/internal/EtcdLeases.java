@@ -24,20 +24,14 @@ import io.schism.workloads.client.Leases;
 import io.schism.workloads.client.StoreException;
 import io.schism.workloads.client.StoreException.Kind;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
-import java.util.LongSummaryStatistics;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import java.util.stream.Collectors;
 
 /** Client for etcd's Lease API. Leases are never kept alive automatically. */
 final class EtcdLeases implements Leases {
-    private static final int STREAMS = 8;
-
     /** jetcd has no stub for LeaseLeases, whose messages are wire-compatible with those of MemberList. */
     private static final MethodDescriptor<MemberListRequest, MemberListResponse> LEASES =
             ClusterGrpc.getMemberListMethod().toBuilder()
@@ -134,29 +128,12 @@ final class EtcdLeases implements Leases {
                 LeaseRevokeRequest.newBuilder().setID(lease).build());
     }
 
-    @Override
-    public void grantAll(List<Long> leases, Duration timeToLive) {
-        List<LeaseGrantRequest> requests = leases.stream()
-                .map(lease -> LeaseGrantRequest.newBuilder()
-                        .setID(lease)
-                        .setTTL(timeToLive.toSeconds())
-                        .build())
-                .toList();
-        var unused = channel.callAll(LeaseGrpc.getLeaseGrantMethod(), requests, failure -> {
-            throw failure;
-        });
-    }
-
-    @Override
-    public Header revokeAll(List<Long> leases) {
+    /** Revokes the leases concurrently, ignoring those that no longer exist. */
+    void revokeAll(List<Long> leases) {
         List<LeaseRevokeRequest> requests = leases.stream()
                 .map(lease -> LeaseRevokeRequest.newBuilder().setID(lease).build())
                 .toList();
-        return summarize(
-                channel.callAll(LeaseGrpc.getLeaseRevokeMethod(), requests, EtcdLeases::ignoreNotFound).stream()
-                        .filter(LeaseRevokeResponse::hasHeader)
-                        .map(LeaseRevokeResponse::getHeader)
-                        .toList());
+        var unused = channel.callAll(LeaseGrpc.getLeaseRevokeMethod(), requests, EtcdLeases::ignoreNotFound);
     }
 
     private static LeaseRevokeResponse ignoreNotFound(StoreException failure) {
@@ -165,77 +142,6 @@ final class EtcdLeases implements Leases {
         }
         // Other leases in the batch may have been revoked, so the outcome is indeterminate.
         throw new StoreException(Kind.OTHER, String.valueOf(failure.getMessage()), failure);
-    }
-
-    /** Spreads the keep-alives over several streams, because etcd processes each stream sequentially. */
-    @Override
-    public KeepAliveResult keepAliveAll(List<Long> leases) {
-        int batchSize = (leases.size() + STREAMS - 1) / STREAMS;
-        List<KeepAliveBatch> streams = new ArrayList<>();
-        try {
-            for (int from = 0; from < leases.size(); from += batchSize) {
-                streams.add(
-                        new KeepAliveBatch(channel, leases.subList(from, Math.min(leases.size(), from + batchSize))));
-            }
-            long end = System.nanoTime() + channel.timeout().toNanos();
-            List<LeaseKeepAliveResponse> responses = new ArrayList<>();
-            for (KeepAliveBatch stream : streams) {
-                responses.addAll(stream.await(end - System.nanoTime()));
-            }
-            return new KeepAliveResult(
-                    responses.stream()
-                            .filter(response -> response.getTTL() <= 0)
-                            .map(LeaseKeepAliveResponse::getID)
-                            .collect(Collectors.toSet()),
-                    summarize(responses.stream()
-                            .map(LeaseKeepAliveResponse::getHeader)
-                            .toList()));
-        } finally {
-            streams.forEach(KeepAliveBatch::close);
-        }
-    }
-
-    /**
-     * Merges the response headers of a batch into one, with their highest revision and their common Raft term. The term
-     * is 0 if the terms differ.
-     */
-    private static Header summarize(List<ResponseHeader> headers) {
-        LongSummaryStatistics terms =
-                headers.stream().mapToLong(ResponseHeader::getRaftTerm).summaryStatistics();
-        long revision =
-                headers.stream().mapToLong(ResponseHeader::getRevision).max().orElse(0);
-        return new Header(!headers.isEmpty() && terms.getMin() == terms.getMax() ? terms.getMax() : 0, revision);
-    }
-
-    /** Sends keep-alives for a batch of leases on one stream. */
-    private static final class KeepAliveBatch implements AutoCloseable {
-        private final List<LeaseKeepAliveResponse> responses = Collections.synchronizedList(new ArrayList<>());
-        private final CompletableFuture<List<LeaseKeepAliveResponse>> all = new CompletableFuture<>();
-        private final ClientCallStreamObserver<LeaseKeepAliveRequest> stream;
-
-        KeepAliveBatch(PinnedChannel channel, List<Long> leases) {
-            stream = channel.stream(
-                    LeaseGrpc.getLeaseKeepAliveMethod(),
-                    response -> {
-                        responses.add(response);
-                        if (responses.size() == leases.size()) {
-                            all.complete(responses);
-                        }
-                    },
-                    all::completeExceptionally);
-            for (long lease : leases) {
-                stream.onNext(LeaseKeepAliveRequest.newBuilder().setID(lease).build());
-            }
-        }
-
-        List<LeaseKeepAliveResponse> await(long nanos) {
-            return awaitResponse(all, nanos);
-        }
-
-        @Override
-        public void close() {
-            stream.cancel("keep-alive batch finished or timed out", null);
-        }
     }
 
     @Override

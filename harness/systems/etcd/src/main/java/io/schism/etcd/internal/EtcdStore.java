@@ -69,7 +69,7 @@ import org.jspecify.annotations.Nullable;
 /** Translates store requests one-to-one into etcd RPCs to a single member. */
 final class EtcdStore implements MultiVersionStore, FilteredWatchStore, LockStore {
     /** The workloads that watch all keys from revision 1, and whose checker predicts the version of each. */
-    static final Set<String> REPLAYED_WORKLOADS = Set.of("store", "watch", "kubernetes");
+    static final Set<String> REPLAYED_WORKLOADS = Set.of("store", "watch", "kubernetes", "lease", "service-discovery");
 
     /** The features that clients use only with etcd's own members, and only in a cluster that the run has started. */
     static final Set<Feature> MEMBERS_ONLY = Set.of(

@@ -3,16 +3,23 @@ package io.schism.etcd.internal;
 import io.schism.api.bugs.Symptom;
 import io.schism.api.bugs.Violation;
 import io.schism.checkers.history.FaultPeriod.Family;
+import io.schism.checkers.history.Operation;
+import io.schism.checkers.internal.Formats;
 import io.schism.results.Cause;
 import io.schism.results.Cause.Rule;
 import io.schism.results.NodeEvent;
+import io.schism.results.RecordedCall;
 import io.schism.results.RoleChange;
 import io.schism.results.RunRecord;
+import io.schism.results.internal.timeline.EvidenceCalls;
 import io.schism.results.spi.cluster.LeaseRenewal;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /** The symptoms of etcd's lease bugs. Each requires evidence about the lease itself and about the node at fault. */
 enum LeaseSymptom implements Symptom {
@@ -26,6 +33,12 @@ enum LeaseSymptom implements Symptom {
     RENEWED_WHILE_EXPIRING,
     /** A leader renews a lease whose revocation it has committed but not applied. */
     RENEWED_AFTER_REVOCATION;
+
+    /** How long a leader may take to apply a committed entry while no fault holds it up, in nanoseconds. */
+    private static final long APPLY_DELAY = TimeUnit.SECONDS.toNanos(2);
+
+    /** The requests whose node responds only after it has applied every earlier entry. */
+    private static final Set<String> APPLIED_LOCALLY = Set.of("grant", "put", "revoke");
 
     @Override
     public boolean resembles(Violation violation) {
@@ -72,12 +85,48 @@ enum LeaseSymptom implements Symptom {
         if (run.info().versions().values().stream().anyMatch(setting -> setting.contains("FastLeaseKeepAlive=false"))) {
             return Optional.of("FastLeaseKeepAlive is disabled");
         }
-        // A member acknowledges a revocation only after applying it.
-        return leader(run, violation.time())
-                .filter(leader -> violation.evidence().operations().stream()
-                        .anyMatch(operation -> operation.f().equals("revoke")
-                                && run.info().nodeOf(operation.process()).equals(leader)))
-                .map(leader -> "the leader " + leader + " had already applied the revocation");
+        List<RecordedCall> shown = EvidenceCalls.of(violation.evidence().operations(), run.history());
+        RecordedCall revoke = last(shown, "revoke").orElse(null);
+        RecordedCall renewal = last(shown, "renew").orElse(null);
+        if (revoke == null || renewal == null) {
+            return Optional.of("the evidence lacks the revoke or the keep-alive");
+        }
+        String leader = leader(run, renewal.end()).orElse(null);
+        if (leader == null) {
+            return Optional.of("no leader was recorded");
+        }
+        boolean applied = Stream.concat(
+                        Stream.of(revoke),
+                        RecordedCall.of(run.history()).stream()
+                                .filter(call -> call.start() > revoke.end() && call.end() < renewal.start()))
+                .anyMatch(call -> call.outcome() == Operation.Type.OK
+                        && APPLIED_LOCALLY.contains(call.invocation().f())
+                        && run.info().nodeOf(call.invocation().process()).equals(leader));
+        if (applied) {
+            return Optional.of("the leader " + leader + " had already applied the revocation");
+        }
+        return renewal.start() <= appliedBy(run, leader, revoke.end())
+                ? Optional.empty()
+                : Optional.of("the keep-alive was sent " + Formats.duration(renewal.start() - revoke.end())
+                        + " after the revocation, and no fault held up the leader " + leader + " for that long");
+    }
+
+    private static Optional<RecordedCall> last(List<RecordedCall> calls, String f) {
+        return calls.stream()
+                .filter(call -> call.invocation().f().equals(f) && call.outcome() == Operation.Type.OK)
+                .max(Comparator.comparingLong(RecordedCall::end));
+    }
+
+    /** Returns by when a node has applied an entry, given the faults on it that begin before it has. */
+    private static long appliedBy(RunRecord run, String node, long committed) {
+        return run.faults().stream()
+                        .filter(fault -> fault.verified()
+                                && fault.begun() != null
+                                && fault.targets().contains(node))
+                        .filter(fault -> fault.start() <= committed + APPLY_DELAY)
+                        .mapToLong(fault -> fault.endOr(Long.MAX_VALUE - APPLY_DELAY))
+                        .reduce(committed, Math::max)
+                + APPLY_DELAY;
     }
 
     /** Returns whether a keep-alive within the last TTL was waiting at a leader with a disk fault when the lease was due. */

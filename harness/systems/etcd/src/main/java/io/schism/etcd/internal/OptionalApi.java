@@ -58,7 +58,7 @@ enum OptionalApi {
         return switch (workload) {
             case "store" -> EnumSet.of(PROGRESS, SERIALIZABLE_READS, LEASES, LOCKS);
             case "kubernetes" -> EnumSet.of(PROGRESS, RANGE_STREAM, LEASES);
-            case "watch" -> EnumSet.of(PROGRESS);
+            case "watch", "lease", "service-discovery" -> EnumSet.of(PROGRESS);
             default -> EnumSet.noneOf(OptionalApi.class);
         };
     }

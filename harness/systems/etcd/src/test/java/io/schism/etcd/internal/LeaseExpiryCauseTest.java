@@ -26,6 +26,7 @@ class LeaseExpiryCauseTest {
     private static final List<String> NODES = List.of("n1", "n2", "n3");
     private static final List<Link> AROUND_N3 =
             List.of(new Link("n1", "n3"), new Link("n2", "n3"), new Link("n3", "n1"), new Link("n3", "n2"));
+    private static final Map<String, Long> LEASE = Map.of("lease", 7L, "seconds", 6L);
     private final List<Operation> operations = new ArrayList<>();
     private final List<FaultWindow> faults = new ArrayList<>();
     private final List<RoleChange> roles = new ArrayList<>();
@@ -41,10 +42,10 @@ class LeaseExpiryCauseTest {
                 role("n2", 13.3, Role.FOLLOWER, 3),
                 role("n3", 16.5, Role.FOLLOWER, 3),
                 role("n1", 16.6, Role.LEADER, 4)));
-        call(0, 19.5, 19.6, "keep-alive", Map.of());
-        call(0, 20.4, 20.5, "read", false);
-        call(0, 7, 7.1, "grant", Map.of("ttl", 6_000L));
-        call(0, 14, 14.1, "keep-alive", Map.of());
+        call(0, 19.5, 19.6, "renew", LEASE);
+        call(0, 20.4, 20.5, "changes", Map.of());
+        call(0, 7, 7.1, "grant", LEASE);
+        call(0, 14, 14.1, "renew", LEASE);
         RunDiagram timingOnly = diagram();
         assertThat(timingOnly.cause()).isEmpty();
         assertThat(timingOnly.facts()).hasSize(3).last().asString().contains("on n2", "\"pause\" at 7.900 s");
@@ -66,11 +67,12 @@ class LeaseExpiryCauseTest {
     }
 
     private Operation operation(int process, double time, Type type, String f, @Nullable Object value) {
-        return new Operation(operations.size(), nanos(time), process, type, f, 1L, value, null);
+        return new Operation(operations.size(), nanos(time), process, type, f, null, value, null);
     }
 
     private RunDiagram diagram() {
-        Evidence evidence = new Evidence("expired-early", "", "", operations.subList(0, 4), Map.of(), null);
+        Evidence evidence =
+                new Evidence("lease-expired-early", "", "", operations.subList(0, 4), Map.of("lease", 7L), null);
         RunInfo info = new RunInfo("w", "s", "local", NODES, 3, 1, Instant.EPOCH, null, List.of(), Map.of(), Map.of());
         RunRecord run = new RunRecord(
                 info,

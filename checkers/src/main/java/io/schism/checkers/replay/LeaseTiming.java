@@ -1,4 +1,4 @@
-package io.schism.checkers.internal.lease;
+package io.schism.checkers.replay;
 
 import io.schism.checkers.Exemption;
 import io.schism.checkers.ExemptionRule;
@@ -15,25 +15,25 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * Decides when faults and elections allow a lease to end early or late. Every checker of leases uses these rules.
- * Faults and terms are recorded after they began, so an empty result is final only {@link #RECORDING_DELAY} later, or
- * at the end of the history. Times are in nanoseconds. Not thread-safe.
+ * Decides when faults and elections allow a lease to end early or late. Faults and terms are recorded after they
+ * began, so an empty result is final only {@link #RECORDING_DELAY} later, or at the end of the history. Times
+ * are in nanoseconds. Not thread-safe.
  */
-public final class LeaseTiming {
+final class LeaseTiming {
     /** The guarantee that a lease lasts for its TTL. */
-    public static final String NO_EARLY_EXPIRY = "no-early-expiry";
+    static final String NO_EARLY_EXPIRY = "no-early-expiry";
 
     /** The guarantee that a lease without keep-alives ends. */
-    public static final String NO_LATE_EXPIRY = "no-late-expiry";
+    static final String NO_LATE_EXPIRY = "no-late-expiry";
 
     /** The guarantee that the keys of a revoked lease are gone, and stay so. */
-    public static final String REVOCATION = "lease-revocation";
+    static final String REVOCATION = "lease-revocation";
 
     /** The longest time until a fault is recorded, which happens when its injection has ended. */
-    public static final Duration RECORDING_DELAY = Duration.ofSeconds(35);
+    static final Duration RECORDING_DELAY = Duration.ofSeconds(35);
 
     /** A partitioned leader keeps acknowledging keep-alives from memory (etcd-io/etcd#18428). */
-    public static final ExemptionRule UNCONFIRMED_KEEP_ALIVE =
+    static final ExemptionRule UNCONFIRMED_KEEP_ALIVE =
             new ExemptionRule("unconfirmed-keep-alive", "a stale leader may have acknowledged the keep-alive");
 
     private static final ExemptionRule CLOCK_SKEW =
@@ -72,12 +72,12 @@ public final class LeaseTiming {
     private record Term(long number, long notBefore, long currentAt) {}
 
     /** Creates the rules for the faults of a timeline, which may still grow. */
-    public LeaseTiming(FaultTimeline faults) {
+    LeaseTiming(FaultTimeline faults) {
         this.faults = faults;
     }
 
     /** Records a response that reports the leader's term. Ignores terms below 1. */
-    public void observeTerm(long term, long sent, long received) {
+    void observeTerm(long term, long sent, long received) {
         Term latest = terms.isEmpty() ? new Term(0, 0, 0) : terms.lastEntry().getValue();
         if (term > latest.number) {
             terms.put(received, new Term(term, latest.currentAt, sent));
@@ -87,7 +87,7 @@ public final class LeaseTiming {
     }
 
     /** Records an acknowledged request that needed a quorum, in the order of completion. */
-    public void observeCommit(long sent, long received) {
+    void observeCommit(long sent, long received) {
         if (received - sent <= PROMPT_LATENCY) {
             boolean continues = !promptPeriods.isEmpty() && received - promptPeriods.lastKey() <= PROMPT_INTERVAL;
             long start = continues ? promptPeriods.pollLastEntry().getValue() : sent;
@@ -103,7 +103,7 @@ public final class LeaseTiming {
      * @param renewed when the grant or keep-alive that guarantees the TTL was sent
      * @param observed when a client saw that the lease had ended
      */
-    public Optional<Exemption> mayEndEarly(long granted, long renewed, long observed) {
+    Optional<Exemption> mayEndEarly(long granted, long renewed, long observed) {
         return clockSkew(Math.max(granted, renewed - REVOCATION_DELAY), observed);
     }
 
@@ -114,7 +114,7 @@ public final class LeaseTiming {
      * @param end when the TTL of the last grant or keep-alive ran out
      * @param observed a time at which the key still existed, later than {@code end + slack}
      */
-    public Optional<Exemption> mayOutlive(long end, long ttl, long slack, long observed) {
+    Optional<Exemption> mayOutlive(long end, long ttl, long slack, long observed) {
         // An expiry time that was read from a skewed clock stays wrong after the clock is reset.
         Optional<Exemption> skew = clockSkew(end - ttl, end);
         if (skew.isPresent() || promptTime(end, ttl, observed) > slack) {
