@@ -1,6 +1,5 @@
 package io.schism.workloads.client;
 
-import io.schism.checkers.spi.Records;
 import java.time.Duration;
 
 /**

@@ -67,8 +67,7 @@ class KnownBugsHideNothingTest {
                 // Revisions order the whole store, so an occurrence can only follow the seeded history.
                 History base = Set.of("store", "lease").contains(workload) ? history : duringFaults;
                 scenario.addOccurrence(base)
-                        .ifPresent(both -> assertThat(
-                                        scenario.bugs(both, checkListingAll(workload, both)))
+                        .ifPresent(both -> assertThat(scenario.bugs(both, checkListingAll(workload, both)))
                                 .as("beside an occurrence of %s", known.id())
                                 .contains("", known.id()));
             }
@@ -92,7 +91,8 @@ class KnownBugsHideNothingTest {
 
     /** Lists every violation, because a known bug is looked for only if it is among the listed ones. */
     private static CheckResult checkListingAll(String workload, History history) {
-        return SimulatedRun.check(Workloads.named(workload), history, Budget.ofDefaults().withEvidence(2_000));
+        return SimulatedRun.check(
+                Workloads.named(workload), history, Budget.ofDefaults().withEvidence(2_000));
     }
 
     /** Lazily returns the histories that show a bug, shortest first. */

@@ -29,11 +29,11 @@ class LongRunRecognitionTest extends RecognitionFixture {
         fault("pause", "");
         expiredLease("a", 12, 6, 23.1);
         expiredLease("b", 12, 6, 23.1);
-        call("b", 0, 16.9, "keep-alive", null, null);
+        renew("b", 16.9, 16.9, 6, 0);
         fill(21);
 
         assertThat(failures("etcd", ETCD))
-                .containsExactly("1 expired-early etcd-leases-after-pause", "1 expired-early");
+                .containsExactly("1 lease-expired-early etcd-leases-after-pause", "1 lease-expired-early");
     }
 
     @Test
@@ -46,8 +46,10 @@ class LongRunRecognitionTest extends RecognitionFixture {
             archive.read(from, to, sink);
         };
 
-        assertThat(failures("etcd", ETCD)).containsExactly("12 expired-early etcd-leases-after-pause");
-        assertThat(reads).as("one window for all violations, and one recheck").hasSize(2);
+        assertThat(failures("etcd", ETCD)).containsExactly("12 lease-expired-early etcd-leases-after-pause");
+        assertThat(reads)
+                .as("one window for all violations, one recheck, and its evidence")
+                .hasSize(3);
     }
 
     @Test
@@ -56,7 +58,7 @@ class LongRunRecognitionTest extends RecognitionFixture {
         fill(5);
         storage = archive -> (from, to, sink) -> archive.read(Math.max(from, 10), to, sink);
 
-        assertThat(reason("etcd", ETCD)).endsWith("expired-early (counted, but not examined)");
+        assertThat(reason("etcd", ETCD)).endsWith("lease-expired-early (counted, but not examined)");
     }
 
     @Test
@@ -74,7 +76,8 @@ class LongRunRecognitionTest extends RecognitionFixture {
 
         assertThat(failures("etcd", ETCD))
                 .containsExactly(
-                        "1 expired-early etcd-leases-after-pause", "1 expired-early etcd-leases-after-partition");
+                        "1 lease-expired-early etcd-leases-after-pause",
+                        "1 lease-expired-early etcd-leases-after-partition");
     }
 
     @Test

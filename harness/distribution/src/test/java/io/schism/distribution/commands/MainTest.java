@@ -63,6 +63,15 @@ class MainTest {
     }
 
     @Test
+    void listsTheBrokenWorkloadsOnlyUnderLearn() {
+        assertThat(CommandRun.of("test", "--help-all").out()).doesNotContain("bank-naive", "lock-checked");
+        assertThat(CommandRun.of("learn", "--workloads").out())
+                .containsOnlyOnce("bank-naive")
+                .contains("lock-checked")
+                .doesNotContain("register");
+    }
+
+    @Test
     void listsNamesInTheHelp() {
         String help = CommandRun.of("test", "--help-all").out().replaceAll("\\s+", " ");
 

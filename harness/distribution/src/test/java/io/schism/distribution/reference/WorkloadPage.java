@@ -9,6 +9,7 @@ import io.schism.workloads.SessionWorkload.Description;
 import io.schism.workloads.catalog.Workloads;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.stream.Collectors;
@@ -25,7 +26,7 @@ final class WorkloadPage {
             checks a recorded history in the same way.
 
             """);
-        Workloads.all().stream()
+        builtIn(false).stream()
                 .collect(Collectors.groupingBy(
                         WorkloadPage::systems,
                         LinkedHashMap::new,
@@ -40,11 +41,24 @@ final class WorkloadPage {
             and names the keys that were not read.
             """.formatted(String.format(Locale.ROOT, "%,d", FinalReads.MAX_READS)));
         Map<Description, String> headings = new HashMap<>();
-        Workloads.all().forEach(workload -> page.append(section(workload.name(), workload, headings)));
+        builtIn(false).forEach(workload -> page.append(section(workload.name(), workload, headings)));
+        page.append("""
+
+            # Workloads of the lessons
+
+            The clients of these workloads have a deliberate bug. `./schism learn --workloads` lists them.
+            """);
+        builtIn(true).forEach(workload -> page.append(section(workload.name(), workload, headings)));
         SystemPage.documented().stream()
                 .filter(system -> !SystemWorkloads.of(system).workloads().equals(Workloads.all()))
                 .forEach(system -> page.append(systemSpecificWorkloads(system, headings)));
         return page.toString();
+    }
+
+    private static List<SessionWorkload> builtIn(boolean lessons) {
+        return Workloads.all().stream()
+                .filter(workload -> workload.description().lesson() == lessons)
+                .toList();
     }
 
     /** Describes the workloads specific to one system. Headings include the system, because names may collide. */

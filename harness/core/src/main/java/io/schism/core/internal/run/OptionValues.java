@@ -43,6 +43,7 @@ final class OptionValues {
         public Iterator<String> iterator() {
             return Plugins.installed().systems().stream()
                     .flatMap(type -> SystemWorkloads.of(type).workloads().stream())
+                    .filter(workload -> !workload.description().lesson())
                     .map(Workload::name)
                     .distinct()
                     .iterator();

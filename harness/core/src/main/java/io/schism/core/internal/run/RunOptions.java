@@ -105,7 +105,7 @@ public final class RunOptions {
             paramLabel = "NAME",
             completionCandidates = OptionValues.Workloads.class,
             description = {
-                "Client workload, such as register (default), store, append, set or lock.",
+                "Client workload, such as register (default), store, append, set or lease.",
                 "All workloads: ${COMPLETION-CANDIDATES}. See docs/reference/workloads.md."
             })
     private @Nullable String workload;

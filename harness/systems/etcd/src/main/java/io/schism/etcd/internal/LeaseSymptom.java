@@ -4,7 +4,7 @@ import io.schism.api.bugs.Symptom;
 import io.schism.api.bugs.Violation;
 import io.schism.checkers.history.FaultPeriod.Family;
 import io.schism.checkers.history.Operation;
-import io.schism.checkers.internal.Formats;
+import io.schism.checkers.spi.Formats;
 import io.schism.results.Cause;
 import io.schism.results.Cause.Rule;
 import io.schism.results.NodeEvent;

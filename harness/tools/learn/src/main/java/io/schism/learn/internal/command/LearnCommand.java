@@ -65,6 +65,9 @@ public final class LearnCommand extends Subcommand {
     @Option(names = "--port", paramLabel = "N", description = "With --web: port of the page (default: any free port).")
     private @Nullable Integer port;
 
+    @Option(names = "--workloads", description = "List the lessons' workloads whose clients have a deliberate bug.")
+    private boolean workloads;
+
     @Option(names = "--reset", description = "Reset your score.")
     private boolean reset;
 
@@ -81,6 +84,10 @@ public final class LearnCommand extends Subcommand {
             print(out, phrases.format("forgotten"));
             return ExitCode.VALID.number();
         }
+        if (workloads) {
+            listWorkloads(out);
+            return ExitCode.VALID.number();
+        }
         if (web) {
             return serve(phrases, scores, out);
         }
@@ -93,6 +100,17 @@ public final class LearnCommand extends Subcommand {
             return ExitCode.VALID.number();
         }
         return play(lesson(number), phrases, scores, out);
+    }
+
+    private void listWorkloads(PrintWriter out) {
+        plugins().workloads().stream()
+                .filter(workload -> workload.description().lesson())
+                .distinct()
+                .forEach(workload -> out.printf(
+                        "%-22s Clients %s.%n",
+                        workload.name(), workload.description().clients()));
+        out.printf("%nRun one with schism test --workload NAME. It is invalid even on a correct system.%n");
+        out.flush();
     }
 
     private int serve(Phrases phrases, Scores scores, PrintWriter out) {
