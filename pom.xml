@@ -518,6 +518,10 @@
     -->
     <profile>
       <id>analysis</id>
+      <properties>
+        <!-- CI overrides this and reads the log instead, so that one build lists the warnings of every module. -->
+        <maven.compiler.failOnWarning>true</maven.compiler.failOnWarning>
+      </properties>
       <build>
         <plugins>
           <plugin>
@@ -526,7 +530,6 @@
             <configuration>
               <compilerArgs combine.children="append">
                 <arg>-Xlint:all,-processing,-try,-serial,-options</arg>
-                <arg>-Werror</arg>
               </compilerArgs>
             </configuration>
             <executions>
@@ -537,7 +540,7 @@
                     <arg>-XDcompilePolicy=simple</arg>
                     <arg>--should-stop=ifError=FLOW</arg>
                     <arg>-XDaddTypeAnnotationsToSymbol=true</arg>
-                    <arg>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/target/generated.* -Xep:NullAway:ERROR -XepOpt:NullAway:AnnotatedPackages=io.schism -Xep:MissingSummary:OFF -Xep:StringSplitter:OFF -Xep:InlineMeSuggester:OFF -Xep:EqualsGetClass:OFF -Xep:ArrayRecordComponent:OFF -Xep:EnumOrdinal:OFF -Xep:AddressSelection:OFF -Xep:JavaTimeDefaultTimeZone:ERROR</arg>
+                    <arg>-Xplugin:ErrorProne -XepAllErrorsAsWarnings -XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/target/generated.* -Xep:NullAway:WARN -XepOpt:NullAway:AnnotatedPackages=io.schism -Xep:MissingSummary:OFF -Xep:StringSplitter:OFF -Xep:InlineMeSuggester:OFF -Xep:EqualsGetClass:OFF -Xep:ArrayRecordComponent:OFF -Xep:EnumOrdinal:OFF -Xep:AddressSelection:OFF -Xep:JavaTimeDefaultTimeZone:WARN</arg>
                   </compilerArgs>
                   <annotationProcessorPaths>
                     <path>

@@ -20,6 +20,7 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -42,6 +43,7 @@ class DockerRunIT {
         Requires.etcd();
     }
 
+    @Tag("smoke")
     @Test
     void writesVerdictAndCleansUpWhenStopped() throws Exception {
         Process run = startAndAwaitLine("running ");

@@ -49,6 +49,7 @@ final class DiskFaultsIT {
         Requires.fuse();
     }
 
+    @Tag("smoke")
     @ParameterizedTest
     @CsvSource({"local, etcd, set", "local, ratis, register", "docker, etcd, register"})
     void verifiesEveryDiskFaultAndRecovers(String environment, String system, String workload) throws Exception {
@@ -137,6 +138,7 @@ final class DiskFaultsIT {
      * The control run is the first case of {@link #verifiesEveryDiskFaultAndRecovers}, which differs only in leaving
      * {@code unsafe-no-fsync} off.
      */
+    @Tag("smoke")
     @Test
     void detectsLostWritesWhenEtcdSkipsFsync() throws Exception {
         Requires.etcd();

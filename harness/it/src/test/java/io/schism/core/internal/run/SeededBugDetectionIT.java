@@ -11,6 +11,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
 import java.util.function.IntFunction;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -30,6 +31,7 @@ class SeededBugDetectionIT {
      * The control run for Ratis. It sends reads through the Raft log, because even Ratis's linearizable read mode can
      * return stale values (see {@code ./schism bugs ratis-linearizable-reads}).
      */
+    @Tag("smoke")
     @Test
     void passesRatisWithReadsThroughTheLog() throws Exception {
         RunOutcome outcome = WholeRun.of(ratis("logged").seed(1));
@@ -44,6 +46,7 @@ class SeededBugDetectionIT {
         assertDetected(seed -> ratis("default").seed(seed));
     }
 
+    @Tag("smoke")
     @Test
     void passesEtcdWithLinearizableReads() throws Exception {
         Requires.etcd();
@@ -52,6 +55,7 @@ class SeededBugDetectionIT {
         assertThat(outcome.result().verdict()).as(outcome.result().reason()).isEqualTo(Verdict.VALID);
     }
 
+    @Tag("smoke")
     @Test
     void detectsStaleSerializableReadsInEtcd() throws Exception {
         Requires.etcd();
