@@ -169,8 +169,11 @@ public final class CheckerCatalog {
     }
 
     private static boolean requiresRealTime(CheckerOptions options) {
-        return options.consistency().contains("linearizable")
-                || options.consistency().contains("strict-serializable");
+        if (!List.of("linearizable", "strict-serializable").containsAll(options.consistency())) {
+            throw new IllegalArgumentException("--consistency (" + String.join(",", options.consistency())
+                    + ") must be linearizable for set-full; omit it to allow stale reads");
+        }
+        return !options.consistency().isEmpty();
     }
 
     private static List<Object> initialElements(CheckerOptions options) {

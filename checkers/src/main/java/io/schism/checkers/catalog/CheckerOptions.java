@@ -69,13 +69,13 @@ public record CheckerOptions(
         /** The options of the linearizability models. */
         public static final Set<Name> MODEL_OPTIONS = Collections.unmodifiableSet(EnumSet.of(INITIAL, NULL_READ));
 
-        /** The options of the list-append checker. */
+        /** The options of the list-append checker, which needs no assumptions to learn the version order. */
         public static final Set<Name> LIST_APPEND_OPTIONS =
-                Collections.unmodifiableSet(EnumSet.range(CONSISTENCY, WFR_KEYS));
+                Collections.unmodifiableSet(EnumSet.of(CONSISTENCY, ANOMALIES));
 
         /** The options of the rw-register checker. */
-        public static final Set<Name> RW_REGISTER_OPTIONS =
-                Collections.unmodifiableSet(EnumSet.of(INITIAL, LIST_APPEND_OPTIONS.toArray(new Name[0])));
+        public static final Set<Name> RW_REGISTER_OPTIONS = Collections.unmodifiableSet(
+                EnumSet.of(INITIAL, CONSISTENCY, ANOMALIES, LINEARIZABLE_KEYS, SEQUENTIAL_KEYS, WFR_KEYS));
 
         /** The options of the bank checker. */
         public static final Set<Name> BANK_OPTIONS =

@@ -30,6 +30,18 @@ record RaftTraceFile(Path path) implements CheckSource {
 
     @Override
     public Optional<Checker> defaultChecker(CheckerOptions checkerOptions) {
+        checkerOptions.overrides().stream().findFirst().ifPresent(name -> {
+            throw noEffect(name.flag());
+        });
         return Optional.empty();
+    }
+
+    @Override
+    public Checker adapt(String name, Checker checker) {
+        throw noEffect("the checker " + name);
+    }
+
+    private IllegalArgumentException noEffect(String option) {
+        return new IllegalArgumentException(option + " has no effect on the Raft trace " + path + "; remove it");
     }
 }

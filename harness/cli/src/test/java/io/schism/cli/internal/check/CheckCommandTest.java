@@ -23,6 +23,8 @@ import java.util.Optional;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class CheckCommandTest {
     private static final String VALID_HISTORY = """
@@ -278,6 +280,37 @@ class CheckCommandTest {
         CommandRun mutex = CommandRun.of("check", validFile, "--model", "mutex", "--consistency", "sequential");
         assertThat(mutex.exit()).isEqualTo(64);
         assertThat(mutex.err()).contains("--consistency has no effect with checker mutex", "--initial, --null-read");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"--linearizable-keys", "--sequential-keys", "--wfr-keys"})
+    void rejectsAssumptionsThatListAppendDoesNotUse(String option) throws IOException {
+        String file = Files.writeString(directory.resolve("stale.edn"), """
+                {:process 0, :type :invoke, :f :txn, :value [[:append 5 1]]}
+                {:process 0, :type :ok, :f :txn, :value [[:append 5 1]]}
+                {:process 1, :type :invoke, :f :txn, :value [[:r 5 nil]]}
+                {:process 1, :type :ok, :f :txn, :value [[:r 5 [1]]]}
+                {:process 2, :type :invoke, :f :txn, :value [[:r 5 nil]]}
+                {:process 2, :type :ok, :f :txn, :value [[:r 5 []]]}
+                """).toString();
+
+        CommandRun check = CommandRun.of("check", "--consistency", "serializable", option, file);
+
+        assertThat(check.exit()).isEqualTo(64);
+        assertThat(check.err()).contains(option + " has no effect with checker list-append");
+        assertThat(CommandRun.of("check", "--consistency", "serializable", file).exit())
+                .isZero();
+    }
+
+    @Test
+    void rejectsConsistencyModelsThatTheSetCheckerLacks() {
+        CommandRun check = CommandRun.of("check", emptyFile, "--model", "set-full", "--consistency", "sequential");
+
+        assertThat(check.exit()).isEqualTo(64);
+        assertThat(check.err()).contains("--consistency (sequential) must be linearizable for set-full");
+        assertThat(CommandRun.of("check", emptyFile, "--model", "set-full", "--consistency", "linearizable")
+                        .exit())
+                .isNotEqualTo(64);
     }
 
     @Test
