@@ -1,6 +1,7 @@
 package io.schism.tune.internal;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.sun.net.httpserver.HttpServer;
@@ -41,5 +42,24 @@ class PrometheusClientTest {
         } finally {
             server.stop(0);
         }
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "http://u:secret@prometheus:99999",
+        "http://my_prometheus:99999",
+        "http://host:99999999999",
+        "http://[::1"
+    })
+    void rejectsAMalformedHostOrPort(String url) {
+        assertThatThrownBy(() -> new PrometheusClient(url, Optional.empty()))
+                .isInstanceOf(IOException.class)
+                .hasMessage("the URL must look like http://prometheus:9090");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"http://my_prometheus:65535", "http://[::1]:9090/prefix", "https://prometheus"})
+    void acceptsAWellFormedHostAndPort(String url) {
+        assertThatCode(() -> new PrometheusClient(url, Optional.empty())).doesNotThrowAnyException();
     }
 }

@@ -2,6 +2,7 @@ package io.schism.tune.internal.input;
 
 import java.io.IOException;
 import java.net.HttpURLConnection;
+import java.net.MalformedURLException;
 import java.net.URI;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
@@ -31,6 +32,7 @@ public final class PrometheusClient {
 
     private static final int COARSE_STEPS = 500;
     private static final int MAX_RESTARTS = 200;
+    private static final int MAX_PORT = 65_535;
 
     private final String address;
     private final Optional<String> authorization;
@@ -45,13 +47,22 @@ public final class PrometheusClient {
     public PrometheusClient(String url, Optional<String> token) throws IOException {
         Matcher parts = Pattern.compile("(https?://)(?:(.*)@)?([\\w.:\\[\\]-]+(?:/[\\w.:~/-]*?)??)/*")
                 .matcher(url);
-        if (!parts.matches()) {
+        if (!parts.matches() || !hasValidHostAndPort(parts.group(1) + parts.group(3))) {
             throw new IOException("the URL must look like http://prometheus:9090");
         }
         address = parts.group(1) + parts.group(3);
         authorization = Optional.ofNullable(parts.group(2))
                 .map(user -> "Basic " + Base64.getEncoder().encodeToString(user.getBytes(StandardCharsets.UTF_8)))
                 .or(() -> token.map(secret -> "Bearer " + secret.replaceAll("\\s", "")));
+    }
+
+    private static boolean hasValidHostAndPort(String address) {
+        try {
+            // Unlike URI, URL also parses the port of a host with an underscore, such as a Compose service.
+            return URI.create(address).toURL().getPort() <= MAX_PORT;
+        } catch (IllegalArgumentException | MalformedURLException e) {
+            return false;
+        }
     }
 
     /**
