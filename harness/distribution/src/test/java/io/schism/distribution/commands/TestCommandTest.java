@@ -24,6 +24,24 @@ class TestCommandTest {
     Path tempDir;
 
     @ParameterizedTest
+    @CsvSource({
+        "./absent --password hunter2, must not contain credentials",
+        "./absent --db-pass=hunter2, must not contain credentials",
+        "env PGPASSWORD=hunter2 ./absent, must not contain credentials",
+        "./absent redis://:hunter2@127.0.0.1, must not contain credentials",
+        "./absent --password-file secret.txt --bypass cache redis://me@127.0.0.1:6379, was not found"
+    })
+    void keepsCredentialsOfAClientOutOfRuns(String client, String hint) throws IOException {
+        CommandRun run = run("--client", client, "--endpoints", "127.0.0.1:1");
+
+        assertThat(run.exit()).as(run.err()).isEqualTo(64);
+        assertThat(run.out() + run.err()).contains(hint).doesNotContain("hunter2");
+        try (Stream<Path> files = Files.walk(tempDir)) {
+            assertThat(files.filter(Files::isRegularFile)).isEmpty();
+        }
+    }
+
+    @ParameterizedTest
     @CsvSource(
             delimiter = '|',
             value = {

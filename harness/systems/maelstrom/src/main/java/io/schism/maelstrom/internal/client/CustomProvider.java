@@ -23,6 +23,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /** The {@code custom} system: any store, reached through the program that {@code --client} names. */
@@ -32,6 +33,12 @@ public final class CustomProvider
     private static final Parameter<String> CONSISTENCY =
             Parameter.text("consistency", "", "the model that `append` checks instead of strict serializability");
     private static final Duration HANG_GRACE = Duration.ofSeconds(10);
+
+    /** Matches an option such as {@code --password X}, a variable such as {@code TOKEN=X}, and a password in a URL. */
+    private static final Pattern CREDENTIAL = Pattern.compile(
+            "(\\s-[\\w-]*%1$s\\s+[^\\s-])|(%1$s=\\S)|(://[^\\s/@]*:[^\\s/@]+@)"
+                    .formatted("(password|passwd|(?<![a-z])pass|secret|token|(api|access|secret)[-_]?key)"),
+            Pattern.CASE_INSENSITIVE);
 
     @Override
     public String name() {
@@ -100,6 +107,11 @@ public final class CustomProvider
     private static List<String> command(String text) {
         if (text.isBlank()) {
             throw new IllegalArgumentException("--system custom needs a client; add --client PROGRAM");
+        }
+        if (CREDENTIAL.matcher(text).find()) {
+            throw new IllegalArgumentException(
+                    "--client must not contain credentials, because runs record their command"
+                            + " line; let the program read them from an environment variable or a file");
         }
         List<String> command = new ArrayList<>(
                 Files.isRegularFile(Path.of(text))
