@@ -6,6 +6,7 @@ import io.schism.checkers.raft.RaftMessage;
 import io.schism.checkers.raft.RaftMessage.MessageType;
 import io.schism.checkers.raft.RaftRule;
 import io.schism.checkers.spi.Formats;
+import java.util.List;
 import java.util.Map;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
@@ -14,8 +15,11 @@ import java.util.stream.Stream;
 final class ElectionRules {
     private final LeaderLogs logs;
     private final RuleTally tally;
+    private final List<String> firstVoters;
+    private boolean anyElected;
 
-    ElectionRules(LeaderLogs logs, RuleTally tally) {
+    ElectionRules(List<String> firstVoters, LeaderLogs logs, RuleTally tally) {
+        this.firstVoters = firstVoters;
         this.logs = logs;
         this.tally = tally;
     }
@@ -101,6 +105,16 @@ final class ElectionRules {
         term.baseIndex = campaign.message().index();
         Map<String, Traced> grants = term.grantsTo(leader);
         boolean elected = logs.quorum(term, term.baseIndex, voter -> voter.equals(leader) || grants.containsKey(voter));
+        if (!elected && !anyElected) {
+            // Only a leader can change the membership, so a stranger in the first election is a mistake in the trace.
+            Stream.concat(Stream.of(leader), grants.keySet().stream())
+                    .filter(member -> !firstVoters.contains(member))
+                    .findFirst()
+                    .ifPresent(member -> tally.suspend(
+                            sent.event().time(),
+                            member + " takes part in the first election, but is not among the voters"));
+        }
+        anyElected = true;
         if (tally.violated(RaftRule.ELECTED_BY_QUORUM, elected)) {
             tally.report(
                     RaftRule.ELECTED_BY_QUORUM,

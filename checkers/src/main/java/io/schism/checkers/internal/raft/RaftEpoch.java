@@ -13,9 +13,16 @@ import io.schism.checkers.raft.RaftMessage;
 import io.schism.checkers.raft.RaftMessage.MessageType;
 import io.schism.checkers.raft.RaftRule;
 import io.schism.checkers.raft.RaftRule.Circumstance;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.function.BinaryOperator;
 
 /** Passes the events of one cluster, from its bootstrap until it is replaced, to the rules that they concern. */
 public final class RaftEpoch {
+    private static final Comparator<RaftMessage> PROGRESS =
+            Comparator.comparingLong(RaftMessage::term).thenComparingLong(RaftMessage::index);
+
     public final long number;
 
     private final RuleTally tally;
@@ -24,13 +31,22 @@ public final class RaftEpoch {
     private final ReplicationRules replication;
     private final DurabilityRules durability;
     private final ReadIndexRules reads;
+    /** The furthest vote or acknowledgement that was sent on each route. */
+    private final Map<Route, RaftMessage> furthestSent = new HashMap<>();
+
     private long highestIndex;
+
+    private record Route(MessageType type, String from, String to) {
+        static Route of(RaftMessage message) {
+            return new Route(message.type(), message.from(), message.to());
+        }
+    }
 
     public RaftEpoch(Bootstrapped cluster, RuleTally tally) {
         this.tally = tally;
         number = cluster.epoch();
         logs = new LeaderLogs(cluster);
-        elections = new ElectionRules(logs, tally);
+        elections = new ElectionRules(cluster.voters(), logs, tally);
         replication = new ReplicationRules(logs, tally);
         durability = new DurabilityRules(logs, tally);
         reads = new ReadIndexRules(logs, tally);
@@ -90,6 +106,9 @@ public final class RaftEpoch {
 
     private void send(MemberState sender, Traced sent) {
         RaftMessage message = sent.message();
+        if (countsTowardQuorum(message)) {
+            furthestSent.merge(Route.of(message), message, BinaryOperator.maxBy(PROGRESS));
+        }
         switch (message.type()) {
             case PRE_VOTE -> durability.preVote(sender, sent);
             case PRE_VOTE_RESPONSE -> {}
@@ -147,8 +166,24 @@ public final class RaftEpoch {
         }
     }
 
+    private static boolean countsTowardQuorum(RaftMessage message) {
+        return !message.rejected()
+                && (message.type() == MessageType.VOTE_RESPONSE || message.type() == MessageType.APPEND_RESPONSE);
+    }
+
     private void deliver(Traced traced, Delivered delivered) {
         RaftMessage message = delivered.message();
+        if (countsTowardQuorum(message)) {
+            // The rules about a sender run when it sends, so such a message would escape them.
+            RaftMessage furthest = furthestSent.get(Route.of(message));
+            if (furthest == null || PROGRESS.compare(message, furthest) > 0) {
+                tally.suspend(
+                        delivered.time(),
+                        "the trace delivers a message that was never sent: %s from %s to %s in term %s"
+                                .formatted(message.type().id(), message.from(), message.to(), message.term()));
+                return;
+            }
+        }
         if (message.type() == MessageType.SNAPSHOT) {
             logs.member(message.to()).disk.offerSnapshot(message.index());
         }

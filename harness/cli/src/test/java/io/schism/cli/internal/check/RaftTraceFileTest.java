@@ -8,6 +8,7 @@ import io.schism.checkers.history.HistoryOptions;
 import io.schism.checkers.spi.raft.ProtocolMode;
 import io.schism.checkers.spi.raft.ProtocolReport;
 import io.schism.checkers.spi.raft.RaftTraceReader;
+import io.schism.cli.CommandRun;
 import io.schism.core.internal.plugin.Plugins;
 import io.schism.core.spi.verdict.StoredRun;
 import io.schism.results.internal.store.RunDirectory;
@@ -27,6 +28,13 @@ final class RaftTraceFileTest {
             """;
     private static final String DOUBLE_VOTE = VOTE + """
             {"event":"sent","type":"vote-response","from":"b","to":"c","term":1}
+            """;
+    private static final String ELECTION = """
+            {"event":"bootstrapped","voters":["a","b","c"]}
+            {"event":"sent","type":"vote","from":"a","to":"b","term":1}
+            {"event":"sent","type":"vote-response","from":"b","to":"a","term":1}
+            {"event":"delivered","type":"vote-response","from":"b","to":"a","term":1}
+            {"event":"sent","type":"append","from":"a","to":"b","term":1,"entries":[{"term":1,"index":1}]}
             """;
 
     @TempDir
@@ -74,5 +82,44 @@ final class RaftTraceFileTest {
         store(VOTE);
 
         assertThat(recheck(original)).isEqualTo(original);
+    }
+
+    @Test
+    void rejectsOptionsThatATraceDoesNotUse() throws IOException {
+        String trace = store(DOUBLE_VOTE).toString();
+
+        assertThat(CommandRun.of("check", trace, "--consistency", "serializable")
+                        .exit())
+                .isEqualTo(64);
+        assertThat(CommandRun.of("check", trace, "--model", "register").exit()).isEqualTo(64);
+        assertThat(CommandRun.of("check", trace).exit()).isEqualTo(1);
+    }
+
+    @Test
+    void leavesATraceUnknownIfItDeliversAVoteThatWasNeverSent() throws IOException {
+        String sent = """
+                {"event":"sent","type":"vote-response","from":"b","to":"a","term":1}
+                """;
+
+        assertThat(check(ELECTION).verdict()).isEqualTo(Verdict.VALID);
+        CheckResult result = check(ELECTION.replace(sent, ""));
+        assertThat(result.verdict()).isEqualTo(Verdict.UNKNOWN);
+        assertThat(result.reason()).contains("never sent: vote-response from b to a in term 1");
+    }
+
+    @Test
+    void leavesATraceUnknownIfItsSendersAreNotItsVoters() throws IOException {
+        String voters = "[\"a\",\"b\",\"c\"]";
+
+        CheckResult result = check(ELECTION.replace(voters, "[\"n1\",\"n2\",\"n3\"]"));
+
+        assertThat(result.verdict()).isEqualTo(Verdict.UNKNOWN);
+        assertThat(result.reason()).contains("a takes part in the first election, but is not among the voters");
+        assertThat(check(ELECTION.replace(voters, "[\"a\",\"b\",\"c\",\"d\"]")).verdict())
+                .isEqualTo(Verdict.INVALID);
+    }
+
+    private CheckResult check(String trace) throws IOException {
+        return RaftTraceReader.check(store(trace)).result(ProtocolMode.ENFORCE);
     }
 }
