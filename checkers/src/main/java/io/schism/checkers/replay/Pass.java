@@ -267,6 +267,10 @@ final class Pass {
             continuations.remove(completion.process());
         } else if (call.request() instanceof Changes watch) {
             delivered(call, watch, (WatchResponse) response);
+            if (completion.value() instanceof Map<?, ?> value && value.get(Replay.LATE) instanceof List<?> late) {
+                Entry event = Entry.of(late);
+                await(event.modRevision(), true, () -> watches.checkLate(call, event));
+            }
         } else if (!(call.request() instanceof KeepAlive)) {
             // The revision of a keep-alive comes from the node's local state and may be stale.
             responses.checkRealTimeOrder(call, response);

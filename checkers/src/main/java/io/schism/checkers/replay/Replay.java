@@ -71,6 +71,12 @@ public final class Replay implements IncrementalChecker {
     public static final String NOTIFIED = "notified";
 
     /**
+     * The name of an optional field in the response of a watch poll: an event that arrived after the poll had covered
+     * its revision. It is not among the poll's events, where it would hide that it was late.
+     */
+    public static final String LATE = "late";
+
+    /**
      * The name of a field in the value of an {@code info} completion: a clause that says why the store's response
      * cannot belong to the request. That is a violation, and the request's effect is unknown.
      */

@@ -120,6 +120,22 @@ final class WatchCheck {
         }
     }
 
+    /**
+     * Checks an event that arrived after its poll had covered its revision. If the change log has the event, the poll
+     * is reported for lacking it.
+     */
+    void checkLate(StoreCall poll, Entry event) {
+        long revision = event.modRevision();
+        if (revision <= log.end() && !log.at(revision).changes().contains(event)) {
+            Operation completion = poll.completion();
+            String message = "Unexpected event at revision " + revision + ": a watch " + completion.origin()
+                    + " delivered " + event.event() + Witnesses.time(completion) + ", after that revision was complete";
+            violations.add(wrongEvent(poll, message, revision)
+                    .withDetail("failing", completion.index())
+                    .withWholeResponse(poll));
+        }
+    }
+
     private void checkPrevious(
             StoreCall poll, KeyRange watched, WatchResponse response, long compacted, boolean opening) {
         Deque<Entry> delivered = new ArrayDeque<>(response.previous());

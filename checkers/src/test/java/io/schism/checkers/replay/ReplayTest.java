@@ -116,6 +116,14 @@ class ReplayTest {
                 """),
         WATCH_OF_ONE_KEY(Verdict.VALID, "", WRITES + LOG + watchOfA("[\"a\",3,\"y\",2,2],[\"a\",5]")),
         WATCH_OF_ONE_KEY_THAT_MISSES_A_CHANGE(Verdict.INVALID, "wrong-event", WRITES + LOG + watchOfA("[\"a\",5]")),
+        WATCH_THAT_INVENTS_AN_EVENT_AT_A_COVERED_REVISION(Verdict.INVALID, "wrong-event", WRITES + LOG + """
+                8 invoke changes {"from":5}
+                8 ok changes {"at":5,"changes":[["a",5]],"late":["b",5]}
+                """),
+        WATCH_WITHOUT_THE_INVENTED_EVENT(Verdict.VALID, "", WRITES + LOG + """
+                8 invoke changes {"from":5}
+                8 ok changes {"at":5,"changes":[["a",5]]}
+                """),
         WATCH_OF_ONE_KEY_THAT_DELIVERS_ANOTHER_KEY(
                 Verdict.INVALID,
                 "wrong-event",

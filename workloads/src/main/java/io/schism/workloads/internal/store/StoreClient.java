@@ -143,6 +143,7 @@ final class StoreClient implements Client {
         List<Entry> previous = new ArrayList<>();
         long revision = request.from() - 1;
         long notified = 0;
+        Entry late = null;
         try {
             WatchStream open = open(request);
             long deadline = open.nanoTime() + COLLECT_WINDOW_NANOS;
@@ -151,6 +152,7 @@ final class StoreClient implements Client {
             while (response.isPresent()) {
                 WatchResponse batch = response.get();
                 if (arrivesLate(batch, request, revision, changes)) {
+                    late = batch.changes().get(0);
                     closeStream();
                     break;
                 }
@@ -191,6 +193,10 @@ final class StoreClient implements Client {
         if (notified > 0 && revision < request.until()) {
             value = new LinkedHashMap<>(value);
             value.put(Replay.NOTIFIED, notified);
+        }
+        if (late != null) {
+            value = new LinkedHashMap<>(value);
+            value.put(Replay.LATE, late.json());
         }
         return Outcome.ok(value);
     }

@@ -1,10 +1,12 @@
 package io.schism.workloads.internal.store;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.InstanceOfAssertFactories.MAP;
 
 import io.schism.checkers.history.Operation;
 import io.schism.checkers.replay.Entry;
 import io.schism.checkers.replay.KeyRange;
+import io.schism.checkers.replay.Replay;
 import io.schism.checkers.replay.StoreRequest;
 import io.schism.checkers.replay.StoreRequest.Changes;
 import io.schism.checkers.replay.StoreResponse;
@@ -23,6 +25,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class StoreClientTest {
+    private static final Changes POLL = new Changes(2, new WatchOptions(KeyRange.prefix("k"), false, 0));
+
     @ParameterizedTest
     @ValueSource(ints = {0, 1, 7})
     void takesOnlyBufferedResponsesAfterCollectWindow(int buffered) {
@@ -43,6 +47,14 @@ class StoreClientTest {
     }
 
     @Test
+    void recordsALateEventBesideThePoll() {
+        assertThat(response(put("k1", "a"), put("k2", "b")))
+                .asInstanceOf(MAP)
+                .containsEntry(Replay.LATE, put("k2", "b").json());
+        assertThat(response(put("k1", "a"))).asInstanceOf(MAP).doesNotContainKey(Replay.LATE);
+    }
+
+    @Test
     void recordsALateEventOfAnUnwatchedKey() {
         assertThat(poll(put("k1", "a"), put("other", "b"))).containsExactly(put("k1", "a"), put("other", "b"));
     }
@@ -58,12 +70,14 @@ class StoreClientTest {
 
     /** Returns what one poll of the prefix {@code k} records if each event arrives in a response of its own. */
     private static List<Entry> poll(Entry... events) {
-        Changes request = new Changes(2, new WatchOptions(KeyRange.prefix("k"), false, 0));
-        Operation invocation = new Operation(0, 0, 0, Operation.Type.INVOKE, request.f(), null, request.json(), null);
+        return ((WatchResponse) StoreResponse.of(POLL, response(events))).changes();
+    }
+
+    private static Object response(Entry... events) {
+        Operation invocation = new Operation(0, 0, 0, Operation.Type.INVOKE, POLL.f(), null, POLL.json(), null);
         ScriptedWatch store = new ScriptedWatch(new ArrayDeque<>(List.of(events)));
         try (StoreClient client = new StoreClient(store, RequestMix.EVERYTHING)) {
-            Object response = client.invoke(invocation).value();
-            return ((WatchResponse) StoreResponse.of(request, response)).changes();
+            return client.invoke(invocation).value();
         }
     }
 
