@@ -22,6 +22,12 @@ record ExitDiagnosis(ProcessExit exit, Optional<CrashReport> report) {
     private static final Pattern PANIC =
             Pattern.compile("^(panic: |fatal error: |# A fatal error |thread .* panic)|: Assertion .* failed");
 
+    /** Finds an error in the program's own logic: a runtime error of Go, or its uncaught counterpart on the JVM. */
+    private static final Pattern PROGRAMMING_ERROR = Pattern.compile("^panic: (runtime error|interface conversion): "
+            + "|^fatal error: concurrent map "
+            + "|^Exception in thread .* java\\.lang\\.(AssertionError|"
+            + "(NullPointer|\\w*IndexOutOfBounds|ClassCast|Arithmetic)Exception)");
+
     private static final Pattern PORT_TAKEN = Pattern.compile("(?i)address (already )?in use|EADDRINUSE");
     private static final Pattern EXHAUSTED = Pattern.compile(
             "(?i)no space left on device|disk quota exceeded|disk is full|cannot allocate memory|out ?of ?memory"
@@ -58,7 +64,14 @@ record ExitDiagnosis(ProcessExit exit, Optional<CrashReport> report) {
     /** Returns whether the process ended in a panic or a trap, as opposed to reporting an error and exiting. */
     boolean panicked() {
         Integer status = exit.status();
-        return (status != null && TRAPPED.contains(status)) || mentions(PANIC);
+        return (status != null && TRAPPED.contains(status)) || mentions(PANIC) || hitProgrammingError();
+    }
+
+    /** Returns whether a bug, such as a nil dereference, ended the process. A JVM may also survive one in a thread. */
+    boolean hitProgrammingError() {
+        Integer status = exit.status();
+        boolean failed = status != null && status != 0 && !KILLED.contains(status);
+        return (failed || severity() == Severity.FATAL) && mentions(PROGRAMMING_ERROR);
     }
 
     /** Returns whether the process gave up waiting, which an overloaded machine can explain. */

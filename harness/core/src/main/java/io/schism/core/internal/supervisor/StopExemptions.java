@@ -42,16 +42,19 @@ final class StopExemptions {
         }
         return controls.hazards().of(node).stream()
                 .filter(period -> covers(period, exit))
-                .filter(period -> !diagnosis.panicked() || excusesPanic(period.hazard()))
+                .filter(period -> explains(period.hazard(), diagnosis))
                 .findFirst()
                 .map(period -> during(period, node));
     }
 
-    /** A panic is a common way to stop on a failed system call or on corrupt data. The other hazards cause neither. */
-    private static boolean excusesPanic(Hazard hazard) {
+    /** Returns whether stopping in this way is a correct response to the hazard. */
+    private static boolean explains(Hazard hazard, ExitDiagnosis diagnosis) {
         return switch (hazard) {
-            case IO_ERROR, CORRUPTION, MEMORY_LIMIT -> true;
-            case IO_STALL, MEMBERSHIP_CHANGE -> false;
+            // A program that reads corrupt data can fail in any way.
+            case CORRUPTION -> true;
+            // A panic is a common way to stop on a failed system call, but a nil dereference is not.
+            case IO_ERROR, MEMORY_LIMIT -> !diagnosis.hitProgrammingError();
+            case IO_STALL, MEMBERSHIP_CHANGE -> !diagnosis.panicked();
         };
     }
 

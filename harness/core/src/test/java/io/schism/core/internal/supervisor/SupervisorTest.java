@@ -110,7 +110,14 @@ class SupervisorTest implements RecoveryCheck.Run {
         "MEMBERSHIP_CHANGE, 139, serving, INVALID",
         "MEMBERSHIP_CHANGE, 0, removed, VALID",
         "IO_STALL, 2, panic: bug, INVALID",
+        "IO_STALL, 1, Exception in thread main java.lang.NullPointerException, INVALID",
+        "IO_STALL, 1, Exception in thread main java.io.IOException: timed out, VALID",
+        "MEMBERSHIP_CHANGE, 1, Exception in thread main java.lang.ArrayIndexOutOfBoundsException: 3, INVALID",
+        "MEMBERSHIP_CHANGE, 0, Exception in thread closer java.lang.NullPointerException, VALID",
         "IO_ERROR, 2, panic: cannot write, VALID",
+        "IO_ERROR, 2, panic: runtime error: invalid memory address or nil pointer dereference, INVALID",
+        "MEMORY_LIMIT, 2, panic: runtime error: index out of range [3] with length 3, INVALID",
+        "CORRUPTION, 2, panic: runtime error: index out of range [3] with length 3, VALID",
         "CORRUPTION, 2, panic: wrong checksum, VALID",
         "MEMORY_LIMIT, 2, fatal error: out of memory, VALID"
     })
