@@ -38,6 +38,7 @@ public final class CombinedCheck implements IncrementalCheck {
     private final List<Part> parts = new ArrayList<>();
     private final List<Checker> buffering;
     private final List<Operation> buffer = new ArrayList<>();
+    private final FailedAssertions assertions = new FailedAssertions();
     private @Nullable History history;
     private long cutoff = NO_CUTOFF;
     private long consumed;
@@ -72,6 +73,7 @@ public final class CombinedCheck implements IncrementalCheck {
             return;
         }
         consumed++;
+        assertions.accept(operation);
         endIndex = operation.index() + 1;
         latestTime = Math.max(latestTime, operation.time());
         if (!buffering.isEmpty()) {
@@ -150,6 +152,7 @@ public final class CombinedCheck implements IncrementalCheck {
                             ? parts.get(next++).finish()
                             : checkFromStart(checker, finalBudget));
         }
+        assertions.result().ifPresent(results::add);
         return combine(combined, results, others, cutoff, dropped);
     }
 

@@ -3,11 +3,12 @@ package io.schism.checkers;
 import io.schism.checkers.history.History;
 import io.schism.checkers.history.HistoryArchive;
 import java.util.List;
+import java.util.stream.Stream;
 
 /**
  * Combines several checkers; the worst verdict wins. A checker that throws yields unknown and does not affect the
  * others. If the harness failed, or a destructive fault was only partially injected, only the operations before that
- * event are checked. Immutable.
+ * event are checked. A failed assertion of a client adds an invalid result. Immutable.
  *
  * @param name the name of the combined result
  * @param checkers the checkers to run on the history, which need not be incremental
@@ -37,8 +38,11 @@ public record CombinedChecker(String name, List<Checker> checkers, List<CheckRes
         History history = cutoff == CombinedCheck.NO_CUTOFF
                 ? fullHistory
                 : CombinedCheck.before(fullHistory.operations(), cutoff);
-        List<CheckResult> results = checkers.stream()
-                .map(checker -> checkSafely(checker, history, budget))
+        FailedAssertions assertions = new FailedAssertions();
+        history.operations().forEach(assertions::accept);
+        List<CheckResult> results = Stream.concat(
+                        checkers.stream().map(checker -> checkSafely(checker, history, budget)),
+                        assertions.result().stream())
                 .toList();
         return CombinedCheck.combine(
                 this,

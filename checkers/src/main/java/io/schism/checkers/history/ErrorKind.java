@@ -41,6 +41,8 @@ public enum ErrorKind {
     SKIPPED("skipped"),
     /** The harness stopped waiting for the call. */
     ABANDONED("abandoned"),
+    /** The client threw an {@link AssertionError}, which makes the run invalid. */
+    ASSERTION_FAILED("assertion-failed"),
     /** The node returned an error that fits no other kind. */
     OTHER("other"),
     /** Nothing is known about the error, as when the client threw an exception. */
@@ -84,6 +86,7 @@ public enum ErrorKind {
                     INVALID_REQUEST,
                     UNSUPPORTED,
                     SKIPPED,
+                    ASSERTION_FAILED,
                     ABANDONED -> false;
             default -> true;
         };

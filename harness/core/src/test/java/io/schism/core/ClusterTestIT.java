@@ -53,6 +53,45 @@ class ClusterTestIT {
                 .isEqualTo(Verdict.VALID);
     }
 
+    /** Its control is {@link #reportsValidWhenReadsGoToThePrimary}. */
+    @Test
+    void reportsInvalidWhenAnAssertionOfTheClientFails() {
+        ToyStore store = new ToyStore(false);
+        AtomicLong calls = new AtomicLong();
+        Cluster asserting = new Cluster() {
+            @Override
+            public void start() throws Exception {
+                store.start();
+            }
+
+            @Override
+            public int nodes() {
+                return store.nodes();
+            }
+
+            @Override
+            public ClusterClient client() {
+                ClusterClient client = store.client();
+                return new ClusterClient() {
+                    @Override
+                    public void open(String node) throws Exception {
+                        client.open(node);
+                    }
+
+                    @Override
+                    public @Nullable Object invoke(String operation, List<Object> arguments) throws Exception {
+                        assertThat(calls.incrementAndGet()).as("my invariant").isNotEqualTo(25);
+                        return client.invoke(operation, arguments);
+                    }
+                };
+            }
+        };
+
+        assertThatThrownBy(() -> test(asserting).workload("register").verify())
+                .isInstanceOf(AssertionError.class)
+                .hasMessageContainingAll("INVALID", "Failed assertion: ", "my invariant", "report.html");
+    }
+
     @Test
     void verifiesKillsByProbingNodes() {
         RunOutcome outcome = test(new ToyStore(false))

@@ -33,7 +33,10 @@ public record Outcome(
         return new Outcome(Operation.Type.OK, value, null, null, false);
     }
 
-    /** Returns the outcome of an operation whose precondition failed: it did not take effect and never will. */
+    /**
+     * Returns the outcome of an operation whose precondition failed: it did not take effect and never will. For a
+     * compare-and-set, this claims that the key held another value, and the claim is checked.
+     */
     public static Outcome fail(String error) {
         return fail(ErrorKind.PRECONDITION_FAILED, error);
     }
@@ -85,11 +88,14 @@ public record Outcome(
      * <tr><td>any other exception</td><td>info</td><td>info</td></tr>
      * </table>
      *
-     * <p>The last row applies to reads too, because an unexpected error does not show how far the call got.
+     * <p>The last row applies to reads too, because an unexpected error does not show how far the call got. An
+     * {@link AssertionError} also makes the run invalid.
      */
     public static Outcome of(Throwable thrown, boolean readOnly) {
         if (!(thrown instanceof StoreException store)) {
-            return info(describe(thrown.getClass().getSimpleName(), thrown.getMessage()));
+            return info(
+                    thrown instanceof AssertionError ? ErrorKind.ASSERTION_FAILED : ErrorKind.UNCLASSIFIED,
+                    describe(thrown.getClass().getSimpleName(), thrown.getMessage()));
         }
         String error = describe(id(store.kind()), store.getMessage());
         ErrorKind kind = store.kind().errorKind();

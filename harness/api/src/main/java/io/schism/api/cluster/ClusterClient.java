@@ -15,7 +15,8 @@ import org.jspecify.annotations.Nullable;
  * <tr><th>workload</th><th>operation and arguments</th><th>response</th></tr>
  * <tr><td>{@code register}</td><td>{@code read} key</td><td>the number, or null when there is none</td></tr>
  * <tr><td></td><td>{@code write} key, number</td><td>ignored</td></tr>
- * <tr><td></td><td>{@code cas} key, expected number, new number</td><td>whether it was replaced</td></tr>
+ * <tr><td></td><td>{@code cas} key, expected number, new number</td>
+ *     <td>true if it was replaced; false only if the key held another number</td></tr>
  * <tr><td>{@code set}</td><td>{@code add} key, number</td><td>ignored</td></tr>
  * <tr><td></td><td>{@code read} key</td><td>all numbers of the set, in any order</td></tr>
  * <tr><td>{@code counter}</td><td>{@code add} key, number</td><td>ignored</td></tr>
@@ -52,9 +53,11 @@ public interface ClusterClient {
      * Performs one operation and returns its response.
      *
      * @throws NotAppliedException if the operation definitely did not and will not take effect
+     * @throws AssertionError if the client observed something that must not happen; the run is then invalid
      * @throws Exception on any other error; the outcome is then indeterminate
      */
-    @Nullable Object invoke(String operation, List<Object> arguments) throws Exception;
+    @Nullable
+    Object invoke(String operation, List<Object> arguments) throws Exception;
 
     /** Disconnects. Does nothing by default. */
     default void close() throws Exception {}

@@ -128,7 +128,8 @@ final class Worker implements Runnable {
         try {
             client = call.process.client(workload, stores);
         } catch (Throwable thrown) {
-            return Outcome.refused(ErrorKind.NOT_SENT, "not-sent: cannot open a client: " + thrown);
+            ErrorKind kind = thrown instanceof AssertionError ? ErrorKind.ASSERTION_FAILED : ErrorKind.NOT_SENT;
+            return Outcome.refused(kind, "not-sent: cannot open a client: " + thrown);
         }
         if (client == null) {
             return Outcome.refused(ErrorKind.NOT_SENT, "not-sent: the client was already closed");
