@@ -73,9 +73,13 @@ class Client implements ClusterClient {
     private static boolean compareAndSet(ZooKeeper zk, String path, Object expected, byte[] value) throws Exception {
         Stat stat = new Stat();
         try {
-            return expected.equals(value(zk, path, stat)) && zk.setData(path, value, stat.getVersion()) != null;
+            // False would claim that the key held another value. A local read and a changed version do not prove that.
+            if (!expected.equals(value(zk, path, stat))) {
+                throw NotAppliedException.preconditionFailed("read another value");
+            }
+            return zk.setData(path, value, stat.getVersion()) != null;
         } catch (KeeperException.BadVersionException conflict) {
-            return false;
+            throw NotAppliedException.preconditionFailed("another client wrote first");
         }
     }
 

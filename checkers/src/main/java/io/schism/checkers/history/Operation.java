@@ -37,9 +37,11 @@ public record Operation(
         @Nullable Object value,
         @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Object error,
 
-        @JsonInclude(JsonInclude.Include.NON_NULL) @JsonSetter(nulls = Nulls.SET) @Nullable String node,
+        @JsonInclude(JsonInclude.Include.NON_NULL) @JsonSetter(nulls = Nulls.SET) @Nullable
+        String node,
 
-        @JsonProperty("errorKind") @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable ErrorKind declaredErrorKind) {
+        @JsonProperty("errorKind") @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable
+        ErrorKind declaredErrorKind) {
     /** The process number of the nemesis. Its operations are never paired or checked. */
     public static final int NEMESIS = -1;
 
@@ -118,6 +120,14 @@ public record Operation(
     /** Returns the declared kind of the error, or else the kind that its text suggests; null without an error. */
     public @Nullable ErrorKind errorKind() {
         return declaredErrorKind != null || error == null ? declaredErrorKind : ErrorKind.infer(type, error);
+    }
+
+    /**
+     * Returns whether this completion declares a failed precondition, which says something about the stored data. A
+     * kind that is only inferred does not count, because Jepsen's {@code fail} promises no more than "no effect".
+     */
+    public boolean failedPrecondition() {
+        return type == Type.FAIL && declaredErrorKind == ErrorKind.PRECONDITION_FAILED;
     }
 
     /**

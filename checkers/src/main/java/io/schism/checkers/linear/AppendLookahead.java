@@ -56,7 +56,9 @@ final class AppendLookahead {
     static @Nullable AppendLookahead of(Calls calls) {
         boolean appends = false;
         for (Action action : calls.actions()) {
-            if (!(action instanceof RegisterAction) || action instanceof RegisterAction.CompareAndSet) {
+            if (!(action instanceof RegisterAction)
+                    || action instanceof RegisterAction.CompareAndSet
+                    || action instanceof RegisterAction.Mismatch) {
                 return null;
             }
             appends |= action instanceof RegisterAction.Append;

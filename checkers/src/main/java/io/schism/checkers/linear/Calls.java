@@ -68,7 +68,7 @@ final class Calls {
             int index = indexes[i];
             Operation invocation = history.get(index);
             int pair = history.pairOf(index);
-            boolean completed = pair != History.NONE && history.get(pair).type() == Operation.Type.OK;
+            boolean completed = pair != History.NONE && history.get(pair).type() != Operation.Type.INFO;
             Action parsedAction = toAction(invocation, completed ? history.get(pair) : null, model, nullRead);
             if (parsedAction == null) {
                 continue;
@@ -90,12 +90,16 @@ final class Calls {
     /**
      * Returns the action of a call, or null if the call is irrelevant.
      *
-     * @param completion the {@code ok} completion, or null if the call is indeterminate
+     * @param completion the {@code ok} completion or the failed precondition; null if the call is indeterminate
      * @throws NotInModelException if the model does not support the call
      */
     static @Nullable Action toAction(
             Operation invocation, @Nullable Operation completion, Model model, NullRead nullRead) {
         try {
+            if (completion != null && completion.failedPrecondition()) {
+                return model.toFailedAction(
+                        new Call(invocation.process(), invocation.f(), invocation.value(), null, true, nullRead));
+            }
             Action action = model.toAction(new Call(
                     invocation.process(),
                     invocation.f(),
@@ -138,7 +142,7 @@ final class Calls {
         return actions.get(action[call]);
     }
 
-    /** Returns true if the call completed with {@code ok}, and false if it is indeterminate. */
+    /** Returns true if the call completed with {@code ok} or a failed precondition, and false if it is indeterminate. */
     boolean ok(int call) {
         return returned[call] != NEVER;
     }

@@ -8,7 +8,6 @@ import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 
 /**
  * The indeterminate writes and compare-and-sets of a register that stay out of the search until a call needs their
@@ -32,7 +31,8 @@ final class DormantCalls {
 
     /**
      * Returns the new calls of a window, in invocation order: the {@code ok} calls among {@code added}, and the
-     * indeterminate calls, old or new, that the window needs directly or through a compare-and-set.
+     * indeterminate calls, old or new, that the window needs directly or through a compare-and-set. A failed
+     * compare-and-set may have observed any of them.
      */
     List<Call> select(List<Call> pending, List<Call> added) {
         List<Call> selected = new ArrayList<>(added.size());
@@ -46,7 +46,8 @@ final class DormantCalls {
         Deque<Call> work = new ArrayDeque<>(pending);
         work.addAll(selected);
         while (!work.isEmpty() && !byValue.isEmpty()) {
-            for (Object value : Objects.requireNonNull(work.remove().action().needs())) {
+            List<Object> needs = work.remove().action().needs();
+            for (Object value : needs == null ? List.copyOf(byValue.keySet()) : needs) {
                 List<Call> woken = byValue.remove(value);
                 if (woken != null) {
                     selected.addAll(woken);

@@ -50,8 +50,15 @@ record FirstFailure(History history, Model model, Object initial, NullRead nullR
         return insertionPoint < 0 ? -insertionPoint - 1 : insertionPoint;
     }
 
-    /** Returns the action of the invocation at the given history index, as if its response were unknown. */
-    @Nullable Action pendingAction(int index) {
+    /**
+     * Returns the action of the invocation at the given history index, as if its response were unknown; null if the
+     * call had no effect.
+     */
+    @Nullable
+    Action pendingAction(int index) {
+        if (history.get(history.pairOf(index)).failedPrecondition()) {
+            return null;
+        }
         Operation invocation = history.get(index);
         return model.toAction(
                 new Call(invocation.process(), invocation.f(), invocation.value(), null, false, nullRead));

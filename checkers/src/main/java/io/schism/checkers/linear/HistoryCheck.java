@@ -192,7 +192,7 @@ final class HistoryCheck {
      * TOPLAS 12(3), 1990, theorem 1).
      */
     static final class Keys {
-        /** The invocations of one key that may have taken effect. */
+        /** The invocations of one key that may have taken effect or observed the state. */
         static final class Part {
             final @Nullable Object key;
             int[] indexes = new int[16];
@@ -222,7 +222,9 @@ final class HistoryCheck {
                     continue;
                 }
                 int pair = history.pairOf(index);
-                if (pair != History.NONE && history.get(pair).type() == Operation.Type.FAIL) {
+                if (pair != History.NONE
+                        && history.get(pair).type() == Operation.Type.FAIL
+                        && !history.get(pair).failedPrecondition()) {
                     continue;
                 }
                 Part part = parts.get(operation.key());

@@ -132,11 +132,11 @@ final class LinearizabilityCheck implements IncrementalCheck {
             }
             key.defer();
         }
-        if (last.type() == Operation.Type.FAIL) {
+        if (last.type() == Operation.Type.FAIL && !last.failedPrecondition()) {
             return;
         }
-        boolean ok = last.type() == Operation.Type.OK;
-        succeeded |= ok;
+        succeeded |= last.type() == Operation.Type.OK;
+        boolean ok = last.type() == Operation.Type.OK || last.failedPrecondition();
         key.first = Math.min(key.first, invoked);
         try {
             Action action = Calls.toAction(invocation, ok ? last : null, model, nullRead);

@@ -78,7 +78,7 @@ final class UniqueRegister {
         return array;
     }
 
-    /** Returns the result, or null if a value may have been written twice or a call is not a read, write or cas. */
+    /** Returns the result, or null if a value may have been written twice or a call is not a read, a write or a successful cas. */
     static @Nullable SearchResult check(Calls all, Object initial) {
         if (!(initial instanceof Optional<?> start)) {
             return null;
@@ -89,9 +89,7 @@ final class UniqueRegister {
         int[] read = filled(actions.size());
         int[] written = filled(actions.size());
         for (int action = 0; action < actions.size(); action++) {
-            if (!(actions.get(action) instanceof RegisterAction step) || step instanceof RegisterAction.Append) {
-                return null;
-            }
+            Action step = actions.get(action);
             if (step instanceof RegisterAction.Read one) {
                 read[action] = number(numbers, one.value());
             } else if (step instanceof RegisterAction.Write one) {
@@ -99,6 +97,8 @@ final class UniqueRegister {
             } else if (step instanceof RegisterAction.CompareAndSet one) {
                 read[action] = number(numbers, one.from());
                 written[action] = number(numbers, one.to());
+            } else {
+                return null;
             }
         }
         if (!unique(all, written, numbers.size(), first, true)) {

@@ -7,7 +7,7 @@ import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
+import java.util.stream.IntStream;
 
 /**
  * Drops indeterminate calls whose effect no other call can have observed.
@@ -45,12 +45,17 @@ final class UnobservedCalls {
         int[][] offers = new int[calls.actions().size()][];
         int[][] needs = new int[calls.actions().size()][];
         for (int action = 0; action < offers.length; action++) {
-            List<Object> needed = calls.actions().get(action).needs();
-            if (needed == null) {
+            Action each = calls.actions().get(action);
+            if (each.needs() == null && each.effect() != Action.Effect.READS) {
                 return calls;
             }
-            needs[action] = numbered(needed, tokens);
-            offers[action] = numbered(calls.actions().get(action).offers(), tokens);
+            offers[action] = numbered(each.offers(), tokens);
+        }
+        // A read that does not say what it needs, such as a failed compare-and-set, may have observed any value.
+        int[] offered = IntStream.range(0, tokens.size()).toArray();
+        for (int action = 0; action < needs.length; action++) {
+            List<Object> needed = calls.actions().get(action).needs();
+            needs[action] = needed == null ? offered : numbered(needed, tokens);
         }
         return keepObserved(calls, dropped, offers, needs, tokens.size());
     }
@@ -110,8 +115,14 @@ final class UnobservedCalls {
      */
     private static Calls anonymized(Calls calls) {
         Map<Object, Integer> needed = new HashMap<>();
+        int anyNeeded = -1;
         for (int call = 0; call < calls.size(); call++) {
-            for (Object token : Objects.requireNonNull(calls.actionOf(call).needs())) {
+            List<Object> needs = calls.actionOf(call).needs();
+            if (needs == null) {
+                anyNeeded = Math.max(anyNeeded, calls.returned(call));
+                continue;
+            }
+            for (Object token : needs) {
                 needed.merge(token, calls.returned(call), Math::max);
             }
         }
@@ -120,6 +131,7 @@ final class UnobservedCalls {
             Action action = calls.actionOf(call);
             int invoked = calls.invoked(call);
             if (!calls.ok(call)
+                    && anyNeeded < invoked
                     && !action.anonymous().equals(action)
                     && action.offers().stream().allMatch(token -> needed.getOrDefault(token, -1) < invoked)) {
                 anonymized.put(call, action.anonymous());

@@ -82,10 +82,15 @@ record ViolationReason(
             if (targetAction.impossibleReason() != null) {
                 return best;
             }
-            if (calls.actions().stream().anyMatch(action -> action.needs() == null)) {
+            if (calls.actions().stream()
+                    .anyMatch(action -> action.needs() == null && action.effect() != Effect.READS)) {
                 return best; // Values can arise without being written, e.g. by appends.
             }
-            for (Object token : Objects.requireNonNull(targetAction.needs())) {
+            List<Object> needs = targetAction.needs();
+            if (needs == null) {
+                return best;
+            }
+            for (Object token : needs) {
                 if (targetAction.offers().contains(token)) {
                     continue; // The call may have observed its own write.
                 }
@@ -239,7 +244,9 @@ record ViolationReason(
             int first = -1;
             for (int call : otherCalls(other -> other != offer && calls.ok(other))) {
                 Action action = calls.actionOf(call);
-                boolean saw = Objects.requireNonNull(action.needs()).contains(token)
+                List<Object> needs = action.needs();
+                boolean saw = needs != null
+                        && needs.contains(token)
                         && !action.offers().contains(token);
                 if (saw && calls.returned(call) < (first < 0 ? calls.returned(offer) : calls.returned(first))) {
                     first = call;
@@ -436,14 +443,15 @@ record ViolationReason(
         }
 
         /**
-         * Describes an {@code ok} completion: {@code returned 1 at 12.300 s}, or {@code succeeded} without a result.
+         * Describes a completion: {@code returned 1 at 12.300 s}, or {@code succeeded} without a result.
          */
         String outcome(int invocation) {
             Operation request = history.get(invocation);
             Operation response = history.get(history.pairOf(invocation));
             boolean hasResult = QUERIES.contains(request.f())
                     || (response.value() != null && !response.value().equals(request.value()));
-            return (hasResult ? "returned " + value(response.value()) : "succeeded")
+            String success = hasResult ? "returned " + value(response.value()) : "succeeded";
+            return (response.failedPrecondition() ? "found another value" : success)
                     + (response.time() < MIN_TIME_NANOS ? "" : " at " + Formats.timestamp(response.time()));
         }
     }

@@ -4,7 +4,8 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An invocation and its response, if there was one. Failed calls have no effect and are never passed to a model.
+ * An invocation and its response, if there was one. Of the failed calls, a model sees only those of
+ * {@link Model#toFailedAction}.
  *
  * @param process the calling process
  * @param f the function that was invoked

@@ -39,7 +39,19 @@ public interface Model {
      * @return null if the call neither observes nor changes the state, such as an indeterminate read
      * @throws NotInModelException if the function is unsupported or the value is malformed
      */
-    @Nullable Action toAction(Call call);
+    @Nullable
+    Action toAction(Call call);
+
+    /**
+     * Converts a call whose precondition definitely failed to what it observed. The call had no effect, so the action
+     * must {@linkplain Action.Effect#READS only read}. Other failed calls are never passed to a model.
+     *
+     * @return null, the default, if the failure says nothing about the state
+     * @throws NotInModelException if the value is malformed
+     */
+    default @Nullable Action toFailedAction(Call call) {
+        return null;
+    }
 
     /**
      * Formats an argument, a result or a state (as returned by {@link #toJson}) for a violation message. Returns null,

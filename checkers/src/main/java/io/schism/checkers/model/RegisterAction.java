@@ -148,6 +148,19 @@ public sealed interface RegisterAction extends Action {
         }
     }
 
+    /** A compare-and-set that found a value other than {@code expected}. Any write may have caused that. */
+    record Mismatch(@Nullable Object expected) implements RegisterAction {
+        @Override
+        public List<Object> after(Object state) {
+            return state.equals(Optional.ofNullable(expected)) ? List.of() : List.of(state);
+        }
+
+        @Override
+        public Action.Effect effect() {
+            return Action.Effect.READS;
+        }
+    }
+
     /** Appends text to the value, treating an unset register as the empty string. Illegal for other value types. */
     record Append(String text) implements RegisterAction {
         @Override

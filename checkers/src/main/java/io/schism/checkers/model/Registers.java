@@ -8,11 +8,17 @@ import org.jspecify.annotations.Nullable;
 final class Registers {
     private Registers() {}
 
-    private static Action compareAndSet(Model model, Call call) {
+    private static RegisterAction.CompareAndSet compareAndSet(Model model, Call call) {
         if (call.argument() instanceof List<?> pair && pair.size() == 2) {
             return new RegisterAction.CompareAndSet(pair.get(0), pair.get(1));
         }
         throw call.malformed(model, call.argument(), "[old, new]");
+    }
+
+    private static @Nullable Action mismatch(Model model, Call call) {
+        return call.f().equals("cas")
+                ? new RegisterAction.Mismatch(compareAndSet(model, call).from())
+                : null;
     }
 
     /**
@@ -64,8 +70,9 @@ final class Registers {
      * </table>
      *
      * <p>Values can be any JSON value. The register starts unset unless an initial value is given. A {@code cas} whose
-     * comparison failed must be recorded as {@code fail} and is ignored, as in Jepsen. The comparison of an
-     * indeterminate {@code cas} may or may not have succeeded.
+     * comparison failed must be recorded as {@code fail}. With the error kind {@code precondition-failed}, it is legal
+     * only if the register does not hold {@code old}, as in Porcupine's etcd model; otherwise it is ignored, as in
+     * Jepsen. The comparison of an indeterminate {@code cas} may or may not have succeeded.
      */
     static final class CasRegister implements Model {
         @Override
@@ -86,6 +93,11 @@ final class Registers {
                 case "cas" -> compareAndSet(this, call);
                 default -> throw call.unsupported(this, "read, write and cas");
             };
+        }
+
+        @Override
+        public @Nullable Action toFailedAction(Call call) {
+            return mismatch(this, call);
         }
     }
 
@@ -131,6 +143,11 @@ final class Registers {
                 case "cas" -> compareAndSet(this, call);
                 default -> throw call.unsupported(this, "get, put, delete, append and cas");
             };
+        }
+
+        @Override
+        public @Nullable Action toFailedAction(Call call) {
+            return mismatch(this, call);
         }
 
         private Action append(Call call) {

@@ -56,6 +56,11 @@ final class VersionedRegister implements Model {
         };
     }
 
+    @Override
+    public @Nullable Action toFailedAction(Call call) {
+        return call.f().equals("cas") ? new Mismatch(compareAndSet(call).from) : null;
+    }
+
     private @Nullable Action read(Call call) {
         if (!call.completed()) {
             return null;
@@ -66,7 +71,7 @@ final class VersionedRegister implements Model {
         return version == null && anyValue ? null : new Read(version, value, anyValue);
     }
 
-    private Action compareAndSet(Call call) {
+    private CompareAndSet compareAndSet(Call call) {
         if (second(call, call.argument()) instanceof List<?> pair && pair.size() == 2) {
             return new CompareAndSet(version(call), pair.get(0), pair.get(1));
         }
@@ -142,6 +147,19 @@ final class VersionedRegister implements Model {
         @Override
         public List<Object> needs() {
             return anyValue ? List.of() : List.of(Optional.ofNullable(value));
+        }
+
+        @Override
+        public Action.Effect effect() {
+            return Action.Effect.READS;
+        }
+    }
+
+    /** A compare-and-set that found a value other than {@code expected}. */
+    record Mismatch(@Nullable Object expected) implements Action {
+        @Override
+        public List<Object> after(Object state) {
+            return ((State) state).holds(expected) ? List.of() : List.of(state);
         }
 
         @Override

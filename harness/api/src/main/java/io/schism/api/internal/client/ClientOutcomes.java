@@ -34,7 +34,11 @@ public final class ClientOutcomes {
             return toOutcome.apply(normalize(client.invoke(operation, arguments)));
         } catch (NotAppliedException e) {
             return switch (e.kind()) {
-                case PRECONDITION_FAILED -> Outcome.fail("the node refused: " + e.getMessage());
+                // An aborted compare-and-set says nothing about the value; only a response of false does.
+                case PRECONDITION_FAILED ->
+                    Outcome.fail(
+                            operation.equals("cas") ? ErrorKind.CONFLICT : e.kind(),
+                            "the node refused: " + e.getMessage());
                 case NOT_LEADER -> Outcome.refused(e.kind(), "not-leader: " + e.getMessage());
                 default -> Outcome.refused(e.kind(), "not applied: " + e.getMessage());
             };

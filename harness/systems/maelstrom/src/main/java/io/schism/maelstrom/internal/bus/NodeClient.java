@@ -86,6 +86,7 @@ public final class NodeClient implements AutoCloseable {
                 case 1, 11, 14 -> ErrorKind.UNAVAILABLE;
                 case 10, 12, 13 -> ErrorKind.UNCLASSIFIED;
                 case 20 -> ErrorKind.NOT_FOUND;
+                case 21, 30 -> ErrorKind.CONFLICT;
                 default -> otherwise;
             };
         }

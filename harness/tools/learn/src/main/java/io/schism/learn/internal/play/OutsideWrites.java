@@ -68,7 +68,11 @@ final class OutsideWrites implements IncrementalChecker {
             @Override
             public Outcome invoke(Operation invocation) {
                 try {
-                    return client.invoke(invocation);
+                    Outcome outcome = client.invoke(invocation);
+                    // A compare-and-set may have found another client's value, so its failure is left out as well.
+                    return outcome.errorKind() == ErrorKind.PRECONDITION_FAILED
+                            ? Outcome.conflict(String.valueOf(outcome.error()))
+                            : outcome;
                 } catch (OutsideWriteException e) {
                     return Outcome.conflict(String.valueOf(e.getMessage()));
                 }
