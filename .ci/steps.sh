@@ -12,7 +12,7 @@ optional_tools=(
   dockerd:docker.io docker:docker.io
   chromium:chromium
   x86_64-linux-gnu-as:binutils aarch64-linux-gnu-as:binutils-aarch64-linux-gnu
-  ps:procps perl:perl fusermount:fuse3
+  ps:procps perl:perl fusermount3:fuse3
   python3:python3 node:nodejs
   npm:npm shellcheck:shellcheck
 )
@@ -51,7 +51,6 @@ step_install() {
   for tool in "${optional_tools[@]}"; do
     has "${tool%:*}" || packages+=("${tool#*:}")
   done
-  ldconfig -p | grep 'libfuse\.so\.2' >/dev/null || packages+=(libfuse2)
   if [ ${#packages[@]} -gt 0 ]; then install_packages "${packages[@]}"; fi
   # From Debian 13 on, Docker's client has a package of its own.
   has docker || install_packages docker-cli

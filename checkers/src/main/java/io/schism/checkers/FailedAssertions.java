@@ -2,7 +2,7 @@ package io.schism.checkers;
 
 import io.schism.checkers.history.ErrorKind;
 import io.schism.checkers.history.Operation;
-import io.schism.checkers.internal.Formats;
+import io.schism.checkers.spi.Formats;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
