@@ -6,8 +6,10 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.core.StreamReadFeature;
 import com.fasterxml.jackson.dataformat.yaml.YAMLFactory;
+import io.schism.api.system.Spelling;
 import io.schism.core.internal.plugin.Plugins;
 import io.schism.core.spi.verdict.Baseline;
+import io.schism.nemesis.schedule.FaultLabel;
 import io.schism.nightly.internal.report.CampaignDirectory;
 import io.schism.results.internal.store.AtomicFile;
 import io.schism.results.internal.store.Json;
@@ -44,6 +46,9 @@ public final class BaselineFile {
 
     /** The name of the baseline that ships with Schism. */
     public static final String KNOWN_BUGS = "builtin:known-bugs";
+
+    /** The regular expression for the id of a failure that is not a known bug. */
+    public static final String FINGERPRINT = "[0-9a-f]{8}";
 
     /** The copy of the effective baseline in a campaign's directory. */
     private static final String COPY = "baseline.jsonl";
@@ -97,7 +102,9 @@ public final class BaselineFile {
                 throw new IllegalArgumentException("--baseline (" + source + ") is not built in; use " + KNOWN_BUGS);
             }
             if (!source.equals(KNOWN_BUGS)) {
-                baseline = baseline.plus(read(Path.of(source)).entries());
+                BaselineFile file = read(Path.of(source));
+                file.requireKnownNames(plugins);
+                baseline = baseline.plus(file.entries());
             }
         }
         return sources.contains(KNOWN_BUGS)
@@ -139,7 +146,7 @@ public final class BaselineFile {
                 .toList());
     }
 
-    private static BaselineFile read(Path path) {
+    static BaselineFile read(Path path) {
         try {
             return new BaselineFile(path, Files.readString(path));
         } catch (IOException e) {
@@ -148,7 +155,42 @@ public final class BaselineFile {
         }
     }
 
-    private List<Baseline.Entry> entries() {
+    /** Rejects an entry that no failure can ever match, because it misspells a bug or a fault. */
+    private void requireKnownNames(Plugins plugins) {
+        List<String> bugs = BugCatalog.of(plugins).recognizable().stream()
+                .map(bug -> bug.id())
+                .toList();
+        for (Item item : items) {
+            String id = item.entry.id();
+            if (!id.matches(FINGERPRINT) && !bugs.contains(id)) {
+                throw invalid(
+                        item.firstLine,
+                        "id (" + id + ") is neither a fingerprint such as 3fa9c2d1 nor a known bug"
+                                + Spelling.hint(id, bugs));
+            }
+            try {
+                requireKnownFaults(plugins, item.entry.faults());
+            } catch (IllegalArgumentException e) {
+                throw invalid(item.firstLine, String.valueOf(e.getMessage()));
+            }
+        }
+    }
+
+    /**
+     * Checks the fault families and variants of an entry.
+     *
+     * @throws IllegalArgumentException if one is unknown; the message lists the choices
+     */
+    public static void requireKnownFaults(Plugins plugins, List<String> faults) {
+        for (String fault : faults) {
+            FaultLabel label = FaultLabel.parse(fault);
+            var unused = label.variant().isEmpty()
+                    ? plugins.faults().family(label.fault())
+                    : plugins.faults().variant(label.fault(), label.variant());
+        }
+    }
+
+    List<Baseline.Entry> entries() {
         return items.stream().map(Item::entry).toList();
     }
 

@@ -5,7 +5,6 @@ import io.schism.cli.spi.console.Subcommand;
 import io.schism.cli.spi.console.UsageException;
 import io.schism.core.spi.verdict.Baseline;
 import io.schism.core.spi.verdict.Fingerprint;
-import io.schism.nemesis.schedule.FaultLabel;
 import io.schism.nightly.internal.campaign.BaselineFile;
 import io.schism.nightly.internal.campaign.BugCatalog;
 import io.schism.nightly.internal.report.CampaignDirectory;
@@ -30,8 +29,6 @@ import picocli.CommandLine.Parameters;
             "Accepting a failure again replaces its entry, for example to extend --until."
         })
 final class NightlyAcceptCommand extends Subcommand {
-    private static final String FINGERPRINT = "[0-9a-f]{8}";
-
     /** How long a fingerprint is accepted by default. It also covers any other bug with the same anomaly. */
     private static final int FINGERPRINT_DAYS = 90;
 
@@ -94,14 +91,13 @@ final class NightlyAcceptCommand extends Subcommand {
         Map<String, String> known = knownFailures();
         for (String id : ids) {
             // The campaign may have run on a CI server, so a well-formed fingerprint need not be found here.
-            if (!known.containsKey(id) && !id.matches(FINGERPRINT)) {
+            if (!known.containsKey(id) && !id.matches(BaselineFile.FINGERPRINT)) {
                 throw new UsageException(id + " is neither a fingerprint such as 3fa9c2d1 nor a known bug that"
                         + " campaigns recognize; copy the id from the campaign's output or page");
             }
         }
         try {
-            faults.forEach(
-                    fault -> plugins().faults().family(FaultLabel.parse(fault).fault()));
+            BaselineFile.requireKnownFaults(plugins(), faults);
             BaselineFile.add(
                     baseline,
                     ids.stream()
@@ -122,7 +118,7 @@ final class NightlyAcceptCommand extends Subcommand {
     }
 
     private String lastDay(String id) {
-        return until.isEmpty() && id.matches(FINGERPRINT)
+        return until.isEmpty() && id.matches(BaselineFile.FINGERPRINT)
                 ? LocalDate.now(ZoneId.systemDefault())
                         .plusDays(FINGERPRINT_DAYS)
                         .toString()

@@ -121,11 +121,35 @@ class BaselineFileTest {
                 .withMessageContaining("baseline.yaml, line " + message);
     }
 
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            - {id: etcd-panci, reason: b}                | 1: id (etcd-panci) is neither a fingerprint
+            - {id: 3fa9c2d, reason: b}                   | 1: id (3fa9c2d) is neither a fingerprint
+            - {id: 3fa9c2d1, reason: b, faults: powr}    | 1: fault (powr) is not known
+            - {id: 3fa9c2d1, reason: b, faults: kill@al} | 1: variant (al) of fault kill is not known
+            """)
+    void rejectsAnEntryThatCanNeverMatch(String text, String message) throws IOException {
+        Files.writeString(file, text);
+
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> BaselineFile.load(Plugins.installed(), List.of(file.toString())))
+                .withMessageContaining("baseline.yaml, line " + message);
+    }
+
+    @Test
+    void loadsAnEntryWhoseNamesExist() throws IOException {
+        Files.writeString(file, "- {id: 3fa9c2d1, reason: b, faults: 'power,kill@all,partition:halves'}");
+
+        assertThat(BaselineFile.load(Plugins.installed(), List.of(file.toString()))
+                        .entries())
+                .hasSize(1);
+    }
+
     private static Baseline.Entry entry(String id) {
         return new Baseline.Entry(id, "new", "", "", false);
     }
 
     private Baseline load() {
-        return BaselineFile.load(Plugins.installed(), List.of(file.toString()));
+        return new Baseline(BaselineFile.read(file).entries());
     }
 }
