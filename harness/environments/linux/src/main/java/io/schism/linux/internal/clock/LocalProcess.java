@@ -37,7 +37,12 @@ public final class LocalProcess implements TargetProcess {
             throw new IOException("process " + pid + " has child processes, whose clocks would not be skewed;"
                     + " if it is a script, make it start the program with exec");
         }
-        for (String line : Files.readAllLines(proc.resolve("maps"))) {
+        return vdsoOf(pid);
+    }
+
+    /** Returns the address range of the vDSO in any local process. */
+    public static AddressRange vdsoOf(long pid) throws IOException {
+        for (String line : Files.readAllLines(Path.of("/proc/" + pid + "/maps"))) {
             if (line.endsWith("[vdso]")) {
                 String[] ends = line.substring(0, line.indexOf(' ')).split("-", 2);
                 return new AddressRange(Long.parseUnsignedLong(ends[0], 16), Long.parseUnsignedLong(ends[1], 16));

@@ -19,9 +19,12 @@ final class VdsoImage {
 
     private final int machine;
     private final int end;
-    private final Map<String, Integer> symbols;
+    private final Map<String, Symbol> symbols;
 
-    private VdsoImage(int machine, int end, Map<String, Integer> symbols) {
+    /** A function at an offset, which the symbol table stores at {@code valueAt}. */
+    private record Symbol(int offset, int valueAt) {}
+
+    private VdsoImage(int machine, int end, Map<String, Symbol> symbols) {
         this.machine = machine;
         this.end = end;
         this.symbols = symbols;
@@ -51,7 +54,7 @@ final class VdsoImage {
         int entry = Short.toUnsignedInt(elf.getShort(58));
         int count = Short.toUnsignedInt(elf.getShort(60));
         int end = table + entry * count;
-        Map<String, Integer> symbols = new HashMap<>();
+        Map<String, Symbol> symbols = new HashMap<>();
         for (int i = 0; i < count; i++) {
             int header = table + i * entry;
             if (elf.getInt(header + 4) == SECTION_DYNAMIC_SYMBOLS) {
@@ -65,13 +68,13 @@ final class VdsoImage {
         return new VdsoImage(machine, end, symbols);
     }
 
-    private static void readSymbols(ByteBuffer elf, int header, int names, Map<String, Integer> symbols) {
+    private static void readSymbols(ByteBuffer elf, int header, int names, Map<String, Symbol> symbols) {
         int at = Math.toIntExact(elf.getLong(header + 24));
         int bytes = Math.toIntExact(elf.getLong(header + 32));
         for (int symbol = at; symbol < at + bytes; symbol += SYMBOL_BYTES) {
             int value = Math.toIntExact(elf.getLong(symbol + 8));
             if (value != 0) {
-                symbols.put(text(elf, names + elf.getInt(symbol)), value);
+                symbols.put(text(elf, names + elf.getInt(symbol)), new Symbol(value, symbol + 8));
             }
         }
     }
@@ -102,7 +105,20 @@ final class VdsoImage {
 
     /** Returns the offset of a function, or empty if this vDSO does not export it. */
     OptionalInt function(String name) {
-        Integer offset = symbols.get(name);
-        return offset == null ? OptionalInt.empty() : OptionalInt.of(offset);
+        Symbol symbol = symbols.get(name);
+        return symbol == null ? OptionalInt.empty() : OptionalInt.of(symbol.offset());
+    }
+
+    /**
+     * Points a function's symbol to another offset, if this vDSO exports it. Only a program that has not looked up its
+     * symbols yet is affected.
+     *
+     * @param mapped the bytes that were parsed, which are changed
+     */
+    void redirect(byte[] mapped, String name, int offset) {
+        Symbol symbol = symbols.get(name);
+        if (symbol != null) {
+            ByteBuffer.wrap(mapped).order(ByteOrder.LITTLE_ENDIAN).putLong(symbol.valueAt(), offset);
+        }
     }
 }

@@ -1,0 +1,137 @@
+package io.schism.linux.internal.step;
+
+import java.io.File;
+import java.io.IOException;
+import java.io.RandomAccessFile;
+import java.util.ArrayList;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Set;
+
+/**
+ * Tells from {@code /proc/PID/task/TID/syscall} whether a process is idle. It is if every thread waits for input, for
+ * a lock or for time to pass, and none ran during the scan. A thread that waits for a disk is therefore busy, although
+ * the scheduler shows it as asleep. Not thread-safe.
+ */
+public final class ThreadStates implements AutoCloseable {
+    private static final Set<SystemCall> POLLS =
+            EnumSet.of(SystemCall.EPOLL_WAIT, SystemCall.EPOLL_PWAIT, SystemCall.EPOLL_PWAIT2);
+    private static final Set<SystemCall> SLEEPS = EnumSet.of(SystemCall.NANOSLEEP, SystemCall.CLOCK_NANOSLEEP);
+    private static final Set<SystemCall> LOCKS = EnumSet.of(SystemCall.FUTEX, SystemCall.RESTART_SYSCALL);
+    private static final Set<SystemCall> SYNCS = EnumSet.of(SystemCall.FSYNC, SystemCall.FDATASYNC);
+    private static final int NO_CALL = -2;
+
+    private final Tracer tracer;
+    private final File tasks;
+    private final List<Task> threads = new ArrayList<>();
+    private final byte[] buffer = new byte[8];
+
+    private static final class Task {
+        final int id;
+        final RandomAccessFile file;
+        int call = NO_CALL;
+
+        Task(int id, RandomAccessFile file) {
+            this.id = id;
+            this.file = file;
+        }
+
+        boolean isIn(Set<SystemCall> calls) {
+            for (SystemCall candidate : calls) {
+                if (candidate.number() == call) {
+                    return true;
+                }
+            }
+            return false;
+        }
+    }
+
+    /** Observes the traced process. */
+    public ThreadStates(Tracer tracer) {
+        this.tracer = tracer;
+        tasks = new File("/proc/" + tracer.pid() + "/task");
+    }
+
+    /**
+     * Returns whether the process is idle.
+     *
+     * @param heldSyncs how many threads are known to wait for a sync that will not complete yet
+     */
+    public boolean idle(int heldSyncs) throws IOException {
+        long before = tracer.cpuNanos();
+        int syncs = 0;
+        for (Task thread : threads) {
+            thread.call = currentCall(thread);
+            if (thread.isIn(SYNCS)) {
+                syncs++;
+            } else if (!thread.isIn(LOCKS) && !thread.isIn(POLLS) && !thread.isIn(SLEEPS)) {
+                return false;
+            }
+        }
+        if (syncs > heldSyncs || findThreads() || tracer.cpuNanos() != before) {
+            return false;
+        }
+        // A runtime with green threads notices a blocked system call only when its monitor thread wakes up.
+        return syncs == 0 || !interrupt(SLEEPS);
+    }
+
+    /** Makes the threads of an idle process that wait for input look at the clock again. */
+    public void interruptPolls() {
+        var unused = interrupt(POLLS);
+    }
+
+    private boolean interrupt(Set<SystemCall> calls) {
+        List<Task> waiting =
+                threads.stream().filter(thread -> thread.isIn(calls)).toList();
+        waiting.forEach(thread -> tracer.interrupt(thread.id));
+        return !waiting.isEmpty();
+    }
+
+    /** The file starts with the number of the call, with -1 outside a call, or with "running". */
+    private int currentCall(Task thread) {
+        try {
+            thread.file.seek(0);
+            int length = thread.file.read(buffer);
+            int number = 0;
+            int digits = 0;
+            while (digits < length && Character.isDigit(buffer[digits])) {
+                number = 10 * number + buffer[digits++] - '0';
+            }
+            return digits == 0 ? NO_CALL : number;
+        } catch (IOException exited) {
+            return SystemCall.FUTEX.number(); // findThreads() notices that it is gone
+        }
+    }
+
+    /** Updates the list of threads, and returns whether it has changed. */
+    private boolean findThreads() throws IOException {
+        String[] ids = tasks.list();
+        if (ids == null) {
+            return true;
+        }
+        boolean same = ids.length == threads.size();
+        for (int i = 0; same && i < ids.length; i++) {
+            same = Integer.parseInt(ids[i]) == threads.get(i).id;
+        }
+        if (!same) {
+            close();
+            for (String id : ids) {
+                File file = new File(tasks, id + "/syscall");
+                try {
+                    threads.add(new Task(Integer.parseInt(id), new RandomAccessFile(file, "r")));
+                } catch (IOException e) {
+                    return true; // the thread has just exited
+                }
+            }
+        }
+        return !same;
+    }
+
+    @Override
+    public void close() throws IOException {
+        for (Task thread : threads) {
+            thread.file.close();
+        }
+        threads.clear();
+    }
+}
