@@ -12,7 +12,7 @@ import java.util.Map;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/** The rules about the read indexes that followers request. Reads at the leader cause no such request. */
+/** The rules about the read indexes that followers request. A read at the leader causes no message, and is checked only if the trace has one from the leader to itself, whose index is unknown. */
 final class ReadIndexRules {
     private static final int MAX_REQUESTS_PER_MEMBER = 1024;
 
@@ -52,7 +52,8 @@ final class ReadIndexRules {
         TermState latest = ledTerm(response, term -> true);
         Traced announcement = request.announcement();
         long commit = announcement == null ? 0 : announcement.message().commit();
-        if (tally.violated(RaftRule.READ_INDEX_CURRENT, response.index() >= commit)) {
+        boolean own = response.from().equals(response.to());
+        if (!own && tally.violated(RaftRule.READ_INDEX_CURRENT, response.index() >= commit)) {
             tally.report(
                     RaftRule.READ_INDEX_CURRENT,
                     staleness(response, latest, announcement),
@@ -72,12 +73,13 @@ final class ReadIndexRules {
                     describe(response) + ", although no quorum had responded since the request",
                     cite(request.sent()).citeAll(latest.heard).cite(sent));
         }
-        if (tally.violated(
-                RaftRule.READ_INDEX_IN_OWN_TERM,
-                ledTerm(response, term -> response.index() > term.baseIndex) != null)) {
+        Predicate<TermState> inOwnTerm = term ->
+                own ? logs.committer(term.baseIndex + 1, term.number) == term : response.index() > term.baseIndex;
+        if (tally.violated(RaftRule.READ_INDEX_IN_OWN_TERM, ledTerm(response, inOwnTerm) != null)) {
             tally.report(
                     RaftRule.READ_INDEX_IN_OWN_TERM,
-                    describe(response) + ", which precedes its first entry of term " + latest.number,
+                    describe(response) + (own ? " before it committed an entry" : ", which precedes its first entry")
+                            + " of term " + latest.number,
                     cite(latest.campaigns.get(latest.leader))
                             .cite(request.sent())
                             .cite(sent));
@@ -107,6 +109,8 @@ final class ReadIndexRules {
     }
 
     private static String describe(RaftMessage response) {
-        return response.from() + " returned read index " + response.index() + " to " + response.to();
+        return response.from().equals(response.to())
+                ? response.from() + " served a read"
+                : response.from() + " returned read index " + response.index() + " to " + response.to();
     }
 }

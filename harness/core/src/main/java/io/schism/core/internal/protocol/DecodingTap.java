@@ -150,17 +150,7 @@ final class DecodingTap implements Tappable.Tap {
 
     private void decode(long ageNanos, FileOperation operation) throws IOException {
         long time = Math.max(0, clock.getAsLong() - ageNanos);
-        if (operation.kind() == FileOperation.Kind.SYNC) {
-            assembler.synced(time, operation.node(), operation.file());
-        } else {
-            assembler.written(
-                    time,
-                    operation.node(),
-                    operation.path(),
-                    operation.file(),
-                    operation.offset(),
-                    copy(operation.data()));
-        }
+        assembler.fileChanged(time, operation);
     }
 
     private static byte[] copy(ByteBuffer bytes) {

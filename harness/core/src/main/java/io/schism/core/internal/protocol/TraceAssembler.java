@@ -4,21 +4,17 @@ import io.schism.api.spi.tap.Tappable.NodeChange;
 import io.schism.api.system.RaftProtocol;
 import io.schism.api.system.RaftProtocol.ConnectionDecoder;
 import io.schism.api.system.RaftProtocol.Decoder;
-import io.schism.api.system.RaftProtocol.FileContent;
-import io.schism.api.system.RaftProtocol.FileDecoder;
 import io.schism.checkers.raft.RaftEvent;
 import io.schism.checkers.raft.RaftEvent.Bootstrapped;
 import io.schism.checkers.raft.RaftEvent.DataLost;
 import io.schism.checkers.raft.RaftEvent.Delivered;
 import io.schism.checkers.raft.RaftEvent.Gap;
-import io.schism.checkers.raft.RaftEvent.HardState;
 import io.schism.checkers.raft.RaftEvent.PowerLost;
 import io.schism.checkers.raft.RaftEvent.Sent;
 import io.schism.checkers.raft.RaftEvent.Started;
-import io.schism.checkers.raft.RaftEvent.Synced;
-import io.schism.checkers.raft.RaftEvent.Written;
 import io.schism.checkers.raft.RaftMessage;
-import io.schism.checkers.raft.RaftMessage.LogEntry;
+import io.schism.core.spi.protocol.DiskEvents;
+import io.schism.nemesis.control.DiskControl.FileOperation;
 import io.schism.nemesis.control.Link;
 import io.schism.nemesis.control.Node;
 import java.io.IOException;
@@ -26,10 +22,8 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Queue;
 import java.util.Set;
 import java.util.function.Consumer;
@@ -37,18 +31,15 @@ import org.jspecify.annotations.Nullable;
 
 /** Turns what a tap observed into Raft events, with the system's decoders. Not thread-safe. */
 final class TraceAssembler {
-    private static final int MAX_FILES_PER_NODE = 1024;
-
     private final RaftProtocol protocol;
     private final List<Node> voters;
     private final Consumer<RaftEvent> events;
     private final Map<Node, Long> incarnations = new HashMap<>();
-    private final Map<Node, Map<Long, FileDecoder>> files = new HashMap<>();
+    private final DiskEvents disks = new DiskEvents();
     /** The nodes that still have the data of the previous epoch. */
     private final Set<Node> unrestored = new HashSet<>();
 
     private final List<RaftMessage> decoded = new ArrayList<>();
-    private final WriteContent content = new WriteContent();
     private Decoder decoder;
     private long epoch;
 
@@ -113,7 +104,7 @@ final class TraceAssembler {
             case STARTING -> {
                 requireRestored(time, node);
                 incarnations.merge(node, 1L, Long::sum);
-                files.remove(node);
+                disks.restarted(node);
                 events.accept(new Started(time, decoder.member(node)));
             }
             case POWER_LOST -> events.accept(new PowerLost(time, decoder.member(node)));
@@ -182,49 +173,7 @@ final class TraceAssembler {
         }
     }
 
-    void written(long time, Node node, String path, long file, long offset, byte[] bytes) throws IOException {
-        Map<Long, FileDecoder> open = files.computeIfAbsent(node, first -> new LinkedHashMap<>(16, 0.75f, true));
-        open.computeIfAbsent(file, first -> decoder.file(node, path, content)).write(offset, bytes);
-        if (open.size() > MAX_FILES_PER_NODE) {
-            open.remove(open.keySet().iterator().next());
-        }
-        content.drain(time, decoder.member(node), file).ifPresent(events);
-    }
-
-    void synced(long time, Node node, long file) {
-        events.accept(new Synced(time, decoder.member(node), file));
-    }
-
-    /** Collects the records that one write completes. */
-    private static final class WriteContent implements FileContent {
-        private final List<LogEntry> entries = new ArrayList<>();
-        private @Nullable HardState state;
-        private long snapshot;
-
-        @Override
-        public void entry(LogEntry entry) {
-            entries.add(entry);
-        }
-
-        @Override
-        public void state(HardState written) {
-            state = written;
-        }
-
-        @Override
-        public void snapshot(long index) {
-            snapshot = Math.max(snapshot, index);
-        }
-
-        Optional<Written> drain(long time, String member, long file) {
-            if (entries.isEmpty() && state == null && snapshot == 0) {
-                return Optional.empty();
-            }
-            Written write = new Written(time, member, file, entries, state, snapshot);
-            entries.clear();
-            state = null;
-            snapshot = 0;
-            return Optional.of(write);
-        }
+    void fileChanged(long time, FileOperation operation) throws IOException {
+        disks.decode(time, decoder, operation).ifPresent(events);
     }
 }
