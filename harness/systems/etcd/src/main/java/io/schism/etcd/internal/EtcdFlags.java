@@ -69,6 +69,13 @@ final class EtcdFlags {
         flags.add("--initial-cluster=" + existingCluster.orElseGet(() -> initialCluster(settings, all)));
         flags.add("--initial-cluster-state=" + (existingCluster.isPresent() ? "existing" : "new"));
         flags.add("--initial-cluster-token=" + TOKEN);
+        flags.addAll(ofSettings(version, settings));
+        return flags;
+    }
+
+    /** Returns the flags that are the same for all members. */
+    static List<String> ofSettings(EtcdVersion version, Settings settings) {
+        List<String> flags = new ArrayList<>();
         flags.add("--heartbeat-interval=" + settings.get(EtcdSettings.HEARTBEAT).toMillis());
         flags.add("--election-timeout="
                 + settings.get(EtcdSettings.ELECTION_TIMEOUT).toMillis());

@@ -10,6 +10,7 @@ import io.schism.api.system.Binaries;
 import io.schism.api.system.Database;
 import io.schism.api.system.DatabaseProvider;
 import io.schism.api.system.Documented;
+import io.schism.api.system.LockStep;
 import io.schism.api.system.Packaging;
 import io.schism.api.system.SystemOptions;
 import io.schism.api.system.SystemWorkloads;
@@ -50,6 +51,7 @@ public final class EtcdProvider
                 SystemWorkloads,
                 Binaries,
                 KnownBugs,
+                LockStep,
                 LogFormat {
     /** The port that IANA has assigned to etcd's clients. */
     static final int CLIENT_PORT = 2379;
@@ -174,6 +176,16 @@ public final class EtcdProvider
                     + release.image().get() + "; select a local binary with --binary");
         }
         return new EtcdSystem(release, settings, options.versionsChange());
+    }
+
+    @Override
+    public List<Map<String, String>> lockStepSettings() {
+        return SteppedEtcd.variants();
+    }
+
+    @Override
+    public Servers lockStep(SystemOptions options) {
+        return new SteppedEtcd(EtcdRelease.of(options), options.settings());
     }
 
     @Override

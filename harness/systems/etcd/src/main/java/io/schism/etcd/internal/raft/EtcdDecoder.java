@@ -7,12 +7,22 @@ import io.schism.checkers.raft.RaftRule.Circumstance;
 import io.schism.checkers.raft.RaftRule.Deviation;
 import io.schism.nemesis.control.Node;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.regex.Pattern;
 
 /** Decodes the Raft messages and log records of one etcd cluster. */
 public final class EtcdDecoder implements RaftProtocol.Decoder {
-    private final RaftPb raft = new RaftPb();
+    private final RaftPb raft;
+
+    /** Creates a decoder that learns the names of members from their connections. */
+    public EtcdDecoder() {
+        this(new RaftPb(description -> Optional.empty()));
+    }
+
+    EtcdDecoder(RaftPb raft) {
+        this.raft = raft;
+    }
 
     /** Returns the known deviations of etcd, with or without {@code --unsafe-no-fsync}. */
     public static List<Deviation> deviations(boolean unsafeNoFsync) {

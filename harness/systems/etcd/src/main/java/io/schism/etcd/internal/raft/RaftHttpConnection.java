@@ -225,7 +225,8 @@ final class RaftHttpConnection implements RaftProtocol.ConnectionDecoder {
         return true;
     }
 
-    private static @Nullable ByteBuffer prefixed(ByteBuffer bytes) throws IOException {
+    /** Consumes a frame with a length prefix, or returns null if it is incomplete. */
+    static @Nullable ByteBuffer prefixed(ByteBuffer bytes) throws IOException {
         return bytes.remaining() < Long.BYTES ? null : FrameBuffer.take(bytes, bytes.getLong());
     }
 }

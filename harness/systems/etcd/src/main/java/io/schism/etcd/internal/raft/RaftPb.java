@@ -8,11 +8,13 @@ import io.schism.checkers.raft.RaftMessage.MessageType;
 import io.schism.nemesis.control.Node;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.zip.CRC32C;
 
 /** Converts the messages of etcd's {@code raft.proto}, and names the members of one cluster. Not thread-safe. */
@@ -29,6 +31,9 @@ final class RaftPb {
             Map.entry(16L, MessageType.READ_INDEX_RESPONSE),
             Map.entry(17L, MessageType.PRE_VOTE),
             Map.entry(18L, MessageType.PRE_VOTE_RESPONSE));
+
+    /** The other types that cross the network. */
+    private static final Map<Long, String> OTHER_KINDS = Map.of(2L, "propose", 13L, "transfer", 14L, "timeout-now");
 
     // Fields of Message
     private static final int TYPE = 1;
@@ -49,6 +54,32 @@ final class RaftPb {
 
     private final Map<Long, String> names = new HashMap<>();
     private final Map<Node, String> running = new HashMap<>();
+
+    private final Function<String, Optional<Node>> addedNodes;
+
+    /** Creates the converter. {@code addedNodes} finds the node, if it can, in the JSON that describes a new member. */
+    RaftPb(Function<String, Optional<Node>> addedNodes) {
+        this.addedNodes = addedNodes;
+    }
+
+    /** Returns the name of a message's type, or empty for a keep-alive. */
+    static Optional<String> kind(ByteBuffer bytes) throws IOException {
+        ProtoFields fields = new ProtoFields(bytes);
+        long number = fields.number(TYPE);
+        MessageType type = TYPES.get(number);
+        return fields.number(TO) == 0
+                ? Optional.empty()
+                : Optional.of(type == null ? OTHER_KINDS.getOrDefault(number, "other") : type.id());
+    }
+
+    /** Returns the ID of the member that has the node's name, or 0. */
+    long id(Node node) {
+        return names.entrySet().stream()
+                .filter(named -> named.getValue().equals(node.name()))
+                .mapToLong(Map.Entry::getKey)
+                .findFirst()
+                .orElse(0);
+    }
 
     /** Notes which member runs on a node. */
     void identify(Node node, long id) {
@@ -126,7 +157,10 @@ final class RaftPb {
 
     private Change change(ProtoFields change) {
         long type = change.number(2);
-        List<String> member = List.of(name(change.number(3)));
+        long id = change.number(3);
+        Optional<Node> added =
+                addedNodes.apply(StandardCharsets.UTF_8.decode(change.bytes(4)).toString());
+        List<String> member = List.of(added.map(node -> nameAt(node, id)).orElseGet(() -> name(id)));
         return new Change(
                 type == ADD_NODE ? member : List.of(), type == REMOVE_NODE ? member : List.of(), List.of(), List.of());
     }

@@ -1,0 +1,145 @@
+package io.schism.api.system;
+
+import io.schism.api.environment.LaunchSpec;
+import io.schism.checkers.raft.RaftMessage;
+import io.schism.nemesis.control.Node;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Consumer;
+
+/**
+ * A {@link DatabaseProvider} whose servers can run in lock-step, for {@code schism explore} and {@code schism replay}.
+ *
+ * <p>Schism starts the servers with frozen clocks, waits until they are idle, and chooses what happens next. The system
+ * supplies the wire protocol: a {@link Driver} stands in for the peers and the clients of every node. It must have no
+ * threads or timers, and use only connections that wake their receiver before a write returns, such as Unix sockets.
+ */
+public interface LockStep {
+    /**
+     * Returns the combinations of settings that episodes draw from; never empty. The user's {@code --set} overrides
+     * them.
+     */
+    List<Map<String, String>> lockStepSettings();
+
+    /**
+     * Selects the servers without starting one.
+     *
+     * @throws IllegalArgumentException if the options are invalid or rule out lock-step; the message is one line
+     */
+    Servers lockStep(SystemOptions options);
+
+    /** One build with one combination of settings. Thread-safe. */
+    interface Servers extends RaftProtocol, ElectionTimeout {
+        /** See {@link Database#description}. */
+        Map<String, String> description();
+
+        /** Returns the period of the servers' shortest Raft timer, by which a tick advances a clock. */
+        Duration tick();
+
+        /** Returns the driver of a new cluster. */
+        Driver drive(List<Node> voters, Host host) throws IOException;
+    }
+
+    /** What Schism provides to a {@link Driver}. */
+    interface Host {
+        /** Returns the working directory of all nodes, which is empty at first and has a short path. */
+        Path directory();
+
+        /** Returns the directory for a node's durable state. */
+        Path dataDirectory(Node node);
+
+        /** Takes a message that a node has sent. It reaches its receiver only through {@link Driver#deliver}. */
+        void sent(Message message);
+
+        /** Returns when the node has reacted to all input, and the driver has been {@linkplain Driver#poll polled}. */
+        void settle(Node node) throws IOException;
+    }
+
+    /** Connects Schism to the nodes of one cluster. Called on one thread. Only {@link Host#settle} may block. */
+    interface Driver extends AutoCloseable {
+        /** Returns the decoder of the cluster's files, which must name members as the messages do. */
+        RaftProtocol.Decoder decoder();
+
+        /**
+         * Returns how to start or restart a node, or empty if it is no initial voter and none of the running nodes
+         * knows it as a member yet.
+         */
+        Optional<LaunchSpec> launch(Node node, List<Node> running) throws IOException;
+
+        /** Closes the connections of a node whose process has ended. Its open requests get no response. */
+        void stopped(Node node) throws IOException;
+
+        /** Returns whether a node's log says that it exited because it was removed from the cluster. */
+        boolean exitedAfterRemoval(String log);
+
+        /** Reads the output of all nodes, and returns whether doing so may have woken one of them. */
+        boolean poll() throws IOException;
+
+        /** Hands a message to its receiver, which is running. */
+        void deliver(Message message) throws IOException;
+
+        /** Sends a client request to a running node, once. A later {@link #poll} passes on the response, if any. */
+        void invoke(Node node, Request request, Consumer<Response> response) throws IOException;
+
+        /** Returns the members, including learners, in the configuration that a running node has applied. */
+        Set<Node> members(Node node) throws IOException;
+
+        @Override
+        void close() throws IOException;
+    }
+
+    /**
+     * A message from one node to another.
+     *
+     * @param kind names the message in schedules, such as {@code vote-response}; lowercase letters and dashes
+     * @param raft the content that the rules of Raft concern, if any
+     * @param payload the bytes for {@link Driver#deliver}
+     */
+    record Message(String kind, Node from, Node to, Optional<RaftMessage> raft, byte[] payload) {}
+
+    /** A client request. The data under test is one list of numbers, which starts empty. */
+    sealed interface Request {
+        /**
+         * Appends a number that no other request uses.
+         *
+         * @param large whether the log entry must be too large to share a message with its successor
+         */
+        record Append(long element, boolean large) implements Request {}
+
+        /**
+         * Reads the list.
+         *
+         * @param local whether the node reads its own state instead of a linearizable one
+         */
+        record Read(boolean local) implements Request {}
+
+        /** Hands the leadership to another member. */
+        record Transfer(Node member) implements Request {}
+
+        /** Adds a node that has never been a member. */
+        record Add(Node member, boolean learner) implements Request {}
+
+        /** Makes a learner a voter. */
+        record Promote(Node member) implements Request {}
+
+        /** Removes a member. */
+        record Remove(Node member) implements Request {}
+    }
+
+    /**
+     * The response to a request.
+     *
+     * @param error why the request did not succeed, which leaves its outcome indeterminate; empty on success
+     * @param elements the list that a read returned, otherwise empty
+     */
+    record Response(Optional<String> error, List<Long> elements) {
+        public Response {
+            elements = List.copyOf(elements);
+        }
+    }
+}

@@ -1,0 +1,103 @@
+package io.schism.etcd.internal;
+
+import io.schism.api.system.LockStep;
+import io.schism.api.system.Settings;
+import io.schism.checkers.raft.RaftRule.Deviation;
+import io.schism.etcd.internal.raft.EtcdDriver;
+import io.schism.nemesis.control.Node;
+import io.schism.nemesis.schedule.Parameter;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** An etcd build and its settings, for lock-step. Thread-safe. */
+final class SteppedEtcd implements LockStep.Servers {
+    /** The settings that change only how a member runs. The others select clients, encryption or faults. */
+    private static final Set<String> SUPPORTED = Stream.of(
+                    EtcdSettings.READ,
+                    EtcdSettings.HEARTBEAT,
+                    EtcdSettings.ELECTION_TIMEOUT,
+                    EtcdSettings.SNAPSHOT_THRESHOLD,
+                    EtcdSettings.CATCH_UP_ENTRIES,
+                    EtcdSettings.PRE_VOTE,
+                    EtcdSettings.UNSAFE_NO_FSYNC,
+                    EtcdSettings.FEATURE_GATES,
+                    EtcdSettings.FLAG)
+            .map(Parameter::name)
+            .collect(Collectors.toUnmodifiableSet());
+
+    private final EtcdRelease release;
+    private final Settings settings;
+    private final EtcdSystem system;
+
+    SteppedEtcd(EtcdRelease release, Map<String, String> explicit) {
+        this.release = release;
+        settings = EtcdSettings.of(explicit);
+        for (Parameter<?> parameter : EtcdSettings.ALL) {
+            if (!SUPPORTED.contains(parameter.name())
+                    && !settings.text(parameter).equals(parameter.defaultValue())) {
+                throw new IllegalArgumentException("--set " + parameter.name() + " is not supported in lock-step, which"
+                        + " needs plain connections and its own client; remove it, or use schism test");
+            }
+        }
+        system = new EtcdSystem(release, settings, false);
+    }
+
+    /** Returns the shortest election timeout that etcd allows, with and without pre-vote and frequent snapshots. */
+    static List<Map<String, String>> variants() {
+        List<Map<String, String>> variants = new ArrayList<>();
+        for (String preVote : List.of("on", "off")) {
+            Map<String, String> variant = new HashMap<>();
+            variant.put(EtcdSettings.ELECTION_TIMEOUT.name(), "500ms");
+            variant.put(EtcdSettings.PRE_VOTE.name(), preVote);
+            variants.add(Map.copyOf(variant));
+            variant.put(EtcdSettings.SNAPSHOT_THRESHOLD.name(), "3");
+            variant.put(EtcdSettings.CATCH_UP_ENTRIES.name(), "1");
+            variants.add(Map.copyOf(variant));
+        }
+        return variants;
+    }
+
+    @Override
+    public Map<String, String> description() {
+        return system.description();
+    }
+
+    @Override
+    public Duration tick() {
+        return settings.get(EtcdSettings.HEARTBEAT);
+    }
+
+    @Override
+    public Duration electionTimeout() {
+        return system.electionTimeout();
+    }
+
+    @Override
+    public List<Deviation> raftDeviations() {
+        return system.raftDeviations();
+    }
+
+    @Override
+    public Decoder raftDecoder() {
+        return system.raftDecoder();
+    }
+
+    @Override
+    public LockStep.Driver drive(List<Node> voters, LockStep.Host host) throws IOException {
+        // The members run in another working directory.
+        String program = release.program();
+        List<String> command = new ArrayList<>();
+        command.add(program.contains("/") ? Path.of(program).toAbsolutePath().toString() : program);
+        command.addAll(EtcdFlags.ofSettings(release.version(), settings));
+        boolean serializable = settings.get(EtcdSettings.READ) == EtcdSettings.Read.SERIALIZABLE;
+        return new EtcdDriver(command, release.version().text(), serializable, voters, host);
+    }
+}

@@ -1,0 +1,324 @@
+package io.schism.etcd.internal.raft;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.netty.buffer.ByteBufUtil;
+import io.netty.handler.codec.http.FullHttpRequest;
+import io.netty.handler.codec.http.HttpHeaders;
+import io.schism.api.environment.LaunchSpec;
+import io.schism.api.spi.tap.FrameBuffer;
+import io.schism.api.system.LockStep;
+import io.schism.api.system.LockStep.Message;
+import io.schism.api.system.LockStep.Request;
+import io.schism.api.system.LockStep.Response;
+import io.schism.api.system.RaftProtocol;
+import io.schism.etcd.internal.raft.UnixSockets.Connection;
+import io.schism.nemesis.control.Link;
+import io.schism.nemesis.control.Node;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Consumer;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+
+/**
+ * Stands in for the peers and clients of every etcd member in lock-step. Each member advertises a Unix socket of this
+ * class as its peer URL, so members never connect to each other, and a connection never needs two of them to run.
+ *
+ * <p>As between real members, messages use a stream if there is one, and a request of their own otherwise. The stream
+ * for compact appends stays unused, because its messages cannot be reordered. Not thread-safe.
+ */
+public final class EtcdDriver implements LockStep.Driver {
+    private static final Pattern PEER_URL = Pattern.compile("unix://peer-([a-z0-9-]+):1");
+    private static final byte[] NO_BODY = new byte[0];
+
+    /** With one processor and no garbage collection, goroutines run in nearly the same order every time. */
+    private static final Map<String, String> GO_RUNTIME = Map.of("GOMAXPROCS", "1", "GOGC", "off");
+
+    private final List<String> command;
+    private final String version;
+    private final boolean serializable;
+    private final List<Node> voters;
+    private final LockStep.Host host;
+    private final RaftPb raft = new RaftPb(EtcdDriver::nodeIn);
+    private final UnixSockets sockets = new UnixSockets();
+    private final Set<Node> advertised = new HashSet<>();
+
+    /** The members that each later member found when it joined. */
+    private final Map<Node, Set<Node>> joined = new HashMap<>();
+
+    /** The streams from which receivers read, and those to which senders write. */
+    private final Map<Link, Connection> inboxes = new HashMap<>();
+
+    private final Map<Link, Connection> outboxes = new HashMap<>();
+    private String clusterId = "";
+
+    /** The response for a member that is joining. */
+    private Optional<String> memberList = Optional.empty();
+
+    /**
+     * Creates the sockets of a new cluster.
+     *
+     * @param command the program and those flags that are the same for all members
+     * @param version the release, such as {@code 3.7.5}
+     * @param serializable whether all reads are local ones
+     */
+    public EtcdDriver(List<String> command, String version, boolean serializable, List<Node> voters, LockStep.Host host)
+            throws IOException {
+        this.serializable = serializable;
+        this.command = command;
+        this.version = version;
+        this.voters = voters;
+        this.host = host;
+        for (Node voter : voters) {
+            advertise(voter);
+        }
+    }
+
+    static String peerUrl(Node node) {
+        return "unix://" + socketName("peer", node);
+    }
+
+    /** etcd requires a port, and takes it as a part of the file name. */
+    private static String socketName(String purpose, Node node) {
+        return purpose + "-" + node + ":1";
+    }
+
+    private Path socket(String purpose, Node node) {
+        return host.directory().resolve(socketName(purpose, node));
+    }
+
+    private static Optional<Node> nodeIn(String text) {
+        Matcher url = PEER_URL.matcher(text);
+        return url.find() ? Optional.of(new Node(url.group(1))) : Optional.empty();
+    }
+
+    private void advertise(Node node) throws IOException {
+        if (advertised.add(node)) {
+            sockets.listen(
+                    socket("peer", node),
+                    () -> PlainHttp.requestReceiver((connection, request) -> serve(node, connection, request)));
+        }
+    }
+
+    @Override
+    public RaftProtocol.Decoder decoder() {
+        return new EtcdDecoder(raft);
+    }
+
+    @Override
+    public Optional<LaunchSpec> launch(Node node, List<Node> running) throws IOException {
+        boolean initial = voters.contains(node);
+        if (!initial && !joined.containsKey(node) && !prepareJoin(node, running)) {
+            return Optional.empty();
+        }
+        Collection<Node> cluster = joined.containsKey(node) ? joined.get(node) : voters;
+        List<String> arguments = new ArrayList<>(command);
+        arguments.addAll(List.of(
+                "--name=" + node,
+                "--data-dir=" + host.dataDirectory(node),
+                "--listen-peer-urls=unix://" + socketName("raft", node),
+                "--initial-advertise-peer-urls=" + peerUrl(node),
+                "--listen-client-urls=unix://" + socketName("client", node),
+                "--advertise-client-urls=unix://" + socketName("client", node),
+                "--initial-cluster="
+                        + cluster.stream()
+                                .map(member -> member + "=" + peerUrl(member))
+                                .collect(Collectors.joining(",")),
+                "--initial-cluster-state=" + (initial ? "new" : "existing"),
+                "--initial-election-tick-advance=false",
+                // The check asks how long peers have been connected, which says nothing here.
+                "--strict-reconfig-check=false"));
+        return Optional.of(new LaunchSpec(arguments, GO_RUNTIME));
+    }
+
+    private boolean prepareJoin(Node node, List<Node> running) throws IOException {
+        for (Node member : running) {
+            String list = memberList(member);
+            if (membersIn(list).contains(node)) {
+                memberList = Optional.of(list);
+                joined.put(node, membersIn(list));
+                return true;
+            }
+        }
+        return false;
+    }
+
+    @Override
+    public Set<Node> members(Node node) throws IOException {
+        return membersIn(memberList(node));
+    }
+
+    private String memberList(Node node) throws IOException {
+        StringBuilder list = new StringBuilder();
+        sockets.connect(
+                node,
+                socket("raft", node),
+                PlainHttp.request("GET", "/members", Map.of(), NO_BODY),
+                PlainHttp.responseReceiver((ok, body) -> list.append(ok ? body : "")));
+        host.settle(node);
+        return list.toString();
+    }
+
+    private static Set<Node> membersIn(String list) throws IOException {
+        Set<Node> members = new TreeSet<>();
+        for (JsonNode member : GatewayCall.JSON.readTree(list)) {
+            nodeIn(member.path("peerURLs").toString()).ifPresent(members::add);
+        }
+        return members;
+    }
+
+    /** Responds to a member's request to one of its peers. */
+    private void serve(Node peer, Connection connection, FullHttpRequest request) throws IOException {
+        String path = request.uri();
+        if (path.startsWith("/raft/stream/")) {
+            openStream(new Link(peer, identifySender(peer, connection, request.headers())), connection, path);
+            return;
+        }
+        String status = "200 OK";
+        String body = "";
+        if (path.equals("/raft") || path.equals("/raft/snapshot")) {
+            Link link = new Link(identifySender(peer, connection, request.headers()), peer);
+            byte[] payload = ByteBufUtil.getBytes(request.content());
+            ByteBuffer message = ByteBuffer.wrap(payload);
+            // A snapshot message has a length prefix, because the database follows it.
+            sent(link, path.equals("/raft") ? message : message.slice(Long.BYTES, (int) message.getLong()), payload);
+            status = "204 No Content";
+        } else if (path.equals("/version")) {
+            body = "{\"etcdserver\":\"%s\",\"etcdcluster\":\"%s\"}"
+                    .formatted(version, version.replaceFirst("^(\\d+\\.\\d+).*", "$1.0"));
+        } else if (path.equals("/raft/probing")) {
+            body = "{\"OK\":true}";
+        } else if (path.equals("/members") && memberList.isPresent()) {
+            body = memberList.get();
+        } else {
+            status = "404 Not Found";
+        }
+        connection.write(PlainHttp.responseHead(status, Map.of("X-Etcd-Cluster-ID", clusterId)));
+        if (!body.isEmpty()) {
+            connection.write(body.getBytes(StandardCharsets.UTF_8));
+        }
+        connection.close();
+    }
+
+    private Node identifySender(Node peer, Connection connection, HttpHeaders headers) throws IOException {
+        Node sender = nodeIn(headers.get("X-PeerURLs", ""))
+                .orElseThrow(() -> new IOException("a request to " + peer + " names no known peer URL"));
+        connection.openedBy(sender);
+        clusterId = headers.get("X-Etcd-Cluster-ID", clusterId);
+        raft.identify(sender, Long.parseUnsignedLong(headers.get("X-Server-From"), 16));
+        if (headers.contains("X-Raft-To")) {
+            raft.nameAt(peer, Long.parseUnsignedLong(headers.get("X-Raft-To"), 16));
+        }
+        return sender;
+    }
+
+    /** Accepts a member's stream from a peer. The member then knows the peer, and accepts the opposite stream too. */
+    private void openStream(Link inbound, Connection connection, String path) throws IOException {
+        connection.write(PlainHttp.responseHead("200 OK", Map.of("X-Server-Version", version)));
+        if (!path.startsWith("/raft/stream/message/")) {
+            return;
+        }
+        inboxes.put(inbound, connection);
+        Link outbound = new Link(inbound.to(), inbound.from());
+        Connection outbox = outboxes.get(outbound);
+        if (outbox == null || !outbox.isOpen()) {
+            FrameBuffer frames = new FrameBuffer(bytes -> {
+                ByteBuffer frame = RaftHttpConnection.prefixed(bytes);
+                if (frame != null) {
+                    byte[] payload = new byte[frame.remaining()];
+                    frame.get(payload);
+                    sent(outbound, ByteBuffer.wrap(payload), payload);
+                }
+                return frame != null;
+            });
+            byte[] request = PlainHttp.request(
+                    "GET", "/raft/stream/message/" + hexId(inbound.from()), headers(inbound), NO_BODY);
+            Node member = inbound.to();
+            sockets.connect(member, socket("raft", member), request, PlainHttp.streamReceiver(frames::add))
+                    .ifPresent(stream -> outboxes.put(outbound, stream));
+        }
+    }
+
+    private void sent(Link link, ByteBuffer message, byte[] payload) throws IOException {
+        Optional<String> kind = RaftPb.kind(message);
+        if (kind.isPresent()) {
+            host.sent(new Message(kind.get(), link.from(), link.to(), raft.message(message, link.to()), payload));
+        }
+    }
+
+    private Map<String, String> headers(Link link) {
+        return Map.of(
+                "X-Server-From", hexId(link.from()),
+                "X-Raft-To", hexId(link.to()),
+                "X-PeerURLs", peerUrl(link.from()),
+                "X-Server-Version", version,
+                "X-Etcd-Cluster-ID", clusterId);
+    }
+
+    private String hexId(Node node) {
+        return Long.toHexString(raft.id(node));
+    }
+
+    @Override
+    public void deliver(Message message) throws IOException {
+        Link link = new Link(message.from(), message.to());
+        byte[] payload = message.payload();
+        boolean snapshot = message.kind().equals("snapshot");
+        Connection inbox = inboxes.get(link);
+        if (!snapshot && inbox != null && inbox.isOpen()) {
+            inbox.write(ByteBuffer.allocate(Long.BYTES + payload.length)
+                    .putLong(payload.length)
+                    .put(payload)
+                    .array());
+        } else {
+            byte[] request = PlainHttp.request("POST", snapshot ? "/raft/snapshot" : "/raft", headers(link), payload);
+            sockets.connect(link.to(), socket("raft", link.to()), request, (connection, response) -> {});
+        }
+    }
+
+    @Override
+    public void invoke(Node node, Request request, Consumer<Response> response) throws IOException {
+        if (request instanceof Request.Add add) {
+            advertise(add.member());
+        }
+        GatewayCall call = GatewayCall.of(request, serializable, raft::id);
+        sockets.connect(
+                node,
+                socket("client", node),
+                PlainHttp.request(
+                        "POST", "/v3/" + call.path(), Map.of(), call.body().getBytes(StandardCharsets.UTF_8)),
+                PlainHttp.responseReceiver((ok, body) -> response.accept(GatewayCall.response(ok, body))));
+    }
+
+    @Override
+    public boolean poll() throws IOException {
+        return sockets.poll();
+    }
+
+    @Override
+    public void stopped(Node node) throws IOException {
+        sockets.disconnect(node);
+    }
+
+    @Override
+    public boolean exitedAfterRemoval(String log) {
+        return log.contains("the member has been permanently removed from the cluster");
+    }
+
+    @Override
+    public void close() throws IOException {
+        sockets.close();
+    }
+}

@@ -1,0 +1,85 @@
+package io.schism.etcd.internal.raft;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import io.schism.api.system.LockStep.Request;
+import io.schism.api.system.LockStep.Response;
+import io.schism.nemesis.control.Node;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.ToLongFunction;
+
+/**
+ * A request to etcd's JSON gateway, which lock-step uses because a gRPC client has threads and timers. Each element of
+ * the list is a key, and the order of the list is that of their revisions.
+ */
+record GatewayCall(String path, String body) {
+    static final ObjectMapper JSON = new ObjectMapper();
+
+    /** Exceeds the 1 MiB that etcd puts into one append, but not the 1.5 MiB that it accepts in a request. */
+    private static final int LARGE_VALUE_BYTES = 1_050_000;
+
+    private static final String PREFIX = "element/";
+    private static final String END_OF_PREFIX = "element0";
+
+    /** Encodes a request. {@code ids} returns the member ID of a node, or 0 if it has none. */
+    static GatewayCall of(Request request, boolean serializable, ToLongFunction<Node> ids) {
+        if (request instanceof Request.Append append) {
+            return new GatewayCall(
+                    "kv/put",
+                    "{\"key\":\"%s\",\"value\":\"%s\"}"
+                            .formatted(
+                                    base64(PREFIX + append.element()),
+                                    append.large() ? base64("x".repeat(LARGE_VALUE_BYTES)) : ""));
+        } else if (request instanceof Request.Read read) {
+            return new GatewayCall(
+                    "kv/range",
+                    "{\"key\":\"%s\",\"range_end\":\"%s\",\"keys_only\":true,\"serializable\":%s}"
+                            .formatted(base64(PREFIX), base64(END_OF_PREFIX), serializable || read.local()));
+        } else if (request instanceof Request.Add add) {
+            return new GatewayCall(
+                    "cluster/member/add",
+                    "{\"peerURLs\":[\"%s\"],\"isLearner\":%s}"
+                            .formatted(EtcdDriver.peerUrl(add.member()), add.learner()));
+        } else if (request instanceof Request.Promote promote) {
+            return withId("cluster/member/promote", "ID", ids.applyAsLong(promote.member()));
+        } else if (request instanceof Request.Remove remove) {
+            return withId("cluster/member/remove", "ID", ids.applyAsLong(remove.member()));
+        }
+        Node transferee = ((Request.Transfer) request).member();
+        return withId("maintenance/transfer-leadership", "targetID", ids.applyAsLong(transferee));
+    }
+
+    private static GatewayCall withId(String path, String field, long id) {
+        return new GatewayCall(path, "{\"%s\":\"%s\"}".formatted(field, Long.toUnsignedString(id)));
+    }
+
+    private static String base64(String text) {
+        return Base64.getEncoder().encodeToString(text.getBytes(StandardCharsets.US_ASCII));
+    }
+
+    /** Decodes a response. A key that was put more than once appears as often in the list. */
+    static Response response(boolean ok, String body) throws IOException {
+        if (!ok) {
+            String message =
+                    body.startsWith("{") ? JSON.readTree(body).path("message").asText() : body;
+            return new Response(Optional.of(message.strip()), List.of());
+        }
+        List<JsonNode> keys = new ArrayList<>();
+        JSON.readTree(body).path("kvs").forEach(keys::add);
+        keys.sort(Comparator.comparingLong(key -> key.path("mod_revision").asLong()));
+        List<Long> elements = new ArrayList<>();
+        for (JsonNode key : keys) {
+            String name = new String(key.path("key").binaryValue(), StandardCharsets.US_ASCII);
+            long element = Long.parseLong(name.substring(PREFIX.length()));
+            elements.addAll(Collections.nCopies(key.path("version").asInt(1), element));
+        }
+        return new Response(Optional.empty(), elements);
+    }
+}
