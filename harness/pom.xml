@@ -30,6 +30,7 @@
     <module>core</module>
     <module>junit</module>
     <module>tools/simulation</module>
+    <module>tools/explore</module>
     <module>tools/nightly</module>
     <module>tools/tune</module>
     <module>tools/learn</module>

@@ -41,6 +41,10 @@
     </dependency>
     <dependency>
       <groupId>io.schism</groupId>
+      <artifactId>schism-explore</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.schism</groupId>
       <artifactId>schism-maelstrom-cli</artifactId>
     </dependency>
     <dependency>

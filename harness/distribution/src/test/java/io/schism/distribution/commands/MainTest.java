@@ -93,7 +93,7 @@ class MainTest {
                 .toList();
 
         assertThat(firstWords)
-                .containsSequence("Start", "test", "nightly", "tune", "learn", "Investigate", "check")
+                .containsSequence("Start", "test", "explore", "nightly", "tune", "learn", "Investigate", "check")
                 .containsAll(Main.commandLine().getSubcommands().keySet())
                 .doesNotContain("Other", "bench");
     }

@@ -20,7 +20,7 @@ public @interface HelpPosition {
     enum Group {
         START("Start here"),
         INVESTIGATE("Investigate a run"),
-        EXPLORE("Explore"),
+        EXPERIMENT("Experiment"),
         OWN_SYSTEM("Test your own code"),
         SET_UP("Set up"),
         OTHER("Other commands");

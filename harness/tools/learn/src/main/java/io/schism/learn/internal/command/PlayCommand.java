@@ -39,7 +39,7 @@ import picocli.CommandLine.Option;
             "Prints a URL on 127.0.0.1. Ctrl-C heals the faults, checks the history and stops the cluster."
         },
         footer = {"", "Exit codes, for the last run: 0 valid, 1 invalid, 2 unknown, 64 usage error, 70 harness error."})
-@HelpPosition(group = HelpPosition.Group.EXPLORE, value = 90)
+@HelpPosition(group = HelpPosition.Group.EXPERIMENT, value = 90)
 public final class PlayCommand extends Subcommand {
     private static final int DEFAULT_NODES = 3;
     private static final int MAX_NODES = 7;

@@ -44,7 +44,7 @@ import picocli.CommandLine.Parameters;
             "For a bug that has never been reproduced, either result counts as expected.",
             "Ctrl-C stops the command and discards the current run."
         })
-@HelpPosition(group = HelpPosition.Group.EXPLORE, value = 100)
+@HelpPosition(group = HelpPosition.Group.EXPERIMENT, value = 100)
 public final class BugsCommand extends Subcommand {
     @Parameters(paramLabel = "NAME", arity = "0..*", description = "Bugs to reproduce (default: all).")
     private List<String> names = List.of();

@@ -45,7 +45,7 @@ import picocli.CommandLine.Option;
             "  --fault '2s pause n2 for 400ms'         --fault '2s partition n1,n2 to n3' (one-way)",
             "The result is simulated, not measured. docs/how-to/simulate-elections.md describes its accuracy."
         })
-@HelpPosition(group = HelpPosition.Group.EXPLORE, value = 110)
+@HelpPosition(group = HelpPosition.Group.EXPERIMENT, value = 110)
 public final class SimulateCommand extends Subcommand {
     /** The Raft implementation to simulate. */
     enum Implementation {

@@ -1,0 +1,229 @@
+package io.schism.explore.internal.command;
+
+import com.fasterxml.jackson.annotation.JsonInclude;
+import io.schism.checkers.Verdict;
+import io.schism.checkers.spi.Formats;
+import io.schism.cli.spi.console.HelpPosition;
+import io.schism.cli.spi.console.Interrupts;
+import io.schism.cli.spi.console.ProgressLine;
+import io.schism.cli.spi.console.Terminal;
+import io.schism.cli.spi.console.UsageException;
+import io.schism.core.spi.verdict.Baseline.Decision;
+import io.schism.core.spi.verdict.RunOutcome;
+import io.schism.explore.internal.run.Exploration;
+import io.schism.explore.internal.run.Exploration.Found;
+import io.schism.explore.internal.run.Exploration.Saved;
+import io.schism.explore.internal.run.LockStepTarget;
+import io.schism.explore.internal.schedule.ClusterShape;
+import io.schism.explore.internal.schedule.StepKind;
+import io.schism.explore.internal.search.SearchTotals;
+import io.schism.results.internal.store.Json;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.Writer;
+import java.security.SecureRandom;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+
+/** {@code schism explore}: searches the orders of messages, timeouts and crashes in lock-step. */
+@Command(
+        name = "explore",
+        abbreviateSynopsis = true,
+        description = {
+            "Step real servers one message at a time, and shrink a failure to a schedule that replays exactly.",
+            "Clocks stand still, and a random search chooses every delivery, timeout, request and crash. Needs Linux."
+        },
+        footer = {"", "Exit codes: 0 valid, 1 invalid, 2 unknown, 64 usage error, 70 harness error."})
+@HelpPosition(group = HelpPosition.Group.START, value = 15)
+public final class ExploreCommand extends LockStepCommand {
+    private static final int SEED_BOUND = 1_000_000;
+
+    @Option(names = "--system", paramLabel = "NAME", description = "System under test; it must support lock-step.")
+    private @Nullable String system;
+
+    @Option(
+            names = "--nodes",
+            paramLabel = "N",
+            description = "Voters that each episode starts with (default: 1 to 5, sometimes with a learner).")
+    private @Nullable Integer nodes;
+
+    @Option(
+            names = "--time-limit",
+            paramLabel = "TIME",
+            description = "Duration of the search, such as 60 (seconds) or 5m (default: 60s).")
+    private Duration timeLimit = Duration.ofSeconds(60);
+
+    @Option(
+            names = "--shrink-limit",
+            paramLabel = "TIME",
+            description = "Further time for shrinking a failure and extending it to harm (default: 60s).")
+    private Duration shrinkLimit = Duration.ofSeconds(60);
+
+    @Option(names = "--seed", paramLabel = "N", description = "Random seed (default: a new one).")
+    private @Nullable Long seed;
+
+    @Override
+    RunOutcome run() throws IOException {
+        if (nodes != null && (nodes < 1 || nodes > ClusterShape.MAX_VOTERS)) {
+            throw new UsageException("--nodes (" + nodes + ") must be from 1 to " + ClusterShape.MAX_VOTERS);
+        }
+        if (timeLimit.isNegative() || timeLimit.isZero() || shrinkLimit.isNegative()) {
+            throw new UsageException("--time-limit must be positive, and --shrink-limit must not be negative");
+        }
+        long drawnSeed = seed == null ? new SecureRandom().nextInt(SEED_BOUND) : seed;
+        LockStepTarget target = target(
+                system == null ? plugins().defaultSystem() : plugins().system(system),
+                seed == null ? List.of("--seed", Long.toString(drawnSeed)) : List.of());
+        Exploration.Options options = new Exploration.Options(
+                nodes == null ? OptionalInt.empty() : OptionalInt.of(nodes), timeLimit, shrinkLimit, drawnSeed);
+        Exploration.Result result;
+        try (ProgressLine line =
+                new ProgressLine(json ? new PrintWriter(Writer.nullWriter()) : err(), Terminal.ERR.rewrites())) {
+            Exploration exploration = new Exploration(target, options, line::println);
+            try (Interrupts interrupts = Interrupts.handledBy(exploration::stop)) {
+                line.follow(exploration::status);
+                result = exploration.execute();
+            }
+        }
+        if (json) {
+            out().println(Json.line(JsonOutput.of(result)));
+        } else {
+            print(result);
+        }
+        return result.outcome();
+    }
+
+    private void print(Exploration.Result result) {
+        RunOutcome outcome = result.outcome();
+        printHeadline(
+                outcome,
+                ", seed " + outcome.record().info().seed(),
+                result.found().map(found -> found.reproducer().story()));
+        result.found().ifPresent(this::printFailure);
+        SearchTotals totals = result.totals();
+        row(
+                "search",
+                String.join(
+                                ", ",
+                                Formats.count(totals.episodes(), "episode"),
+                                Formats.count(totals.steps(), "step"),
+                                Formats.count(totals.elections(), "election"),
+                                Formats.count(totals.steps(StepKind.CRASH, StepKind.POWER), "restart"),
+                                Formats.count(totals.operations(), "operation"))
+                        + " in " + Formats.duration(result.searchTime().toNanos()));
+        if (result.found().isEmpty() && totals.episodes() > 0) {
+            printThoroughness(result);
+        }
+        printCounts("known", totals.deviations(), "violation");
+        printCounts("accepted", result.accepted(), "episode");
+        for (Decision decision : outcome.verdict().rejected()) {
+            row("id", decision.id() + "  " + decision.failure().name());
+        }
+        command("report", outcome.directory().resolve("report.html").toString());
+        result.found()
+                .ifPresent(found ->
+                        command("replay", replayCommand(found.reproducer().file())));
+    }
+
+    private void printFailure(Found found) {
+        Saved reproducer = found.reproducer();
+        row(
+                "steps",
+                Formats.count(reproducer.steps(), "step") + ", shrunk from " + reproducer.originalSteps() + "; "
+                        + found.confirmed() + " of " + Exploration.CONFIRMATIONS + " replays were the same");
+        if (found.harm().isPresent()) {
+            Saved harm = found.harm().get();
+            row("harm", harm.story().violation());
+            command("", Formats.count(harm.steps(), "step") + " in " + harm.file());
+        } else if (reproducer.story().rule().isPresent()) {
+            row("harm", "no continuation was found that harms a client; a longer --shrink-limit tries more");
+        }
+    }
+
+    private void printThoroughness(Exploration.Result result) {
+        SearchTotals totals = result.totals();
+        List<String> unused = totals.cases().entrySet().stream()
+                .filter(rule -> rule.getValue() == 0)
+                .map(Map.Entry::getKey)
+                .toList();
+        row(
+                "checked",
+                "linearizability, replicas, crashes, progress, and "
+                        + (totals.cases().size() - unused.size()) + " of "
+                        + totals.cases().size() + " Raft rules");
+        List<String> missed = new ArrayList<>(List.of("leases and TTLs, which assume bounded clock drift"));
+        if (!unused.isEmpty()) {
+            missed.add("no case of " + String.join(", ", unused));
+        }
+        result.disksUnsupportedReason().ifPresent(reason -> missed.add("syncs and power failures: " + reason));
+        totals.firstGap()
+                .ifPresent(gap -> missed.add("the rules in " + Formats.count(totals.partlyChecked(), "episode") + " ("
+                        + gap.replaceFirst("^after [^,]*, ", "") + ")"));
+        row("skipped", String.join("; ", missed));
+    }
+
+    private void printCounts(String label, Map<String, Long> counts, String noun) {
+        if (!counts.isEmpty()) {
+            row(
+                    label,
+                    counts.entrySet().stream()
+                            .map(count -> count.getKey() + " (" + Formats.count(count.getValue(), noun) + ")")
+                            .collect(Collectors.joining(", ")));
+        }
+    }
+
+    @JsonInclude(JsonInclude.Include.NON_NULL)
+    private record JsonOutput(
+            Verdict verdict,
+            String reason,
+            String directory,
+            long seed,
+            long episodes,
+            long steps,
+            long elections,
+            long searchMillis,
+            Map<String, Long> cases,
+            Map<String, Long> deviations,
+            Map<String, Long> accepted,
+            @Nullable String disksUnsupportedReason,
+            List<Decision> rejected,
+            @Nullable String reproducer,
+            @Nullable Integer reproducerSteps,
+            @Nullable Integer confirmedReplays,
+            @Nullable String harm) {
+        static JsonOutput of(Exploration.Result result) {
+            RunOutcome outcome = result.outcome();
+            Optional<Saved> saved = result.found().map(Found::reproducer);
+            return new JsonOutput(
+                    outcome.verdict().verdict(),
+                    saved.map(found -> found.story().violation())
+                            .orElse(outcome.verdict().reason()),
+                    outcome.directory().toString(),
+                    outcome.record().info().seed(),
+                    result.totals().episodes(),
+                    result.totals().steps(),
+                    result.totals().elections(),
+                    result.searchTime().toMillis(),
+                    result.totals().cases(),
+                    result.totals().deviations(),
+                    result.accepted(),
+                    result.disksUnsupportedReason().orElse(null),
+                    outcome.verdict().rejected(),
+                    saved.map(found -> found.file().toString()).orElse(null),
+                    saved.map(Saved::steps).orElse(null),
+                    result.found().map(Found::confirmed).orElse(null),
+                    result.found()
+                            .flatMap(Found::harm)
+                            .map(harm -> harm.file().toString())
+                            .orElse(null));
+        }
+    }
+}

@@ -1,0 +1,91 @@
+package io.schism.explore.internal.engine;
+
+import io.schism.checkers.CheckResult;
+import io.schism.checkers.Checker;
+import io.schism.checkers.history.History;
+import io.schism.checkers.linear.Linearizable;
+import io.schism.checkers.model.Models;
+import io.schism.checkers.raft.RaftEvent;
+import io.schism.checkers.spi.raft.ProtocolReport;
+import io.schism.explore.internal.schedule.ClusterShape;
+import io.schism.explore.internal.schedule.Reproducer.Line;
+import io.schism.explore.internal.schedule.ScheduleStep;
+import io.schism.explore.internal.schedule.StepKind;
+import io.schism.nemesis.control.Node;
+import io.schism.results.Failure;
+import io.schism.results.RoleChange;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.LongStream;
+
+/**
+ * An episode that has ended and been checked. In its history and trace, the time in whole seconds is the number of the
+ * step.
+ *
+ * @param lines the steps that applied, with their recordings
+ * @param counts the number of steps of each kind, including those within {@code heal}
+ * @param elections the number of elections that produced a leader, after the first
+ * @param milestones the events that tell its story
+ * @param output what each node logged
+ * @param protocol the check of the rules of Raft, which is also a part of the result
+ */
+public record Episode(
+        ClusterShape shape,
+        List<Line> lines,
+        Map<StepKind, Long> counts,
+        int elections,
+        List<Milestone> milestones,
+        History history,
+        List<RaftEvent> trace,
+        List<RoleChange> roles,
+        Map<Node, String> output,
+        ProtocolReport protocol,
+        CheckResult result) {
+    /** The model of the history. */
+    public static final String MODEL = "kv";
+
+    /** Checks the history of an episode. */
+    public static final Checker HISTORY_CHECKER = Linearizable.of(Models.named(MODEL));
+
+    /** The name of the result that reports crashes and stalls. */
+    public static final String SYSTEM_CHECKER = "supervisor";
+
+    /** An event in the given step, as a clause such as {@code n2 became the leader of term 3}. */
+    public record Milestone(int step, String clause) {}
+
+    /** Returns the number of the step at a time in the history or the trace, in nanoseconds. */
+    public static int stepAt(long time) {
+        return (int) (time / EpisodeLog.STEP_NANOS);
+    }
+
+    /** Returns the steps that applied. */
+    public List<ScheduleStep> steps() {
+        return lines.stream().map(Line::step).toList();
+    }
+
+    /** Returns the failures, with broken rules first. */
+    public List<Failure> failures() {
+        return Failure.in(result);
+    }
+
+    /** Returns this episode's failure of the same checker and anomaly as another's, if it has one. */
+    public Optional<Failure> find(Failure other) {
+        return failures().stream()
+                .filter(own ->
+                        own.checker().equals(other.checker()) && own.anomaly().equals(other.anomaly()))
+                .findFirst();
+    }
+
+    /** Returns the number of the step that completed a failure, or that of the last step if it is not known. */
+    public int stepOf(Failure failure) {
+        return result.allEvidence()
+                .filter(evidence -> evidence.anomaly().equals(failure.anomaly()))
+                .flatMapToLong(evidence -> evidence.details(CheckResult.FirstViolation.class)
+                        .map(first -> LongStream.of(first.firstViolationNanos()))
+                        .orElseGet(() -> evidence.completedAt().stream()))
+                .mapToInt(Episode::stepAt)
+                .findFirst()
+                .orElse(lines.size());
+    }
+}

@@ -1,0 +1,110 @@
+package io.schism.explore.internal.engine;
+
+import io.schism.api.system.LockStep.Message;
+import io.schism.checkers.raft.RaftEvent;
+import io.schism.checkers.raft.RaftMessage;
+import io.schism.checkers.raft.RaftMessage.MessageType;
+import io.schism.explore.internal.schedule.Reproducer.Line;
+import io.schism.explore.internal.schedule.ScheduleStep;
+import io.schism.explore.internal.schedule.StepKind;
+import io.schism.results.RoleChange;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * What happens in an episode, step by step. The time of an event, in whole seconds, is the number of its step; the
+ * cluster is set up in step 0. Not thread-safe.
+ */
+final class EpisodeLog {
+    static final long STEP_NANOS = TimeUnit.SECONDS.toNanos(1);
+    private static final long EVENT_NANOS = 1_000;
+
+    final List<Line> lines = new ArrayList<>();
+    final List<RaftEvent> trace = new ArrayList<>();
+    final List<RoleChange> roles = new ArrayList<>();
+    final List<Episode.Milestone> milestones = new ArrayList<>();
+
+    private final List<String> reactions = new ArrayList<>();
+    private final Set<Long> ledTerms = new HashSet<>();
+    private int step;
+    private long time;
+    private int elections;
+
+    /** Returns the time of a new event. */
+    long now() {
+        time += EVENT_NANOS;
+        return time;
+    }
+
+    void beginStep() {
+        step = lines.size() + 1;
+        time = step * STEP_NANOS;
+        reactions.clear();
+    }
+
+    Line endStep(ScheduleStep applied) {
+        String reaction = reactions.isEmpty()
+                ? "nothing"
+                : String.join("; ", reactions.stream().distinct().sorted().toList());
+        // Healing adapts to the cluster, so its course is not a part of the recording.
+        Line line = new Line(applied, applied.kind() == StepKind.HEAL ? Optional.empty() : Optional.of(reaction));
+        lines.add(line);
+        return line;
+    }
+
+    /** Adds to the recording of the current step. */
+    void reacted(String reaction) {
+        reactions.add(reaction);
+    }
+
+    /** Adds a clause, such as {@code n1 crashed}, to the story of the episode. */
+    void milestone(String clause) {
+        if (step > 0) {
+            milestones.add(new Episode.Milestone(step, clause));
+        }
+    }
+
+    /** Returns the number of elections that produced a leader, after the first. */
+    int elections() {
+        return elections;
+    }
+
+    /** Records a message, and returns the time at which it was sent. */
+    long sent(Message message) {
+        long sentTime = now();
+        reacted(message.kind() + " to " + message.to()
+                + message.raft().map(EpisodeLog::describe).orElse(""));
+        message.raft().ifPresent(raft -> {
+            trace.add(new RaftEvent.Sent(sentTime, raft, 0));
+            boolean leads = raft.type() == MessageType.APPEND || raft.type() == MessageType.HEARTBEAT;
+            if (leads && ledTerms.add(raft.term())) {
+                elections += step > 0 ? 1 : 0;
+                milestone(message.from() + " became the leader of term " + raft.term());
+            }
+        });
+        return sentTime;
+    }
+
+    private static String describe(RaftMessage message) {
+        List<String> fields = new ArrayList<>();
+        addField(fields, "term", message.term());
+        addField(fields, "index", message.index());
+        addField(fields, "log-term", message.logTerm());
+        addField(fields, "entries", message.entries().size());
+        addField(fields, "commit", message.commit());
+        if (message.rejected()) {
+            fields.add("rejected");
+        }
+        return fields.isEmpty() ? "" : " (" + String.join(" ", fields) + ")";
+    }
+
+    private static void addField(List<String> fields, String name, long value) {
+        if (value != 0) {
+            fields.add(name + "=" + value);
+        }
+    }
+}

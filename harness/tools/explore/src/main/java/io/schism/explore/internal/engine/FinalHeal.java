@@ -1,0 +1,126 @@
+package io.schism.explore.internal.engine;
+
+import io.schism.api.system.LockStep.Request;
+import io.schism.checkers.SystemFailure;
+import io.schism.explore.internal.engine.SteppedClients.Invocation;
+import io.schism.explore.internal.schedule.ScheduleStep;
+import io.schism.explore.internal.schedule.StepKind;
+import io.schism.nemesis.control.Node;
+import io.schism.results.Incident;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+
+/**
+ * The step {@code heal}. In each round, every node gets one tick, and all messages are delivered. The cluster has
+ * recovered when it has acknowledged a new write, and every member has returned that write. Not thread-safe.
+ */
+final class FinalHeal {
+    /** At least 15 election timeouts. */
+    private static final int MAX_ROUNDS = 150;
+
+    /** Requests are repeated after this many rounds, because one that reached a stale leader may never complete. */
+    private static final int ROUNDS_PER_ATTEMPT = 3;
+
+    private final Stepper stepper;
+    private final SteppedCluster cluster;
+    private final List<Invocation> writes = new ArrayList<>();
+    private final List<Invocation> reads = new ArrayList<>();
+    private final Set<Node> behind = new TreeSet<>();
+    private Optional<Invocation> acknowledged = Optional.empty();
+
+    FinalHeal(Stepper stepper, SteppedCluster cluster) {
+        this.stepper = stepper;
+        this.cluster = cluster;
+    }
+
+    void run() throws IOException {
+        cluster.log.milestone("the network healed");
+        cluster.messages.clear();
+        for (SteppedNode node : stepper.running()) {
+            stepper.perform(ScheduleStep.of(StepKind.SYNC, node.name()));
+        }
+        for (int round = 0; round < MAX_ROUNDS && !stepper.ended(); round++) {
+            // A pause counts as one tick for elections, but shortens the wait for the servers' slow retries.
+            for (SteppedNode node : stepper.running()) {
+                stepper.perform(ScheduleStep.of(StepKind.PAUSE, node.name()));
+                stepper.drain();
+            }
+            if (round % ROUNDS_PER_ATTEMPT == 0) {
+                attempt(round / ROUNDS_PER_ATTEMPT);
+            }
+            if (recovered()) {
+                return;
+            }
+        }
+        if (!stepper.ended()) {
+            reportStall();
+        }
+    }
+
+    private void attempt(int number) throws IOException {
+        for (Node node : stepper.joining()) {
+            stepper.perform(ScheduleStep.of(StepKind.JOIN, node));
+        }
+        List<SteppedNode> running = stepper.running();
+        if (acknowledgedWrite().isEmpty() && !running.isEmpty()) {
+            // A node may take itself for the leader without being one, so every other attempt goes round.
+            SteppedNode target = running.stream()
+                    .filter(node -> node.leads() && number % 2 == 0)
+                    .findFirst()
+                    .orElse(running.get(number / 2 % running.size()));
+            writes.add(cluster.invoke(target, cluster.clients.nextAppend(false)));
+            stepper.drain();
+        }
+        Optional<Invocation> write = acknowledgedWrite();
+        if (write.isEmpty()) {
+            return;
+        }
+        SteppedNode writer = cluster.find(write.get().node).orElseThrow();
+        if (acknowledged.isEmpty()) {
+            acknowledged = write;
+            behind.addAll(cluster.members(writer));
+            reads.add(cluster.invoke(writer, new Request.Read(false)));
+            stepper.drain();
+        }
+        for (SteppedNode node : stepper.running()) {
+            if (behind.contains(node.name())) {
+                reads.add(cluster.invoke(node, new Request.Read(true)));
+            }
+        }
+    }
+
+    private Optional<Invocation> acknowledgedWrite() {
+        return writes.stream().filter(Invocation::succeeded).findFirst();
+    }
+
+    private boolean recovered() {
+        if (acknowledged.isEmpty()) {
+            return false;
+        }
+        long element = ((Request.Append) acknowledged.get().request).element();
+        reads.stream().filter(read -> read.elements().contains(element)).forEach(read -> behind.remove(read.node));
+        return behind.isEmpty();
+    }
+
+    private void reportStall() {
+        List<String> nodes = (acknowledged.isEmpty()
+                        ? stepper.running().stream().map(SteppedNode::name)
+                        : behind.stream())
+                .map(Node::name)
+                .toList();
+        String stall =
+                acknowledged.isEmpty() ? "no write succeeded" : String.join(", ", nodes) + " did not apply a new write";
+        cluster.failures.add(new Incident.Failed(
+                cluster.log.now(),
+                SystemFailure.NO_PROGRESS,
+                acknowledged.isEmpty() ? "cluster" : "member",
+                nodes,
+                stall + " in " + MAX_ROUNDS + " heartbeat intervals, although every message was delivered",
+                Incident.NodeFacts.NONE,
+                List.of()));
+    }
+}

@@ -1,0 +1,65 @@
+package io.schism.explore.internal.engine;
+
+import io.schism.api.system.LockStep.Message;
+import io.schism.explore.internal.schedule.ScheduleStep;
+import io.schism.explore.internal.schedule.StepKind;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+
+/** The messages that have been sent and not delivered. Not thread-safe. */
+public final class HeldMessages {
+    private final List<Held> waiting = new ArrayList<>();
+    private long count;
+
+    /**
+     * A waiting message.
+     *
+     * @param id counts the messages of the episode
+     * @param sentTime the time of its event in the trace
+     */
+    public record Held(long id, Message message, long sentTime) {}
+
+    /** Returns a view of the waiting messages, in the order in which they were sent. */
+    public List<Held> all() {
+        return Collections.unmodifiableList(waiting);
+    }
+
+    /** Returns the step that delivers a waiting message. */
+    public ScheduleStep stepFor(Held held) {
+        Message message = held.message();
+        ScheduleStep newest =
+                new ScheduleStep(StepKind.DELIVER, List.of(message.from(), message.to()), message.kind(), 0);
+        long newer = waiting.stream()
+                .filter(other -> other.id() > held.id() && matches(newest, other))
+                .count();
+        return new ScheduleStep(StepKind.DELIVER, newest.nodes(), message.kind(), (int) newer);
+    }
+
+    void add(Message message, long sentTime) {
+        waiting.add(new Held(count++, message, sentTime));
+    }
+
+    /** Removes and returns the message that a step names. */
+    Optional<Held> take(ScheduleStep delivery) {
+        int newer = 0;
+        for (int i = waiting.size() - 1; i >= 0; i--) {
+            if (matches(delivery, waiting.get(i)) && newer++ == delivery.newer()) {
+                return Optional.of(waiting.remove(i));
+            }
+        }
+        return Optional.empty();
+    }
+
+    void clear() {
+        waiting.clear();
+    }
+
+    private static boolean matches(ScheduleStep delivery, Held held) {
+        Message message = held.message();
+        return message.kind().equals(delivery.message())
+                && message.from().equals(delivery.nodes().get(0))
+                && message.to().equals(delivery.nodes().get(1));
+    }
+}

@@ -1,0 +1,201 @@
+package io.schism.explore.internal.engine;
+
+import io.schism.api.system.LockStep.Request;
+import io.schism.api.system.LockStep.Response;
+import io.schism.checkers.CheckResult;
+import io.schism.checkers.Evidence;
+import io.schism.checkers.history.History;
+import io.schism.checkers.history.Operation;
+import io.schism.checkers.raft.RaftEvent;
+import io.schism.checkers.raft.RaftMessage;
+import io.schism.checkers.raft.RaftMessage.MessageType;
+import io.schism.nemesis.control.Node;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The requests of an episode. Writes and linearizable reads form a history of the model {@code kv}, in which a write
+ * appends its number to one string. Each has a process of its own. Not thread-safe.
+ */
+final class SteppedClients {
+    static final String REPLICAS = "replica-consistency";
+
+    private static final String KEY = "list";
+
+    private final EpisodeLog log;
+    private final List<Operation> operations = new ArrayList<>();
+    private final List<Invocation> open = new ArrayList<>();
+    private int invocations;
+    private long elements;
+
+    /** The read that returned the longest list so far. */
+    private @Nullable Invocation longest;
+
+    private Optional<Evidence> divergence = Optional.empty();
+    private int comparisons;
+
+    /** A request, and its response once it has one. */
+    static final class Invocation {
+        final int process;
+        final Node node;
+        final Request request;
+        Optional<Response> response = Optional.empty();
+
+        /** Whether the node has asked another for a read index since the invocation. */
+        private boolean forwarded;
+
+        private Invocation(int process, Node node, Request request) {
+            this.process = process;
+            this.node = node;
+            this.request = request;
+        }
+
+        boolean succeeded() {
+            return response.isPresent() && response.get().error().isEmpty();
+        }
+
+        List<Long> elements() {
+            return response.map(Response::elements).orElse(List.of());
+        }
+
+        private boolean isLinearizableRead() {
+            return request instanceof Request.Read read && !read.local();
+        }
+    }
+
+    SteppedClients(EpisodeLog log) {
+        this.log = log;
+    }
+
+    Request.Append nextAppend(boolean large) {
+        return new Request.Append(++elements, large);
+    }
+
+    long openAt(Node node) {
+        return open.stream().filter(call -> call.node.equals(node)).count();
+    }
+
+    Invocation invoke(Node node, Request request) {
+        Invocation call = new Invocation(invocations++, node, request);
+        open.add(call);
+        record(call, Operation.Type.INVOKE, null);
+        if (call.isLinearizableRead()) {
+            traceOwnRead(call, MessageType.READ_INDEX);
+        }
+        return call;
+    }
+
+    void askedForReadIndex(Node node) {
+        open.stream().filter(call -> call.node.equals(node)).forEach(call -> call.forwarded = true);
+    }
+
+    void complete(Invocation call, Response response) {
+        open.remove(call);
+        call.response = Optional.of(response);
+        if (!call.succeeded()) {
+            log.reacted(name(call.request) + " returns an error");
+            record(
+                    call,
+                    call.request instanceof Request.Read ? Operation.Type.FAIL : Operation.Type.INFO,
+                    response.error().orElse(""));
+            return;
+        }
+        record(call, Operation.Type.OK, null);
+        if (call.request instanceof Request.Read) {
+            log.reacted(name(call.request) + " returns " + call.elements());
+            compare(call);
+        } else {
+            log.reacted(name(call.request) + " succeeds");
+            log.milestone(call.node + " acknowledged " + name(call.request));
+        }
+        if (call.isLinearizableRead() && !call.forwarded) {
+            traceOwnRead(call, MessageType.READ_INDEX_RESPONSE);
+        }
+    }
+
+    /** Ends the open requests of a node that has stopped. */
+    void abandon(Node node) {
+        for (Invocation call : List.copyOf(open)) {
+            if (call.node.equals(node)) {
+                complete(call, new Response(Optional.of("connection closed"), List.of()));
+            }
+        }
+    }
+
+    private static String name(Request request) {
+        if (request instanceof Request.Append append) {
+            return "write " + append.element();
+        } else if (request instanceof Request.Read read) {
+            return read.local() ? "local read" : "read";
+        } else if (request instanceof Request.Add add) {
+            return "the addition of " + add.member();
+        } else if (request instanceof Request.Promote promote) {
+            return "the promotion of " + promote.member();
+        } else if (request instanceof Request.Remove remove) {
+            return "the removal of " + remove.member();
+        }
+        return "the transfer to " + ((Request.Transfer) request).member();
+    }
+
+    /** A leader serves its own clients without a message, so the trace gets one from the node to itself. */
+    private void traceOwnRead(Invocation call, MessageType type) {
+        String node = call.node.name();
+        log.trace.add(new RaftEvent.Sent(
+                log.now(), RaftMessage.of(type, node, node, 0).withRequest(call.process + 1L), 0));
+    }
+
+    private void record(Invocation call, Operation.Type type, @Nullable String error) {
+        String function;
+        String value;
+        if (call.request instanceof Request.Append append) {
+            function = "append";
+            value = text(List.of(append.element()));
+        } else if (call.isLinearizableRead()) {
+            function = "get";
+            value = call.elements().isEmpty() ? null : text(call.elements());
+        } else {
+            return;
+        }
+        operations.add(new Operation(
+                operations.size(), log.now(), call.process, type, function, KEY, value, error, call.node.name()));
+    }
+
+    private static String text(List<Long> list) {
+        return list.stream().map(element -> element + ";").collect(Collectors.joining());
+    }
+
+    /** However stale a node is, its list must be a prefix of every longer one. */
+    private void compare(Invocation read) {
+        Invocation other = longest;
+        if (other == null || read.elements().size() > other.elements().size()) {
+            longest = read;
+        }
+        if (other == null) {
+            return;
+        }
+        comparisons++;
+        int common = Math.min(read.elements().size(), other.elements().size());
+        if (divergence.isEmpty()
+                && !read.elements().subList(0, common).equals(other.elements().subList(0, common))) {
+            String message = "Replicas diverged: %s returned the writes %s, but %s had returned %s."
+                    .formatted(read.node, read.elements(), other.node, other.elements());
+            divergence = Optional.of(new Evidence(
+                    "diverged-replicas", message, message, List.of(), new CheckResult.FirstViolation(log.now()), null));
+        }
+    }
+
+    History history() {
+        return History.of(operations);
+    }
+
+    /** Returns the result of comparing all reads, including the local ones. */
+    CheckResult replicas() {
+        return divergence
+                .map(found -> CheckResult.invalid(REPLICAS, found.message(), Map.of(), List.of(found)))
+                .orElseGet(() -> CheckResult.valid(REPLICAS, comparisons + " reads agree on the order of writes"));
+    }
+}

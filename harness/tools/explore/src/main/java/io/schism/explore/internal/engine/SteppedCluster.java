@@ -1,0 +1,304 @@
+package io.schism.explore.internal.engine;
+
+import io.schism.api.environment.LaunchSpec;
+import io.schism.api.system.LockStep;
+import io.schism.api.system.LockStep.Message;
+import io.schism.api.system.LockStep.Request;
+import io.schism.api.system.RaftProtocol;
+import io.schism.checkers.SystemFailure;
+import io.schism.checkers.raft.RaftEvent;
+import io.schism.checkers.raft.RaftMessage.MessageType;
+import io.schism.core.spi.protocol.DiskEvents;
+import io.schism.explore.internal.engine.SteppedClients.Invocation;
+import io.schism.explore.internal.schedule.ClusterShape;
+import io.schism.linux.spi.SteppedProcess;
+import io.schism.nemesis.control.DiskControl.FileOperation;
+import io.schism.nemesis.control.DiskControl.Interest;
+import io.schism.nemesis.control.DiskControl.Subscription;
+import io.schism.nemesis.control.Node;
+import io.schism.process.spi.CrashReport;
+import io.schism.results.Incident;
+import io.schism.results.RoleChange;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.regex.Pattern;
+
+/**
+ * The processes of one episode. Each method gives one node an input, and returns when the node is idle again and its
+ * reaction has been recorded. All calls must come from one thread.
+ */
+final class SteppedCluster implements LockStep.Host, AutoCloseable {
+    private static final int KILLED = 128 + 9;
+    private static final Pattern EXHAUSTED =
+            Pattern.compile("(?i)no space left on device|cannot allocate memory|out of memory|too many open files");
+    private static final Interest SYNCS =
+            new Interest(Set.of(FileOperation.Kind.SYNC), Set.of(FileOperation.Phase.BEFORE));
+
+    /** A restart takes time, because servers derive their request IDs from the time at which they start. */
+    private static final Duration RESTART_TIME = Duration.ofSeconds(1);
+
+    final EpisodeLog log = new EpisodeLog();
+    final SteppedClients clients = new SteppedClients(log);
+    final HeldMessages messages = new HeldMessages();
+    final List<Incident.Failed> failures = new ArrayList<>();
+
+    private final Workspace workspace;
+    private final boolean onDisks;
+    private final LockStep.Driver driver;
+    private final RaftProtocol.Decoder decoder;
+    private final DiskEvents diskEvents = new DiskEvents();
+    private final Map<Node, SteppedNode> nodes = new LinkedHashMap<>();
+    private final List<Subscription> subscriptions = new ArrayList<>();
+
+    /** The output of the node that is reacting, which is recorded after the writes and syncs that preceded it. */
+    private final List<Message> sent = new ArrayList<>();
+
+    private final Map<Invocation, LockStep.Response> responses = new LinkedHashMap<>();
+
+    SteppedCluster(LockStep.Servers servers, ClusterShape shape, Workspace workspace) throws IOException {
+        this.workspace = workspace;
+        onDisks = shape.disks();
+        if (onDisks) {
+            var unused = workspace.disks();
+        }
+        Files.createDirectory(workspace.directory());
+        List<Node> voters = ClusterShape.nodes(shape.voters());
+        driver = servers.drive(voters, this);
+        decoder = driver.decoder();
+        log.trace.add(new RaftEvent.Bootstrapped(
+                log.now(),
+                0,
+                voters.stream().map(Node::name).toList(),
+                decoder.changesOnApply(),
+                servers.raftDeviations()));
+    }
+
+    /** Returns the nodes that are or were members, or whose addition has been requested. */
+    Collection<SteppedNode> nodes() {
+        return nodes.values();
+    }
+
+    Optional<SteppedNode> find(Node node) {
+        return Optional.ofNullable(nodes.get(node));
+    }
+
+    SteppedNode add(Node name) throws IOException {
+        SteppedNode node = new SteppedNode(name, nodes.size(), new SyncGate(decoder.files()));
+        nodes.put(name, node);
+        if (onDisks) {
+            subscriptions.add(workspace.disks().listen(name, SYNCS, node.gate));
+        }
+        return node;
+    }
+
+    /** Starts or restarts a node, and returns false if it cannot join yet. */
+    boolean start(SteppedNode node) throws IOException {
+        List<Node> running = nodes().stream()
+                .filter(SteppedNode::running)
+                .map(SteppedNode::name)
+                .toList();
+        Optional<LaunchSpec> launch = driver.launch(node.name(), running);
+        if (launch.isEmpty()) {
+            return false;
+        }
+        log.trace.add(new RaftEvent.Started(log.now(), node.name().name()));
+        diskEvents.restarted(node.name());
+        Path output = workspace.log(node.name());
+        node.logOffset = output.toFile().length();
+        node.clock += RESTART_TIME.toNanos();
+        node.restarted();
+        node.process = SteppedProcess.start(launch.get(), directory(), output, node.clock);
+        node.started = true;
+        settle(node);
+        node.gate.enable();
+        return true;
+    }
+
+    void kill(SteppedNode node) throws IOException {
+        if (node.process != null) {
+            node.process.close();
+            node.process = null;
+        }
+        node.gate.disable();
+        driver.stopped(node.name());
+        clients.abandon(node.name());
+    }
+
+    void losePower(SteppedNode node) throws IOException {
+        readJournal();
+        var unused = workspace.disks().loseUnsynced(node.name(), 0);
+        log.trace.add(new RaftEvent.PowerLost(log.now(), node.name().name()));
+    }
+
+    void advance(SteppedNode node, Duration time) throws IOException {
+        if (node.process != null) {
+            node.clock += time.toNanos();
+            node.process.advanceTo(node.clock);
+            settle(node);
+        }
+    }
+
+    void deliver(HeldMessages.Held held) throws IOException {
+        Message message = held.message();
+        message.raft().ifPresent(raft -> log.trace.add(new RaftEvent.Delivered(log.now(), raft, held.sentTime())));
+        driver.deliver(message);
+        settle(message.to());
+    }
+
+    Invocation invoke(SteppedNode node, Request request) throws IOException {
+        Invocation call = clients.invoke(node.name(), request);
+        driver.invoke(node.name(), request, response -> responses.put(call, response));
+        settle(node);
+        return call;
+    }
+
+    Set<Node> members(SteppedNode node) throws IOException {
+        return driver.members(node.name());
+    }
+
+    @Override
+    public Path directory() {
+        return workspace.directory();
+    }
+
+    @Override
+    public Path dataDirectory(Node node) {
+        return workspace.data(node, onDisks);
+    }
+
+    @Override
+    public void sent(Message message) {
+        sent.add(message);
+    }
+
+    @Override
+    public void settle(Node node) throws IOException {
+        settle(find(node).orElseThrow());
+    }
+
+    void settle(SteppedNode node) throws IOException {
+        SteppedProcess process = node.process;
+        if (process == null) {
+            return;
+        }
+        while (true) {
+            do {
+                awaitIdle(node, process);
+            } while (driver.poll());
+            recordOutput();
+            if (node.holdsSyncs || node.gate.held() == 0) {
+                break;
+            }
+            node.gate.release();
+        }
+        if (process.exitStatus().isPresent()) {
+            exited(node, process.exitStatus().getAsInt());
+        }
+    }
+
+    private static void awaitIdle(SteppedNode node, SteppedProcess process) throws IOException {
+        try {
+            process.awaitIdle(node.gate::held);
+        } catch (IOException e) {
+            throw new IOException("cannot step " + node.name() + ": " + e.getMessage(), e);
+        }
+    }
+
+    /** Records the output in an order that does not depend on which of the node's threads was first. */
+    private void recordOutput() throws IOException {
+        readJournal();
+        sent.sort(Comparator.comparing((Message message) -> message.to().name()).thenComparing(Message::kind));
+        for (Message message : sent) {
+            messages.add(message, log.sent(message));
+            message.raft().ifPresent(raft -> {
+                SteppedNode sender = find(message.from()).orElseThrow();
+                SteppedNode.RaftState before = sender.state();
+                sender.sent(raft);
+                SteppedNode.RaftState after = sender.state();
+                if (before.role() != after.role() || before.term() != after.term()) {
+                    long time = log.now();
+                    log.roles.add(new RoleChange(sender.name().name(), time, time, after.role(), after.term()));
+                }
+                if (raft.type() == MessageType.READ_INDEX
+                        && raft.from().equals(message.from().name())) {
+                    clients.askedForReadIndex(message.from());
+                }
+            });
+        }
+        sent.clear();
+        responses.keySet().stream()
+                .sorted(Comparator.comparingInt(call -> call.process))
+                .forEach(call -> clients.complete(call, responses.get(call)));
+        responses.clear();
+    }
+
+    private void readJournal() throws IOException {
+        boolean complete = workspace
+                .journal()
+                .readTo(
+                        workspace.journal().position(),
+                        (age, operation) ->
+                                diskEvents.decode(log.now(), decoder, operation).ifPresent(log.trace::add));
+        if (!complete) {
+            throw new IOException("a node wrote more in one step than the journal of its disk holds");
+        }
+    }
+
+    private void exited(SteppedNode node, int status) throws IOException {
+        kill(node);
+        log.reacted("exits");
+        String output = output(node, node.logOffset);
+        Optional<CrashReport> report = CrashReport.in(output.lines().toList());
+        String message = node.name() + " exited with status " + status
+                + report.map(found -> ": " + found.message()).orElse("");
+        if (status == KILLED || EXHAUSTED.matcher(message).find()) {
+            throw new IOException(message + ", which the machine may have caused; check its memory and /dev/shm");
+        }
+        if (status <= 1 && node.removalRequested && driver.exitedAfterRemoval(output)) {
+            log.milestone(node.name() + " left the cluster");
+            return;
+        }
+        failures.add(new Incident.Failed(
+                log.now(),
+                SystemFailure.CRASH,
+                report.map(CrashReport::signature).orElse("status " + status),
+                List.of(node.name().name()),
+                message,
+                new Incident.NodeFacts((long) status, null, null),
+                report.map(CrashReport::lines).orElse(List.of())));
+    }
+
+    /** Returns what a node has logged, from an offset in bytes on. */
+    String output(SteppedNode node, long offset) throws IOException {
+        try (InputStream in = Files.newInputStream(workspace.log(node.name()))) {
+            in.skipNBytes(offset);
+            return new String(in.readAllBytes(), StandardCharsets.UTF_8);
+        }
+    }
+
+    @Override
+    public void close() throws IOException {
+        try (driver) {
+            for (SteppedNode node : nodes()) {
+                if (node.process != null) {
+                    node.process.close();
+                }
+                node.gate.disable();
+            }
+        }
+        subscriptions.forEach(Subscription::close);
+        workspace.clear(List.copyOf(nodes.keySet()), onDisks);
+    }
+}

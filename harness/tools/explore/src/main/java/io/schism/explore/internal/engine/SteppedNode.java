@@ -1,0 +1,111 @@
+package io.schism.explore.internal.engine;
+
+import io.schism.checkers.raft.RaftMessage;
+import io.schism.linux.spi.SteppedProcess;
+import io.schism.nemesis.control.Node;
+import io.schism.results.RoleChange.Role;
+import java.time.Instant;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/** One node of an episode, and its role as far as its own messages show it. Not thread-safe. */
+public final class SteppedNode {
+    /** Every episode starts at the same time, because servers derive IDs and seeds from it. */
+    private static final long FIRST_READING =
+            TimeUnit.SECONDS.toNanos(Instant.parse("2030-01-01T00:00:00Z").getEpochSecond());
+
+    private final Node name;
+    final SyncGate gate;
+
+    @Nullable
+    SteppedProcess process;
+
+    /** The reading of its clocks, in nanoseconds since the epoch. */
+    long clock;
+
+    /** The size of its log before its latest start, in bytes. */
+    long logOffset;
+
+    boolean started;
+    boolean holdsSyncs;
+    boolean removalRequested;
+    boolean followsLeader;
+    int campaigns;
+    private Role role = Role.FOLLOWER;
+    private long term;
+    private long commit;
+
+    /** Creates a node. Its number offsets its clock, so that the nodes get different seeds. */
+    SteppedNode(Node name, int number, SyncGate gate) {
+        this.name = name;
+        this.gate = gate;
+        clock = FIRST_READING + TimeUnit.MILLISECONDS.toNanos(number);
+    }
+
+    /** Returns the node's name. */
+    public Node name() {
+        return name;
+    }
+
+    /** Returns whether its process is running. */
+    public boolean running() {
+        return process != null;
+    }
+
+    /** Returns whether it acted as a leader when it last sent a message. */
+    public boolean leads() {
+        return role == Role.LEADER;
+    }
+
+    /** Returns whether it may ignore candidates, because it leads or has recently heard from a leader. */
+    public boolean trustsLeader() {
+        return leads() || followsLeader;
+    }
+
+    /** Returns whether a {@code hold-sync} step is in effect. */
+    public boolean holdsSyncs() {
+        return holdsSyncs;
+    }
+
+    /** Returns a value that changes whenever its role, term or commit index does. */
+    public RaftState state() {
+        return new RaftState(role, term, commit);
+    }
+
+    /** See {@link #state}. */
+    public record RaftState(Role role, long term, long commit) {}
+
+    void restarted() {
+        role = Role.FOLLOWER;
+        followsLeader = false;
+        holdsSyncs = false;
+    }
+
+    void sent(RaftMessage message) {
+        switch (message.type()) {
+            case PRE_VOTE, VOTE -> {
+                become(Role.CANDIDATE, message.type() == RaftMessage.MessageType.VOTE ? message.term() : term);
+                followsLeader = false;
+                campaigns++;
+            }
+            case APPEND, HEARTBEAT, SNAPSHOT -> {
+                become(Role.LEADER, message.term());
+                commit = Math.max(commit, message.commit());
+            }
+            case VOTE_RESPONSE -> become(message.term() > term ? Role.FOLLOWER : role, message.term());
+            case APPEND_RESPONSE, HEARTBEAT_RESPONSE, SNAPSHOT_RESPONSE -> {
+                // A response without an index may only tell a stale leader about the later term.
+                if (message.index() > 0 || message.type() == RaftMessage.MessageType.HEARTBEAT_RESPONSE) {
+                    become(Role.FOLLOWER, message.term());
+                    followsLeader = true;
+                }
+            }
+            case PRE_VOTE_RESPONSE, READ_INDEX, READ_INDEX_RESPONSE -> {}
+        }
+    }
+
+    private void become(Role newRole, long newTerm) {
+        role = newRole;
+        term = newTerm;
+    }
+}

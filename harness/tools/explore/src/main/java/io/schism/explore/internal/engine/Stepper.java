@@ -1,0 +1,345 @@
+package io.schism.explore.internal.engine;
+
+import io.schism.api.system.LockStep;
+import io.schism.api.system.LockStep.Request;
+import io.schism.checkers.Budget;
+import io.schism.checkers.CheckResult;
+import io.schism.checkers.CombinedChecker;
+import io.schism.checkers.Evidence;
+import io.schism.checkers.history.History;
+import io.schism.checkers.spi.raft.ProtocolMode;
+import io.schism.checkers.spi.raft.ProtocolReport;
+import io.schism.checkers.spi.raft.RaftChecker;
+import io.schism.explore.internal.schedule.ClusterShape;
+import io.schism.explore.internal.schedule.Reproducer.Line;
+import io.schism.explore.internal.schedule.ScheduleStep;
+import io.schism.explore.internal.schedule.StepKind;
+import io.schism.nemesis.control.Node;
+import io.schism.results.Incident;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.EnumMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * Runs one episode: sets up a new cluster, and then applies the steps that a {@link Script} chooses. All calls must come
+ * from one thread.
+ */
+public final class Stepper {
+    private static final int MAX_OPEN_REQUESTS = 8;
+    private static final int MAX_DRAINED = 500;
+
+    /** A leader needs two timeouts to step down, and its next randomized timeout can take two more. */
+    private static final int TIMEOUTS_TO_CAMPAIGN = 4;
+
+    private final SteppedCluster cluster;
+    private final ClusterShape shape;
+    private final Duration tick;
+    private final long electionTicks;
+    private final Map<StepKind, Long> counts = new EnumMap<>(StepKind.class);
+
+    /** Chooses the steps of an episode. */
+    public interface Script {
+        /** Applies steps, and returns to end the episode. */
+        void play(Stepper stepper) throws IOException;
+
+        /** Returns the script that applies these steps. */
+        static Script of(List<ScheduleStep> steps) {
+            return stepper -> {
+                for (ScheduleStep step : steps) {
+                    stepper.apply(step);
+                }
+            };
+        }
+    }
+
+    private Stepper(SteppedCluster cluster, LockStep.Servers servers, ClusterShape shape) {
+        this.cluster = cluster;
+        this.shape = shape;
+        tick = servers.tick();
+        electionTicks = servers.electionTimeout().dividedBy(tick);
+    }
+
+    /**
+     * Runs and checks an episode. No process or file is left afterwards.
+     *
+     * @throws IOException if the harness or the machine fails, or the servers do not form a cluster; the message is one
+     *     line
+     */
+    public static Episode run(LockStep.Servers servers, ClusterShape shape, Workspace workspace, Script script)
+            throws IOException {
+        try (SteppedCluster cluster = new SteppedCluster(servers, shape, workspace)) {
+            Stepper stepper = new Stepper(cluster, servers, shape);
+            stepper.setUp();
+            script.play(stepper);
+            return stepper.check();
+        }
+    }
+
+    /** Makes n1 the leader of a quiet cluster. */
+    private void setUp() throws IOException {
+        for (Node voter : ClusterShape.nodes(shape.voters())) {
+            var unused = cluster.start(cluster.add(voter));
+        }
+        Node first = ClusterShape.node(1);
+        perform(ScheduleStep.of(StepKind.TIMEOUT, first));
+        drain();
+        heartbeat(first);
+        for (int number = shape.voters() + 1; number <= shape.size(); number++) {
+            perform(ScheduleStep.of(StepKind.ADD_LEARNER, first, ClusterShape.node(number)));
+            drain();
+            perform(ScheduleStep.of(StepKind.JOIN, ClusterShape.node(number)));
+            heartbeat(first);
+            heartbeat(first);
+        }
+        if (ended()) {
+            throw new IOException(
+                    "the cluster did not start: " + cluster.failures.get(0).message());
+        }
+        if (running().size() < shape.size()
+                || (shape.size() > 1 && !running().get(0).leads())) {
+            throw new IOException("the cluster did not elect its first leader in lock-step; try schism test");
+        }
+        counts.clear();
+    }
+
+    private void heartbeat(Node leader) throws IOException {
+        perform(ScheduleStep.of(StepKind.TICK, leader));
+        drain();
+    }
+
+    /** Delivers messages in the order in which they were sent, until none is left or they seem to have no end. */
+    void drain() throws IOException {
+        HeldMessages messages = cluster.messages;
+        for (int i = 0; i < MAX_DRAINED && !messages.all().isEmpty() && !ended(); i++) {
+            perform(messages.stepFor(messages.all().get(0)));
+        }
+    }
+
+    /** Returns the cluster that the episode started from. */
+    public ClusterShape shape() {
+        return shape;
+    }
+
+    /** Returns the running nodes, in the order in which they were added. */
+    public List<SteppedNode> running() {
+        return cluster.nodes().stream().filter(SteppedNode::running).toList();
+    }
+
+    /** Returns the nodes that have been named in an addition, and have not joined. */
+    public List<Node> joining() {
+        return cluster.nodes().stream()
+                .filter(node -> !node.started)
+                .map(SteppedNode::name)
+                .toList();
+    }
+
+    /** Returns how many nodes have ever been members or been named in an addition. */
+    public int nodeCount() {
+        return cluster.nodes().size();
+    }
+
+    /** Returns the messages that can be delivered. */
+    public HeldMessages messages() {
+        return cluster.messages;
+    }
+
+    /** Returns the steps that have been applied. */
+    public List<ScheduleStep> applied() {
+        return cluster.log.lines.stream().map(Line::step).toList();
+    }
+
+    /** Returns the number of steps that have been applied. */
+    public int length() {
+        return cluster.log.lines.size();
+    }
+
+    /** Returns whether the system has crashed or stalled, after which no step applies. */
+    public boolean ended() {
+        return !cluster.failures.isEmpty();
+    }
+
+    /** Applies a step, and returns it with its recording; empty if it does not apply in the current state. */
+    public Optional<Line> apply(ScheduleStep step) throws IOException {
+        cluster.log.beginStep();
+        return perform(step) ? Optional.of(cluster.log.endStep(step)) : Optional.empty();
+    }
+
+    /** Applies a step as a part of the current one, and returns whether it applied. */
+    boolean perform(ScheduleStep step) throws IOException {
+        boolean applied = !ended() && dispatch(step);
+        if (applied) {
+            counts.merge(step.kind(), 1L, Long::sum);
+        }
+        return applied;
+    }
+
+    private boolean dispatch(ScheduleStep step) throws IOException {
+        if (step.kind() == StepKind.HEAL) {
+            new FinalHeal(this, cluster).run();
+            return true;
+        } else if (step.kind() == StepKind.DELIVER) {
+            return deliver(step);
+        }
+        Optional<SteppedNode> named = cluster.find(step.nodes().get(0));
+        if (named.isEmpty()) {
+            return false;
+        }
+        SteppedNode node = named.get();
+        if (step.kind() == StepKind.JOIN) {
+            return !node.started && join(node);
+        }
+        return node.running() && actOn(node, step);
+    }
+
+    private boolean actOn(SteppedNode node, ScheduleStep step) throws IOException {
+        return switch (step.kind()) {
+            case TICK, WAIT, TIMEOUT, PAUSE -> passTime(node, step.kind());
+            case CRASH -> restart(node, false);
+            case POWER -> shape.disks() && restart(node, true);
+            case HOLD_SYNC, SYNC -> shape.disks() && holdSyncs(node, step.kind() == StepKind.HOLD_SYNC);
+            case WRITE, WRITE_LARGE ->
+                accepts(node) && invoke(node, cluster.clients.nextAppend(step.kind() == StepKind.WRITE_LARGE));
+            case READ, READ_LOCAL ->
+                accepts(node) && invoke(node, new Request.Read(step.kind() == StepKind.READ_LOCAL));
+            case TRANSFER, ADD_VOTER, ADD_LEARNER, PROMOTE, REMOVE ->
+                accepts(node) && administer(node, step.kind(), step.nodes().get(1));
+            case DELIVER, JOIN, HEAL -> throw new IllegalArgumentException(step + " needs no running node");
+        };
+    }
+
+    private boolean deliver(ScheduleStep step) throws IOException {
+        Optional<HeldMessages.Held> held = cluster.messages.take(step);
+        Optional<SteppedNode> receiver = cluster.find(step.nodes().get(1)).filter(SteppedNode::running);
+        if (held.isEmpty() || receiver.isEmpty()) {
+            return false;
+        }
+        if (step.message().equals("snapshot")) {
+            cluster.log.milestone(step.nodes().get(1) + " received a snapshot");
+        }
+        cluster.deliver(held.get());
+        return true;
+    }
+
+    /** Time stands still during a held sync: which of the two a node would handle first cannot be controlled. */
+    private boolean passTime(SteppedNode node, StepKind kind) throws IOException {
+        if (node.gate.held() > 0) {
+            return false;
+        }
+        if (kind == StepKind.PAUSE) {
+            cluster.advance(node, tick.multipliedBy(2 * electionTicks));
+            return true;
+        }
+        long ticks = kind == StepKind.TICK ? 1 : electionTicks * (kind == StepKind.WAIT ? 1 : TIMEOUTS_TO_CAMPAIGN);
+        int campaigns = node.campaigns;
+        // Timers skip the ticks that they have missed, so the clock moves one at a time.
+        for (long i = 0; i < ticks && node.campaigns == campaigns && node.gate.held() == 0; i++) {
+            cluster.advance(node, tick);
+        }
+        node.followsLeader &= kind == StepKind.TICK;
+        return true;
+    }
+
+    /** A member that may have been removed need not start again. */
+    private boolean restart(SteppedNode node, boolean losePower) throws IOException {
+        if (node.removalRequested) {
+            return false;
+        }
+        cluster.log.milestone(node.name() + (losePower ? " lost power" : " was killed") + " and restarted");
+        cluster.kill(node);
+        if (losePower) {
+            cluster.losePower(node);
+        }
+        return cluster.start(node);
+    }
+
+    private boolean join(SteppedNode node) throws IOException {
+        boolean joined = cluster.start(node);
+        if (joined) {
+            cluster.log.milestone(node.name() + " joined");
+        }
+        return joined;
+    }
+
+    private boolean holdSyncs(SteppedNode node, boolean hold) throws IOException {
+        if (node.holdsSyncs == hold) {
+            return false;
+        }
+        node.holdsSyncs = hold;
+        cluster.settle(node);
+        return true;
+    }
+
+    private boolean accepts(SteppedNode node) {
+        return cluster.clients.openAt(node.name()) < MAX_OPEN_REQUESTS;
+    }
+
+    private boolean invoke(SteppedNode node, Request request) throws IOException {
+        var unused = cluster.invoke(node, request);
+        return true;
+    }
+
+    private boolean administer(SteppedNode node, StepKind kind, Node member) throws IOException {
+        Optional<SteppedNode> known = cluster.find(member);
+        if (kind == StepKind.ADD_VOTER || kind == StepKind.ADD_LEARNER) {
+            if (known.isPresent()) {
+                return false;
+            }
+            var unused = cluster.add(member);
+            return invoke(node, new Request.Add(member, kind == StepKind.ADD_LEARNER));
+        } else if (known.isEmpty() || !known.get().started) {
+            return false;
+        } else if (kind == StepKind.REMOVE) {
+            known.get().removalRequested = true;
+            return invoke(node, new Request.Remove(member));
+        }
+        return invoke(node, kind == StepKind.PROMOTE ? new Request.Promote(member) : new Request.Transfer(member));
+    }
+
+    private Episode check() throws IOException {
+        EpisodeLog log = cluster.log;
+        RaftChecker rules = new RaftChecker();
+        log.trace.forEach(rules);
+        ProtocolReport protocol = rules.report();
+        History history = cluster.clients.history();
+        CheckResult result = CheckResult.compose(
+                "explore",
+                List.of(
+                        protocol.result(ProtocolMode.AUTO),
+                        CombinedChecker.checkSafely(
+                                Episode.HISTORY_CHECKER,
+                                history,
+                                Budget.ofDefaults().withThreads(1)),
+                        cluster.clients.replicas(),
+                        systemHealth()));
+        Map<Node, String> output = new LinkedHashMap<>();
+        for (SteppedNode node : cluster.nodes()) {
+            if (node.started) {
+                output.put(node.name(), cluster.output(node, 0));
+            }
+        }
+        return new Episode(
+                shape,
+                log.lines,
+                counts,
+                log.elections(),
+                log.milestones,
+                history,
+                log.trace,
+                log.roles,
+                output,
+                protocol,
+                result);
+    }
+
+    private CheckResult systemHealth() {
+        List<Evidence> evidence =
+                cluster.failures.stream().map(Incident.Failed::evidence).toList();
+        return evidence.isEmpty()
+                ? CheckResult.valid(Episode.SYSTEM_CHECKER, "no crash or stall was observed")
+                : CheckResult.invalid(Episode.SYSTEM_CHECKER, evidence.get(0).message(), Map.of(), evidence);
+    }
+}

@@ -1,0 +1,57 @@
+package io.schism.explore.internal.engine;
+
+import io.schism.nemesis.control.DiskControl.FileListener;
+import io.schism.nemesis.control.DiskControl.FileOperation;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.CountDownLatch;
+import java.util.regex.Pattern;
+
+/**
+ * Holds the log syncs of one node. Every sync is held until the node is idle, so that whatever the node sends without
+ * waiting for the sync is seen to precede it. Thread-safe.
+ */
+final class SyncGate implements FileListener {
+    private final Pattern logFiles;
+    private final Queue<CountDownLatch> held = new ConcurrentLinkedQueue<>();
+    private boolean enabled;
+
+    SyncGate(Pattern logFiles) {
+        this.logFiles = logFiles;
+    }
+
+    @Override
+    public Decision on(FileOperation operation) throws InterruptedException {
+        CountDownLatch release = new CountDownLatch(1);
+        if (logFiles.matcher(operation.path()).matches() && hold(release)) {
+            release.await();
+        }
+        return Decision.PROCEED;
+    }
+
+    private synchronized boolean hold(CountDownLatch release) {
+        return enabled && held.add(release);
+    }
+
+    int held() {
+        return held.size();
+    }
+
+    /** Lets the held syncs complete. */
+    synchronized void release() {
+        while (!held.isEmpty()) {
+            held.remove().countDown();
+        }
+    }
+
+    /** Starts holding syncs. */
+    synchronized void enable() {
+        enabled = true;
+    }
+
+    /** Releases the held syncs, and holds no further ones. */
+    synchronized void disable() {
+        enabled = false;
+        release();
+    }
+}

@@ -1,0 +1,272 @@
+package io.schism.explore.internal.run;
+
+import io.schism.checkers.CheckResult;
+import io.schism.checkers.Verdict;
+import io.schism.checkers.spi.Formats;
+import io.schism.checkers.spi.raft.ProtocolReport;
+import io.schism.core.spi.verdict.Baseline.Decision;
+import io.schism.core.spi.verdict.RunOutcome;
+import io.schism.core.spi.verdict.RunVerdict;
+import io.schism.explore.internal.engine.Episode;
+import io.schism.explore.internal.engine.Stepper;
+import io.schism.explore.internal.schedule.StepKind;
+import io.schism.explore.internal.search.EpisodePool;
+import io.schism.explore.internal.search.RandomSearch;
+import io.schism.explore.internal.search.RandomSearch.Hit;
+import io.schism.explore.internal.search.ScheduleShrinker;
+import io.schism.explore.internal.search.SearchTotals;
+import io.schism.results.Failure;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.TreeMap;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+
+/**
+ * One run of {@code explore}, in call order: search, shrink, confirm, look for harm, conclude. {@link #stop} and {@link
+ * #status} are thread-safe.
+ */
+public final class Exploration {
+    /** How often the shrunk schedule is replayed. */
+    public static final int CONFIRMATIONS = 3;
+
+    private final LockStepTarget target;
+    private final Options options;
+    private final Consumer<String> progress;
+    private final SearchTotals totals = new SearchTotals();
+    private final Map<String, Long> accepted = new TreeMap<>();
+    private Optional<Episode> shown = Optional.empty();
+    private Optional<Found> found = Optional.empty();
+    private Duration searchTime = Duration.ZERO;
+    private volatile boolean stopped;
+    private volatile String phase = "starting";
+
+    /**
+     * The limits of a search.
+     *
+     * @param voters the number of voters, or empty to draw the shape of each cluster
+     * @param timeLimit the time for the search
+     * @param shrinkLimit the further time for shrinking a failure, and for extending it to harm
+     */
+    public record Options(OptionalInt voters, Duration timeLimit, Duration shrinkLimit, long seed) {}
+
+    /**
+     * A schedule that fails.
+     *
+     * @param originalSteps its length before shrinking
+     */
+    public record Saved(Path file, int steps, int originalSteps, FailureStory story) {}
+
+    /**
+     * The failure of a search.
+     *
+     * @param confirmed in how many of {@value #CONFIRMATIONS} replays the failure and the recording were the same
+     * @param harm the schedule that extends a broken rule to harm, if one was found
+     */
+    public record Found(Saved reproducer, int confirmed, Optional<Saved> harm) {}
+
+    /**
+     * The result of a search.
+     *
+     * @param accepted in how many episodes the baseline accepted a failure, by its id
+     * @param disksUnsupportedReason why no episode had disks, if none could
+     */
+    public record Result(
+            RunOutcome outcome,
+            SearchTotals totals,
+            Duration searchTime,
+            Optional<Found> found,
+            Map<String, Long> accepted,
+            Optional<String> disksUnsupportedReason) {}
+
+    /** Creates a search. {@code progress} receives one-line messages. */
+    public Exploration(LockStepTarget target, Options options, Consumer<String> progress) {
+        this.target = target;
+        this.options = options;
+        this.progress = progress;
+    }
+
+    /** Ends the current phase soon, and skips the remaining ones. */
+    public void stop() {
+        stopped = true;
+    }
+
+    /** Returns a line that says what is going on. */
+    public String status() {
+        return phase + ": " + Formats.count(totals.episodes(), "episode") + ", " + Formats.count(totals.steps(), "step")
+                + ", " + Formats.count(totals.elections(), "election");
+    }
+
+    /**
+     * Runs the search. A failure of the harness makes it unknown, unless it has found a violation.
+     *
+     * @throws IllegalArgumentException if the system rejects the options; nothing has been created then
+     */
+    public Result execute() throws IOException {
+        List<Map<String, String>> variants = target.lockStep().lockStepSettings().stream()
+                .map(target::over)
+                .distinct()
+                .toList();
+        try (EpisodePool pool = new EpisodePool(
+                target.lockStep(), target.program(), Runtime.getRuntime().availableProcessors())) {
+            variants.forEach(pool::servers);
+            var servers = pool.servers(variants.get(0));
+            LockStepRun run = new LockStepRun(target, "explore", options.seed(), servers.description());
+            Optional<String> problem = Optional.empty();
+            try {
+                pool.open(Optional.of(servers.raftDecoder().files()));
+                RandomSearch search = new RandomSearch(pool, options.seed());
+                Optional<Hit> hit = search(search, variants, run);
+                if (hit.isPresent()) {
+                    investigate(hit.get(), search, pool, run);
+                }
+            } catch (IOException e) {
+                problem = Optional.of(String.valueOf(e.getMessage()));
+            }
+            List<String> notes = new ArrayList<>(List.of(Replaying.TIME_NOTE));
+            CheckResult result;
+            if (found.isPresent()) {
+                result = shown.orElseThrow().result();
+                problem.ifPresent(reason -> notes.add("the failure was not examined to the end: " + reason));
+            } else {
+                result = resultOfAllEpisodes(problem);
+                notes.add("The files and charts show the last episode only.");
+            }
+            return new Result(
+                    run.conclude(shown, result, notes),
+                    totals,
+                    searchTime,
+                    found,
+                    accepted,
+                    pool.disksUnsupportedReason());
+        }
+    }
+
+    private Optional<Hit> search(RandomSearch search, List<Map<String, String>> variants, LockStepRun run)
+            throws IOException {
+        phase = "searching";
+        long start = System.nanoTime();
+        BooleanSupplier inTime = within(options.timeLimit());
+        try {
+            return search.explore(
+                    options.voters(),
+                    variants,
+                    episode -> newFailure(episode, run),
+                    () -> inTime.getAsBoolean() || (totals.episodes() == 0 && !stopped));
+        } finally {
+            searchTime = Duration.ofNanos(System.nanoTime() - start);
+        }
+    }
+
+    /** Returns the earliest failure of an episode that the baseline does not accept. */
+    private Optional<Failure> newFailure(Episode episode, LockStepRun run) {
+        totals.add(episode);
+        if (episode.result().verdict() != Verdict.INVALID) {
+            shown = Optional.of(episode);
+            return Optional.empty();
+        }
+        RunVerdict verdict = run.verdictOf(episode);
+        verdict.accepted().forEach(decision -> accepted.merge(decision.id(), 1L, Long::sum));
+        return verdict.rejected().stream().map(Decision::failure).min(Comparator.comparingInt(episode::stepOf));
+    }
+
+    private void investigate(Hit original, RandomSearch search, EpisodePool pool, LockStepRun run) throws IOException {
+        BooleanSupplier inTime = within(options.shrinkLimit());
+        int length = original.episode().lines().size();
+        // Save the schedule at once, so that it survives whatever happens to this process.
+        keep(original, new Found(save(run, "reproducer", original, length), 0, Optional.empty()));
+        progress.accept("found " + original.failure().anomaly() + " in episode " + totals.episodes() + "; shrinking "
+                + Formats.count(length, "step"));
+
+        phase = "shrinking";
+        Hit shrunk = ScheduleShrinker.shrink(
+                pool, original, within(options.shrinkLimit().multipliedBy(3).dividedBy(4)));
+        Saved reproducer = save(run, "reproducer", shrunk, length);
+        keep(shrunk, new Found(reproducer, 0, Optional.empty()));
+        int confirmed = confirm(shrunk, pool);
+        keep(shrunk, new Found(reproducer, confirmed, Optional.empty()));
+
+        if (shrunk.failure().checker().equals(ProtocolReport.NAME)) {
+            phase = "looking for harm";
+            BooleanSupplier briefly = within(options.shrinkLimit().dividedBy(4));
+            Optional<Hit> harm = search.extend(shrunk.episode(), () -> briefly.getAsBoolean() && inTime.getAsBoolean());
+            if (harm.isPresent()) {
+                int harmLength = harm.get().episode().lines().size();
+                BooleanSupplier rest = within(options.shrinkLimit().dividedBy(4));
+                Hit shrunkHarm =
+                        ScheduleShrinker.shrink(pool, harm.get(), () -> rest.getAsBoolean() && inTime.getAsBoolean());
+                keep(shrunk, new Found(reproducer, confirmed, Optional.of(save(run, "harm", shrunkHarm, harmLength))));
+            }
+        }
+    }
+
+    private void keep(Hit hit, Found failure) {
+        shown = Optional.of(hit.episode());
+        found = Optional.of(failure);
+    }
+
+    private static Saved save(LockStepRun run, String name, Hit hit, int originalSteps) throws IOException {
+        FailureStory story = FailureStory.of(hit.episode(), hit.failure());
+        Path file = run.save(name, hit.episode(), story.violation());
+        return new Saved(file, hit.episode().lines().size(), originalSteps, story);
+    }
+
+    private int confirm(Hit hit, EpisodePool pool) throws IOException {
+        int same = 0;
+        for (int i = 0; i < CONFIRMATIONS && !stopped; i++) {
+            Episode replay = pool.run(
+                    hit.episode().shape(), Stepper.Script.of(hit.episode().steps()));
+            if (replay.find(hit.failure()).isPresent()
+                    && replay.lines().equals(hit.episode().lines())) {
+                same++;
+            }
+        }
+        return same;
+    }
+
+    private BooleanSupplier within(Duration limit) {
+        long start = System.nanoTime();
+        return () -> !stopped && System.nanoTime() - start < limit.toNanos();
+    }
+
+    private CheckResult resultOfAllEpisodes(Optional<String> problem) {
+        Optional<String> doubt = problem.or(totals::undecided)
+                .or(() -> stopped ? Optional.of("the search was stopped before its time limit") : Optional.empty())
+                .or(() -> shown.isEmpty() ? Optional.of("every episode had an accepted failure") : Optional.empty());
+        String summary = "no " + (accepted.isEmpty() && totals.deviations().isEmpty() ? "" : "new ") + "violation in "
+                + Formats.count(totals.episodes(), "episode") + ", " + Formats.count(totals.steps(), "step") + " and "
+                + Formats.count(totals.elections(), "election");
+        CheckResult search = CheckResult.of(
+                "search",
+                doubt.isPresent() ? Verdict.UNKNOWN : Verdict.VALID,
+                doubt.orElse(summary),
+                new Details(
+                        totals.episodes(),
+                        totals.steps(),
+                        totals.elections(),
+                        totals.operations(),
+                        totals.steps(StepKind.CRASH, StepKind.POWER),
+                        totals.cases(),
+                        totals.deviations(),
+                        accepted));
+        return CheckResult.compose("explore", List.of(search)).withReason(search.reason());
+    }
+
+    /** The details of the result {@code search}. */
+    private record Details(
+            long episodes,
+            long steps,
+            long elections,
+            long operations,
+            long restarts,
+            Map<String, Long> cases,
+            Map<String, Long> deviations,
+            Map<String, Long> accepted) {}
+}

@@ -1,0 +1,152 @@
+package io.schism.explore.internal.run;
+
+import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.JsonGenerator;
+import io.schism.checkers.Budget;
+import io.schism.checkers.CheckResult;
+import io.schism.checkers.history.History;
+import io.schism.checkers.history.HistoryArchive;
+import io.schism.checkers.history.Operation;
+import io.schism.checkers.history.OperationJson;
+import io.schism.checkers.raft.RaftEvent;
+import io.schism.checkers.spi.raft.RaftTraceReader;
+import io.schism.checkers.spi.raft.RaftTraceWriter;
+import io.schism.core.internal.run.Version;
+import io.schism.core.spi.verdict.CheckedRun;
+import io.schism.core.spi.verdict.RunOutcome;
+import io.schism.core.spi.verdict.RunVerdict;
+import io.schism.explore.internal.engine.Episode;
+import io.schism.explore.internal.schedule.Reproducer;
+import io.schism.nemesis.control.Node;
+import io.schism.results.RunInfo;
+import io.schism.results.RunRecord;
+import io.schism.results.internal.store.Json;
+import io.schism.results.internal.store.RunDirectory;
+import io.schism.results.internal.store.RunStore;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.time.Instant;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.zip.GZIPOutputStream;
+import org.jspecify.annotations.Nullable;
+
+/** The run directory of a search or a replay. It holds the files of one episode. Not thread-safe. */
+final class LockStepRun {
+    private final LockStepTarget target;
+    private final RunInfo info;
+    private final RunDirectory directory;
+
+    /**
+     * Creates the directory.
+     *
+     * @param command names the directory, in place of a workload
+     * @param software the description of the servers
+     */
+    LockStepRun(LockStepTarget target, String command, long seed, Map<String, String> software) {
+        this.target = target;
+        Map<String, @Nullable Object> configuration = new LinkedHashMap<>();
+        configuration.put("binary", target.program().orElse(null));
+        configuration.put("set", target.settings());
+        configuration.put("model", Episode.MODEL);
+        Map<String, String> versions = new LinkedHashMap<>(software);
+        versions.put("schism", Version.ofSchism());
+        info = new RunInfo(
+                command,
+                target.system().name(),
+                "lock-step",
+                List.of(),
+                0,
+                seed,
+                Instant.now(),
+                null,
+                target.commandLine(),
+                configuration,
+                versions);
+        directory = RunStore.at(target.runs()).create(info);
+    }
+
+    /** Writes or replaces a schedule file, and returns its path. */
+    Path save(String name, Episode episode, String failure) throws IOException {
+        Reproducer reproducer = new Reproducer(info.system(), episode.shape(), episode.lines());
+        Path file = directory.path().resolve(name + ".schedule");
+        Path partial = directory.path().resolve(name + ".partial");
+        Files.writeString(partial, reproducer.format(List.of("Recorded on " + info.software() + ".", failure)));
+        return Files.move(partial, file, StandardCopyOption.ATOMIC_MOVE);
+    }
+
+    /** Returns the verdict of an episode under the baseline, without storing anything. */
+    RunVerdict verdictOf(Episode episode) {
+        return checked(Optional.of(episode), episode.result(), List.of(), info)
+                .verdict(target.baseline(), problem -> {});
+    }
+
+    /** Stores an episode, if there is one, with the result of the whole run, and reaches the verdict. */
+    RunOutcome conclude(Optional<Episode> episode, CheckResult result, List<String> notes) throws IOException {
+        RunInfo ended = new RunInfo(
+                info.workload(),
+                info.system(),
+                info.environment(),
+                episode.stream()
+                        .flatMap(shown -> shown.output().keySet().stream())
+                        .map(Node::name)
+                        .toList(),
+                0,
+                info.seed(),
+                info.started(),
+                Instant.now(),
+                info.commandLine(),
+                info.configuration(),
+                info.versions());
+        directory.writeInfo(ended);
+        if (episode.isPresent()) {
+            store(episode.get());
+        }
+        return checked(episode, result, notes, ended).conclude(directory, target.baseline(), line -> {});
+    }
+
+    private CheckedRun checked(Optional<Episode> episode, CheckResult result, List<String> notes, RunInfo described) {
+        History history = episode.map(Episode::history).orElseGet(() -> History.of(List.of()));
+        RunRecord record = new RunRecord(
+                described,
+                history,
+                List.of(),
+                result,
+                notes,
+                episode.map(Episode::roles).orElse(List.of()));
+        return new CheckedRun(
+                record,
+                HistoryArchive.of(history),
+                Optional.of(target.system()),
+                List.of(Episode.HISTORY_CHECKER),
+                Budget.ofDefaults(),
+                false);
+    }
+
+    private void store(Episode episode) throws IOException {
+        try (JsonGenerator lines = new JsonFactory().createGenerator(Files.newOutputStream(directory.historyFile()))) {
+            lines.setRootValueSeparator(null);
+            for (Operation operation : episode.history().operations()) {
+                OperationJson.write(lines, operation);
+                lines.writeRaw('\n');
+            }
+        }
+        Files.write(
+                directory.rolesFile(), episode.roles().stream().map(Json::line).toList());
+        Path trace = directory.path().resolve(RaftTraceReader.COMPRESSED_FILE);
+        try (RaftTraceWriter writer = new RaftTraceWriter(new GZIPOutputStream(Files.newOutputStream(trace)))) {
+            for (RaftEvent event : episode.trace()) {
+                writer.write(event);
+            }
+        }
+        for (Map.Entry<Node, String> output : episode.output().entrySet()) {
+            Path node = Files.createDirectories(
+                    directory.path().resolve("nodes").resolve(output.getKey().name()));
+            Files.writeString(node.resolve("output.log"), output.getValue());
+        }
+    }
+}

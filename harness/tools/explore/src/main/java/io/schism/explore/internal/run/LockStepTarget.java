@@ -1,0 +1,38 @@
+package io.schism.explore.internal.run;
+
+import io.schism.api.system.DatabaseProvider;
+import io.schism.api.system.LockStep;
+import io.schism.core.spi.verdict.Baseline;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * What a search or a replay tests, and where it stores its run.
+ *
+ * @param system a provider that implements {@link LockStep}
+ * @param program the value of {@code --binary}
+ * @param settings the values of {@code --set}
+ * @param runs the directory for runs
+ * @param commandLine the command that repeats the run
+ */
+public record LockStepTarget(
+        DatabaseProvider system,
+        Optional<String> program,
+        Map<String, String> settings,
+        Baseline baseline,
+        Path runs,
+        List<String> commandLine) {
+    LockStep lockStep() {
+        return (LockStep) system;
+    }
+
+    /** Returns other settings, overridden by the user's. */
+    Map<String, String> over(Map<String, String> others) {
+        Map<String, String> all = new HashMap<>(others);
+        all.putAll(settings);
+        return all;
+    }
+}

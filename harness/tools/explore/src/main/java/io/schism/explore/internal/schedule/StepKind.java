@@ -1,0 +1,71 @@
+package io.schism.explore.internal.schedule;
+
+import java.util.Locale;
+
+/** What a {@link ScheduleStep} does. A is the step's first node, and B its second. */
+public enum StepKind {
+    /** Hands B a message that A has sent. */
+    DELIVER(2),
+    /** Advances A's clock by one heartbeat interval. */
+    TICK(1),
+    /** Ticks for the shortest election timeout, after which A no longer ignores candidates. */
+    WAIT(1),
+    /** Ticks until A starts an election. A leader steps down on the way. */
+    TIMEOUT(1),
+    /** Advances A's clock by more than an election timeout at once. */
+    PAUSE(1),
+    /** Asks A to append a new number to the list. */
+    WRITE(1),
+    /** Like {@link #WRITE}, with an entry that fills a message. */
+    WRITE_LARGE(1),
+    /** Asks A for a linearizable read. */
+    READ(1),
+    /** Asks A for its own state. */
+    READ_LOCAL(1),
+    /** Kills and restarts A. */
+    CRASH(1),
+    /** Like {@link #CRASH}, but A's disk also loses what is not synced. */
+    POWER(1),
+    /** Keeps A's next log sync from completing. */
+    HOLD_SYNC(1),
+    /** Ends {@link #HOLD_SYNC}. */
+    SYNC(1),
+    /** Asks A to transfer its leadership to B. */
+    TRANSFER(2),
+    /** Asks A to add B, which has never been a member, as a voter. */
+    ADD_VOTER(2),
+    /** Like {@link #ADD_VOTER}, as a learner. */
+    ADD_LEARNER(2),
+    /** Asks A to make the learner B a voter. */
+    PROMOTE(2),
+    /** Asks A to remove B. */
+    REMOVE(2),
+    /** Starts A for the first time, once a member has applied its addition. */
+    JOIN(1),
+    /** Drops all waiting messages, then runs all nodes fairly until each has served a new write. */
+    HEAL(0);
+
+    private final int nodes;
+
+    StepKind(int nodes) {
+        this.nodes = nodes;
+    }
+
+    /** Returns how many nodes a step of this kind names. */
+    public int nodes() {
+        return nodes;
+    }
+
+    /** Returns whether a step of this kind sends a client request to its first node. */
+    public boolean isRequest() {
+        return switch (this) {
+            case WRITE, WRITE_LARGE, READ, READ_LOCAL, TRANSFER, ADD_VOTER, ADD_LEARNER, PROMOTE, REMOVE -> true;
+            default -> false;
+        };
+    }
+
+    /** Returns the name in schedule files, such as {@code hold-sync}. */
+    public String id() {
+        return name().toLowerCase(Locale.ROOT).replace('_', '-');
+    }
+}

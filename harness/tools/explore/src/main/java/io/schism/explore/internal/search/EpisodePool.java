@@ -1,0 +1,126 @@
+package io.schism.explore.internal.search;
+
+import io.schism.api.system.LockStep;
+import io.schism.api.system.SystemOptions;
+import io.schism.explore.internal.engine.Episode;
+import io.schism.explore.internal.engine.Stepper;
+import io.schism.explore.internal.engine.Workspace;
+import io.schism.explore.internal.schedule.ClusterShape;
+import io.schism.nemesis.spi.thread.DaemonThread;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.TimeUnit;
+import java.util.regex.Pattern;
+
+/** Runs episodes of one build in parallel, each on a thread and in a workspace of its own. Thread-safe. */
+public final class EpisodePool implements AutoCloseable {
+    private final LockStep system;
+    private final Optional<String> program;
+    private final int size;
+    private final Map<Map<String, String>, LockStep.Servers> servers = new ConcurrentHashMap<>();
+    private final Queue<Workspace> free = new ConcurrentLinkedQueue<>();
+    private final ExecutorService threads;
+    private Optional<String> disksUnsupportedReason = Optional.empty();
+
+    /**
+     * Creates a pool without starting anything.
+     *
+     * @param program the value of {@code --binary}
+     * @param size how many episodes run at once
+     */
+    public EpisodePool(LockStep system, Optional<String> program, int size) {
+        this.system = system;
+        this.program = program;
+        this.size = size;
+        threads = Executors.newFixedThreadPool(size, DaemonThread.named("schism-episode"));
+    }
+
+    /**
+     * Returns the servers with the given settings.
+     *
+     * @throws IllegalArgumentException if the system rejects the settings
+     */
+    public LockStep.Servers servers(Map<String, String> settings) {
+        return servers.computeIfAbsent(settings, first -> system.lockStep(SystemOptions.local(settings, program)));
+    }
+
+    /**
+     * Creates the workspaces. Call this once, before the first episode.
+     *
+     * @param logFiles see {@link Workspace#Workspace}
+     */
+    public void open(Optional<Pattern> logFiles) throws IOException {
+        for (int i = 0; i < size; i++) {
+            Workspace workspace = new Workspace(logFiles);
+            free.add(workspace);
+            disksUnsupportedReason = disksUnsupportedReason.or(workspace::disksUnsupportedReason);
+        }
+    }
+
+    /** Returns why episodes cannot run on disks, or empty if they can. */
+    public Optional<String> disksUnsupportedReason() {
+        return disksUnsupportedReason;
+    }
+
+    int size() {
+        return size;
+    }
+
+    /** Queues an episode. Get its result with {@link #await}. */
+    CompletableFuture<Episode> submit(ClusterShape shape, Stepper.Script script) {
+        return CompletableFuture.supplyAsync(
+                () -> {
+                    Workspace workspace = free.remove();
+                    try {
+                        return Stepper.run(servers(shape.settings()), shape, workspace, script);
+                    } catch (IOException e) {
+                        throw new CompletionException(e);
+                    } finally {
+                        free.add(workspace);
+                    }
+                },
+                threads);
+    }
+
+    static Episode await(CompletableFuture<Episode> episode) throws IOException {
+        try {
+            return episode.join();
+        } catch (CompletionException e) {
+            if (e.getCause() instanceof IOException failure) {
+                throw failure;
+            }
+            throw e;
+        }
+    }
+
+    /** See {@link Stepper#run}. */
+    public Episode run(ClusterShape shape, Stepper.Script script) throws IOException {
+        return await(submit(shape, script));
+    }
+
+    /** Waits for the running episodes, and removes the workspaces. */
+    @Override
+    public void close() throws IOException {
+        threads.shutdown();
+        try {
+            var unused = threads.awaitTermination(2, TimeUnit.MINUTES);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+        List<Workspace> workspaces = new ArrayList<>(free);
+        free.clear();
+        for (Workspace workspace : workspaces) {
+            workspace.close();
+        }
+    }
+}

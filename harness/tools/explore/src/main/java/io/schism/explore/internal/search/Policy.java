@@ -1,0 +1,261 @@
+package io.schism.explore.internal.search;
+
+import io.schism.explore.internal.engine.HeldMessages.Held;
+import io.schism.explore.internal.engine.SteppedNode;
+import io.schism.explore.internal.engine.Stepper;
+import io.schism.explore.internal.schedule.ClusterShape;
+import io.schism.explore.internal.schedule.ScheduleStep;
+import io.schism.explore.internal.schedule.StepKind;
+import io.schism.nemesis.control.Node;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.EnumMap;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.random.RandomGenerator;
+
+/**
+ * Chooses the steps of one episode at random. Each episode draws its own weights, and leaves some kinds of step out
+ * altogether, as in swarm testing (Groce et al., ISSTA 2012). No policy describes a particular bug. Not thread-safe.
+ */
+abstract sealed class Policy permits SingleSteps, Rounds {
+    private static final int MAX_LARGE_WRITES = 2;
+    private static final int MAX_ADDITIONS = 2;
+
+    final Stepper cluster;
+    final RandomGenerator random;
+
+    /** The messages that are passed over, although they can still arrive late. */
+    private final Set<Long> delayed = new HashSet<>();
+
+    /** The links that deliver nothing for now. Appends count apart, because they often have their own connection. */
+    private final Set<Channel> blocked = new HashSet<>();
+
+    private final Map<StepKind, Double> weights = new EnumMap<>(StepKind.class);
+    private final double crashesOnChange;
+
+    private record Channel(Node from, Node to, boolean appends) {
+        static Channel of(Held held) {
+            return new Channel(
+                    held.message().from(),
+                    held.message().to(),
+                    held.message().kind().equals("append"));
+        }
+    }
+
+    Policy(Stepper cluster, RandomGenerator random) {
+        this.cluster = cluster;
+        this.random = random;
+        double crashes = oneOf(0, 0, 0.1, 0.25);
+        double changes = oneOf(0, 0, 0, 0.3);
+        boolean disks = cluster.shape().disks();
+        weights.put(StepKind.TIMEOUT, cluster.shape().voters() == 1 ? 0.2 : oneOf(0.5, 1.5, 2.5));
+        weights.put(StepKind.WAIT, oneOf(0, 0.2));
+        weights.put(StepKind.TICK, oneOf(0.2, 0.6));
+        weights.put(StepKind.PAUSE, oneOf(0, 0.5));
+        weights.put(StepKind.WRITE, oneOf(0.7, 2));
+        weights.put(StepKind.WRITE_LARGE, oneOf(0, 0, 0, 0.5));
+        weights.put(StepKind.READ, oneOf(0, 1, 3));
+        weights.put(StepKind.READ_LOCAL, 0.1);
+        weights.put(StepKind.TRANSFER, oneOf(0, 0, 0.4));
+        weights.put(StepKind.CRASH, disks ? crashes / 2 : crashes);
+        weights.put(StepKind.POWER, disks ? crashes + 0.05 : 0);
+        weights.put(StepKind.HOLD_SYNC, disks ? oneOf(0, 0.5) : 0);
+        weights.put(StepKind.ADD_VOTER, changes);
+        weights.put(StepKind.ADD_LEARNER, changes / 2);
+        weights.put(StepKind.PROMOTE, changes);
+        weights.put(StepKind.REMOVE, changes);
+        crashesOnChange = crashes;
+    }
+
+    /** Applies random steps until the episode has the given length, and then heals the cluster. */
+    static void play(Stepper cluster, RandomGenerator random, int length) throws IOException {
+        Policy policy = random.nextInt(3) == 0 ? new SingleSteps(cluster, random) : new Rounds(cluster, random);
+        // Steps that do not apply are not counted, so bound the attempts too.
+        for (int i = 0; i < 2 * length && cluster.length() < length && !cluster.ended(); i++) {
+            policy.next();
+        }
+        cluster.apply(ScheduleStep.of(StepKind.HEAL));
+    }
+
+    /** Applies the next step, or the next few. */
+    abstract void next() throws IOException;
+
+    final double oneOf(double... values) {
+        return values[random.nextInt(values.length)];
+    }
+
+    final <T> T anyOf(List<T> values) {
+        return values.get(random.nextInt(values.size()));
+    }
+
+    final boolean chance(double probability) {
+        return random.nextDouble() < probability;
+    }
+
+    /** Returns a running node, which is a leader with at least the given probability if there is one. */
+    final SteppedNode anyNode(double leader) {
+        List<SteppedNode> running = cluster.running();
+        List<SteppedNode> leaders = running.stream().filter(SteppedNode::leads).toList();
+        return anyOf(!leaders.isEmpty() && chance(leader) ? leaders : running);
+    }
+
+    /** Replaces the partition: with none, with random links, with an isolated node, or with two groups. */
+    final void repartition() {
+        blocked.clear();
+        int layout = random.nextInt(6);
+        Set<Node> group = new HashSet<>(Set.of(anyNode(0.6).name()));
+        if (layout == 5 && cluster.running().size() > 3) {
+            group.add(anyNode(0).name());
+        }
+        List<Node> nodes = ClusterShape.nodes(ScheduleStep.MAX_NODES);
+        for (Node from : nodes) {
+            for (Node to : nodes) {
+                for (boolean appends : List.of(true, false)) {
+                    if (layout == 1 ? chance(0.33) : layout > 1 && group.contains(from) != group.contains(to)) {
+                        blocked.add(new Channel(from, to, appends));
+                    }
+                }
+            }
+        }
+    }
+
+    final boolean reaches(Node from, Node to) {
+        return !blocked.contains(new Channel(from, to, false));
+    }
+
+    /** Loses most of what waits on blocked links, as when their connections are reset. */
+    final void resetBlockedLinks() {
+        Map<Channel, Boolean> reset = new HashMap<>();
+        for (Held held : cluster.messages().all()) {
+            Channel channel = Channel.of(held);
+            if (blocked.contains(channel) && reset.computeIfAbsent(channel, first -> chance(0.7))) {
+                delay(held);
+            }
+        }
+    }
+
+    final void delay(Held held) {
+        delayed.add(held.id());
+    }
+
+    /** Returns the oldest message of each open link. */
+    final List<Held> deliverable() {
+        Set<Channel> seen = new HashSet<>(blocked);
+        List<Held> heads = new ArrayList<>();
+        for (Held held : cluster.messages().all()) {
+            if (!delayed.contains(held.id()) && seen.add(Channel.of(held))) {
+                heads.add(held);
+            }
+        }
+        return heads;
+    }
+
+    /** Delivers one of the latest messages to a node that were passed over, if there is any. */
+    final void deliverLate(Node receiver) throws IOException {
+        List<Held> late = cluster.messages().all().stream()
+                .filter(held -> held.message().to().equals(receiver)
+                        && (delayed.contains(held.id()) || blocked.contains(Channel.of(held))))
+                .toList();
+        if (!late.isEmpty()) {
+            var unused = deliver(anyOf(late.subList(Math.max(0, late.size() - 10), late.size())));
+        }
+    }
+
+    /**
+     * Delivers a message, and returns whether it changed the role, term or commit index of its receiver. Such a moment
+     * is a likely one for the receiver to crash.
+     */
+    final boolean deliver(Held held) throws IOException {
+        Optional<SteppedNode> receiver = cluster.running().stream()
+                .filter(node -> node.name().equals(held.message().to()))
+                .findFirst();
+        Optional<SteppedNode.RaftState> before = receiver.map(SteppedNode::state);
+        cluster.apply(cluster.messages().stepFor(held));
+        boolean changed = !before.equals(receiver.map(SteppedNode::state));
+        if (changed && chance(crashesOnChange / 3)) {
+            apply(
+                    cluster.shape().disks() && chance(0.7) ? StepKind.POWER : StepKind.CRASH,
+                    held.message().to());
+        }
+        return changed;
+    }
+
+    final void apply(StepKind kind, Node... nodes) throws IOException {
+        cluster.apply(ScheduleStep.of(kind, nodes));
+    }
+
+    /** Draws a kind of step by its weight. */
+    final StepKind drawKind() {
+        double rest = random.nextDouble(
+                weights.values().stream().mapToDouble(Double::doubleValue).sum());
+        for (Map.Entry<StepKind, Double> weight : weights.entrySet()) {
+            rest -= weight.getValue();
+            if (rest < 0) {
+                return weight.getKey();
+            }
+        }
+        return StepKind.TICK;
+    }
+
+    /** Draws the node for a kind of step. Leaders get most requests and ticks, and few timeouts. */
+    final SteppedNode drawNode(StepKind kind) {
+        return switch (kind) {
+            case TIMEOUT, WAIT -> {
+                SteppedNode node = anyNode(0);
+                yield node.leads() ? anyNode(0) : node;
+            }
+            case TICK, TRANSFER, PROMOTE -> anyNode(0.9);
+            case WRITE, WRITE_LARGE, ADD_VOTER, ADD_LEARNER, REMOVE -> anyNode(0.75);
+            default -> anyNode(0.25);
+        };
+    }
+
+    /** Applies a step at a node, and draws its second node if it has one. */
+    final void act(StepKind kind, Node node) throws IOException {
+        ClusterShape shape = cluster.shape();
+        switch (kind) {
+            case WRITE_LARGE -> apply(count(kind) < MAX_LARGE_WRITES ? kind : StepKind.WRITE, node);
+            case ADD_VOTER, ADD_LEARNER -> {
+                if (cluster.nodeCount() < shape.size() + MAX_ADDITIONS) {
+                    apply(kind, node, ClusterShape.node(cluster.nodeCount() + 1));
+                }
+            }
+            // Raft cannot survive every removal from two voters: the one that stays may not learn of it.
+            case REMOVE -> {
+                if (shape.voters() - count(kind) > 2) {
+                    apply(kind, node, anyNode(0.3).name());
+                }
+            }
+            case PROMOTE ->
+                apply(
+                        kind,
+                        node,
+                        cluster.running().get(cluster.running().size() - 1).name());
+            case TRANSFER -> apply(kind, node, anyNode(0).name());
+            default -> apply(kind, node);
+        }
+    }
+
+    /** Sometimes starts a new member, or ends the hold of a sync in either way. */
+    final void followUp(double probability) throws IOException {
+        for (Node node : cluster.joining()) {
+            if (chance(probability)) {
+                apply(StepKind.JOIN, node);
+            }
+        }
+        for (SteppedNode node : cluster.running()) {
+            if (node.holdsSyncs() && chance(probability)) {
+                apply(chance(0.3) ? StepKind.POWER : StepKind.SYNC, node.name());
+            }
+        }
+    }
+
+    private long count(StepKind kind) {
+        return cluster.applied().stream().filter(step -> step.kind() == kind).count();
+    }
+}

@@ -1,0 +1,119 @@
+package io.schism.explore.internal.search;
+
+import io.schism.checkers.spi.raft.ProtocolReport;
+import io.schism.explore.internal.engine.Episode;
+import io.schism.explore.internal.engine.Stepper;
+import io.schism.explore.internal.schedule.ClusterShape;
+import io.schism.results.Failure;
+import java.io.IOException;
+import java.util.ArrayDeque;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.Queue;
+import java.util.SplittableRandom;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
+import java.util.function.Function;
+import java.util.random.RandomGenerator;
+
+/**
+ * Runs random episodes until one fails. The seed determines every episode, and they are examined in their order, so the
+ * first failure does not depend on the number of cores. Not thread-safe.
+ */
+public final class RandomSearch {
+    private static final int[] VOTERS = {1, 2, 3, 3, 3, 3, 3, 3, 3, 3, 3, 3, 4, 4, 5, 5};
+    private static final int[] LENGTHS = {60, 120, 240};
+    private static final int[] EXTENSIONS = {0, 20, 60, 60};
+
+    private final EpisodePool pool;
+    private final SplittableRandom seeds;
+
+    /** An episode and the failure of interest in it. */
+    public record Hit(Episode episode, Failure failure) {}
+
+    private record Draw(ClusterShape shape, Stepper.Script script) {}
+
+    /** Creates a search on an open pool. */
+    public RandomSearch(EpisodePool pool, long seed) {
+        this.pool = pool;
+        seeds = new SplittableRandom(seed);
+    }
+
+    /**
+     * Runs episodes on new clusters.
+     *
+     * @param voters the number of voters, or empty to draw it along with the learners
+     * @param settings the combinations of settings to draw from
+     * @param examine receives every episode, and returns the failure that ends the search, if any
+     * @param proceed whether to start another episode
+     */
+    public Optional<Hit> explore(
+            OptionalInt voters,
+            List<Map<String, String>> settings,
+            Function<Episode, Optional<Failure>> examine,
+            BooleanSupplier proceed)
+            throws IOException {
+        boolean disks = pool.disksUnsupportedReason().isEmpty();
+        return search(
+                random -> {
+                    ClusterShape shape = new ClusterShape(
+                            voters.orElseGet(() -> anyOf(VOTERS, random)),
+                            voters.isEmpty() && random.nextInt(8) == 0 ? 1 : 0,
+                            random.nextInt(3) == 0 && disks,
+                            settings.get(random.nextInt(settings.size())));
+                    int length = anyOf(LENGTHS, random);
+                    return new Draw(shape, cluster -> Policy.play(cluster, random, length));
+                },
+                examine,
+                proceed);
+    }
+
+    /** Continues an episode that has broken a rule with random steps, until a client or an operator would see harm. */
+    public Optional<Hit> extend(Episode start, BooleanSupplier proceed) throws IOException {
+        return search(
+                random -> new Draw(start.shape(), cluster -> {
+                    Stepper.Script.of(start.steps()).play(cluster);
+                    Policy.play(cluster, random, cluster.length() + anyOf(EXTENSIONS, random));
+                }),
+                RandomSearch::harmIn,
+                proceed);
+    }
+
+    /** Returns an episode's first failure that is not merely a broken rule. */
+    public static Optional<Failure> harmIn(Episode episode) {
+        return episode.failures().stream()
+                .filter(failure -> !failure.checker().equals(ProtocolReport.NAME))
+                .findFirst();
+    }
+
+    private static int anyOf(int[] values, RandomGenerator random) {
+        return values[random.nextInt(values.length)];
+    }
+
+    private Optional<Hit> search(
+            Function<RandomGenerator, Draw> draws,
+            Function<Episode, Optional<Failure>> examine,
+            BooleanSupplier proceed)
+            throws IOException {
+        // More episodes than threads are queued, so that a long one does not leave the other threads idle.
+        Queue<CompletableFuture<Episode>> queued = new ArrayDeque<>();
+        try {
+            while (proceed.getAsBoolean()) {
+                while (queued.size() < 4 * pool.size()) {
+                    Draw draw = draws.apply(seeds.split());
+                    queued.add(pool.submit(draw.shape(), draw.script()));
+                }
+                Episode episode = EpisodePool.await(queued.remove());
+                Optional<Failure> failure = examine.apply(episode);
+                if (failure.isPresent()) {
+                    return Optional.of(new Hit(episode, failure.get()));
+                }
+            }
+            return Optional.empty();
+        } finally {
+            queued.forEach(episode -> episode.cancel(false));
+        }
+    }
+}

@@ -1,0 +1,85 @@
+package io.schism.explore.internal.search;
+
+import io.schism.explore.internal.engine.HeldMessages.Held;
+import io.schism.explore.internal.engine.SteppedNode;
+import io.schism.explore.internal.engine.Stepper;
+import io.schism.explore.internal.schedule.StepKind;
+import java.io.IOException;
+import java.util.List;
+import java.util.random.RandomGenerator;
+
+/**
+ * Proceeds in rounds: perhaps change the partition, prompt one node, perhaps hand it late messages, and then deliver
+ * messages up to a random point. Elections and commits mostly complete, so that episodes reach deep states.
+ */
+final class Rounds extends Policy {
+    private static final int MAX_DELIVERIES = 60;
+    private static final int MAX_CAMPAIGNS = 3;
+
+    private final double repartitions = oneOf(0.2, 0.5);
+    private final double interruptions = oneOf(0.02, 0.08, 0.2);
+    private final double interruptionsOnChange = oneOf(0.05, 0.2, 0.45);
+    private final double loss = oneOf(0, 0.05, 0.15);
+    private final double lateness = oneOf(0.1, 0.3, 0.6);
+
+    Rounds(Stepper cluster, RandomGenerator random) {
+        super(cluster, random);
+    }
+
+    @Override
+    void next() throws IOException {
+        resetBlockedLinks();
+        if (chance(repartitions)) {
+            repartition();
+        }
+        followUp(0.4);
+        StepKind kind = drawKind();
+        SteppedNode node = drawNode(kind);
+        if (kind == StepKind.TIMEOUT) {
+            campaign(node);
+        } else {
+            act(kind, node.name());
+            while (kind.isRequest() && chance(0.3)) {
+                act(kind, node.name());
+            }
+        }
+        for (boolean late = chance(lateness); late; late = chance(0.6)) {
+            deliverLate(node.name());
+        }
+        var unused = flow();
+    }
+
+    /** Lets the candidate's peers lose their trust in the old leader first, as they would in real time. */
+    private void campaign(SteppedNode candidate) throws IOException {
+        int attempts = 0;
+        do {
+            for (SteppedNode peer : cluster.running()) {
+                if (!peer.equals(candidate) && reaches(candidate.name(), peer.name()) && peer.trustsLeader()) {
+                    if (!peer.leads()) {
+                        apply(chance(0.2) ? StepKind.TIMEOUT : StepKind.WAIT, peer.name());
+                    } else if (chance(0.3)) {
+                        apply(StepKind.TIMEOUT, peer.name());
+                    }
+                }
+            }
+            apply(StepKind.TIMEOUT, candidate.name());
+        } while (++attempts < MAX_CAMPAIGNS && chance(0.7) && flow() && !candidate.leads());
+    }
+
+    /** Delivers messages, and returns whether it went on until none was left. */
+    private boolean flow() throws IOException {
+        for (int i = 0; i < MAX_DELIVERIES && !cluster.ended(); i++) {
+            List<Held> heads = deliverable();
+            if (heads.isEmpty()) {
+                return true;
+            }
+            Held next = anyOf(heads);
+            if (chance(loss)) {
+                delay(next);
+            } else if (chance(deliver(next) ? interruptionsOnChange : interruptions)) {
+                return false;
+            }
+        }
+        return false;
+    }
+}

@@ -1,0 +1,97 @@
+package io.schism.explore.internal.search;
+
+import io.schism.checkers.Verdict;
+import io.schism.checkers.spi.raft.ProtocolReport;
+import io.schism.explore.internal.engine.Episode;
+import io.schism.explore.internal.schedule.StepKind;
+import java.util.EnumMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+
+/** What the episodes of a search did and checked. Thread-safe. */
+public final class SearchTotals {
+    private final Map<StepKind, Long> steps = new EnumMap<>(StepKind.class);
+    private final Map<String, Long> cases = new LinkedHashMap<>();
+    private final Map<String, Long> deviations = new TreeMap<>();
+    private long episodes;
+    private long elections;
+    private long operations;
+    private long partlyChecked;
+    private Optional<String> firstGap = Optional.empty();
+    private Optional<String> undecided = Optional.empty();
+
+    /** Adds an episode. */
+    public synchronized void add(Episode episode) {
+        episodes++;
+        elections += episode.elections();
+        operations += episode.history().invocations();
+        episode.counts().forEach((kind, count) -> steps.merge(kind, count, Long::sum));
+        ProtocolReport protocol = episode.protocol();
+        protocol.cases().forEach((rule, count) -> cases.merge(rule, count, Long::sum));
+        protocol.findings()
+                .forEach(finding ->
+                        finding.deviation().ifPresent(name -> deviations.merge(name, finding.count(), Long::sum)));
+        if (!protocol.notChecked().isEmpty()) {
+            partlyChecked++;
+            firstGap = firstGap.or(() -> protocol.notChecked().stream().findFirst());
+        }
+        if (episode.result().verdict() == Verdict.UNKNOWN) {
+            undecided = undecided.or(() -> Optional.of(episode.result().reason()));
+        }
+    }
+
+    /** Returns the number of episodes. */
+    public synchronized long episodes() {
+        return episodes;
+    }
+
+    /** Returns the number of steps, including those within {@code heal}. */
+    public synchronized long steps() {
+        return steps.values().stream().mapToLong(Long::longValue).sum();
+    }
+
+    /** Returns the number of steps of the given kinds. */
+    public synchronized long steps(StepKind... kinds) {
+        return List.of(kinds).stream()
+                .mapToLong(kind -> steps.getOrDefault(kind, 0L))
+                .sum();
+    }
+
+    /** Returns the number of elections that produced a leader, without the first of each episode. */
+    public synchronized long elections() {
+        return elections;
+    }
+
+    /** Returns the number of reads and writes in the histories. */
+    public synchronized long operations() {
+        return operations;
+    }
+
+    /** Returns how often each rule of Raft was applied, by id. */
+    public synchronized Map<String, Long> cases() {
+        return new LinkedHashMap<>(cases);
+    }
+
+    /** Returns the number of violations of each known deviation, by name. */
+    public synchronized Map<String, Long> deviations() {
+        return new TreeMap<>(deviations);
+    }
+
+    /** Returns the number of episodes in which the rules were not checked to the end. */
+    public synchronized long partlyChecked() {
+        return partlyChecked;
+    }
+
+    /** Returns the reason of the first such episode. */
+    public synchronized Optional<String> firstGap() {
+        return firstGap;
+    }
+
+    /** Returns why a checker could not decide an episode, if that ever happened. */
+    public synchronized Optional<String> undecided() {
+        return undecided;
+    }
+}

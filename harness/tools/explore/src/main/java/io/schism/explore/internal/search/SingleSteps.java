@@ -1,0 +1,44 @@
+package io.schism.explore.internal.search;
+
+import io.schism.explore.internal.engine.HeldMessages.Held;
+import io.schism.explore.internal.engine.Stepper;
+import io.schism.explore.internal.schedule.StepKind;
+import java.io.IOException;
+import java.util.List;
+import java.util.random.RandomGenerator;
+
+/** Draws every step on its own, so that requests, timeouts and crashes land in the middle of any exchange. */
+final class SingleSteps extends Policy {
+    /** How many deliverable messages weigh as much as all other steps. */
+    private final double actions = oneOf(0.4, 0.8, 1.5);
+
+    private final double loss = oneOf(0, 0.03, 0.1);
+    private final double lateness = oneOf(0, 0.03, 0.1);
+    private final double repartitions = oneOf(0.01, 0.04);
+    private final double repartitionsOnChange = oneOf(0, 0.15, 0.4);
+
+    SingleSteps(Stepper cluster, RandomGenerator random) {
+        super(cluster, random);
+    }
+
+    @Override
+    void next() throws IOException {
+        followUp(0.08);
+        List<Held> heads = deliverable();
+        boolean changed = false;
+        if (chance(lateness)) {
+            deliverLate(anyNode(0.5).name());
+        } else if (chance(actions / (actions + heads.size()))) {
+            StepKind kind = drawKind();
+            act(kind, drawNode(kind).name());
+        } else if (chance(loss)) {
+            delay(anyOf(heads));
+        } else {
+            changed = deliver(anyOf(heads));
+        }
+        if (chance(changed ? repartitionsOnChange : repartitions)) {
+            resetBlockedLinks();
+            repartition();
+        }
+    }
+}

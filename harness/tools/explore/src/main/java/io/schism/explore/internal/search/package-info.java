@@ -1,0 +1,5 @@
+/** Chooses steps at random, and shrinks the schedules that fail. */
+@NullMarked
+package io.schism.explore.internal.search;
+
+import org.jspecify.annotations.NullMarked;
