@@ -15,7 +15,7 @@ import java.util.stream.Stream;
 public final class LaterFaults {
     private static final List<String> FAMILIES = List.of("""
             partition flap packet reset kill terminate pause freeze restart cpu-throttle memory wipe clock
-            disk corrupt-file power membership leadership maintenance upgrade restore stall aborted
+            disk corrupt-file power membership leadership lag maintenance upgrade restore stall aborted
             """.split("\\s+"));
 
     private static final List<String> NODES = List.of("n1", "n2", "n3", "n4", "n5");

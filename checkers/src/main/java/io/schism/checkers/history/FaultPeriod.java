@@ -44,6 +44,7 @@ public record FaultPeriod(
         DISK,
         FREEZE,
         KILL,
+        LAG,
         MAINTENANCE,
         MEMBERSHIP,
         MEMORY,

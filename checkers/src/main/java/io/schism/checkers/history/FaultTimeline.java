@@ -130,7 +130,8 @@ public final class FaultTimeline {
             healed.ifPresent(this::addHealed);
             return healed;
         }
-        Optional<FaultPeriod> begun = begunBy(operation);
+        // Lag is shorter than the election timeout, and a system must keep all its guarantees under it.
+        Optional<FaultPeriod> begun = begunBy(operation).filter(fault -> !fault.is(FaultPeriod.Family.LAG));
         begun.ifPresent(fault -> active.put(fault.id(), fault));
         return begun;
     }

@@ -34,6 +34,18 @@ class FaultTimelineTest {
     }
 
     @Test
+    void lagExcusesNothing() {
+        Map<String, Object> begun = Map.of("id", 1, "phase", "begun", "targets", List.of("n2"));
+
+        for (String family : List.of("lag", "packet")) {
+            FaultTimeline faults = new FaultTimeline();
+            faults.accept(new Operation(0, 10, Operation.NEMESIS, Operation.Type.INFO, family, null, begun, null));
+
+            assertThat(faults.exemption(RULE, fault -> true, 0, 99).isPresent()).isEqualTo(family.equals("packet"));
+        }
+    }
+
+    @Test
     void slowDiskDoesNotFail() {
         begin(1, "slow-fsync", 10);
 

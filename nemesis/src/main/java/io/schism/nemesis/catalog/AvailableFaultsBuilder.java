@@ -22,7 +22,7 @@ final class AvailableFaultsBuilder {
     private final Controls controls;
     private final Intensity intensity;
     private final boolean keepQuorum;
-    private final Map<String, Map<String, AvailableFaults.Variant>> included = new LinkedHashMap<>();
+    private final Map<Item, Map<String, AvailableFaults.Variant>> included = new LinkedHashMap<>();
     private final List<SkippedVariant> skipped = new ArrayList<>();
 
     AvailableFaultsBuilder(
@@ -46,8 +46,8 @@ final class AvailableFaultsBuilder {
                             name -> addNamed(item, catalog.variant(item.fault(), name)), () -> addFamily(item, family));
         }
         List<AvailableFaults.Family> families = new ArrayList<>();
-        included.forEach(
-                (name, variants) -> families.add(new AvailableFaults.Family(name, List.copyOf(variants.values()))));
+        included.forEach((item, variants) ->
+                families.add(new AvailableFaults.Family(item.fault(), List.copyOf(variants.values()))));
         return new AvailableFaults(families, skipped);
     }
 
@@ -120,7 +120,7 @@ final class AvailableFaultsBuilder {
         if (targets.isEmpty() && !variant.targets().isEmpty()) {
             return false;
         }
-        included.computeIfAbsent(item.fault(), name -> new LinkedHashMap<>())
+        included.computeIfAbsent(item, key -> new LinkedHashMap<>())
                 .put(
                         variant.name(),
                         new AvailableFaults.Variant(

@@ -3,6 +3,7 @@ package io.schism.nemesis.catalog;
 import io.schism.nemesis.family.FaultFamily;
 import io.schism.nemesis.family.FaultVariant;
 import io.schism.nemesis.schedule.FaultLabel;
+import io.schism.nemesis.schedule.PlannedFault;
 import io.schism.nemesis.schedule.Target;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -49,6 +50,15 @@ public record FaultSelection(List<Item> items, boolean everything, Set<Target> t
      * @param target the requested target, or empty to let the intensity decide
      */
     public record Item(String fault, Optional<String> variant, Optional<Target> target) {
+        /** Returns whether a planned fault is one of those that this item selects. */
+        public boolean matches(PlannedFault planned) {
+            return fault.equals(planned.fault())
+                    && variant.stream().allMatch(planned.variant()::equals)
+                    && target.stream()
+                            .allMatch(each ->
+                                    each.id().equals(planned.parameters().get(PlannedFault.TARGET)));
+        }
+
         @Override
         public String toString() {
             return FaultLabel.of(fault, variant.orElse(""))

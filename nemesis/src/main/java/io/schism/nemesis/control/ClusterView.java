@@ -1,5 +1,6 @@
 package io.schism.nemesis.control;
 
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 
@@ -10,6 +11,11 @@ public interface ClusterView {
 
     /** Returns the leader according to a majority, or empty if there is none. Uses a short timeout. */
     Optional<Node> leader();
+
+    /** Returns how long a follower waits for its leader before it starts an election, or empty if that is unknown. */
+    default Optional<Duration> electionTimeout() {
+        return Optional.empty();
+    }
 
     /** Returns whether the node's current process has reported a Raft role. False if that is unknown. */
     default boolean reportsRole(Node node) {

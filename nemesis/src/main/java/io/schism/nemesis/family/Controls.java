@@ -1,6 +1,7 @@
 package io.schism.nemesis.family;
 
 import io.schism.nemesis.FaultException;
+import io.schism.nemesis.FaultSkippedException;
 import io.schism.nemesis.Polling;
 import io.schism.nemesis.control.ClockControl;
 import io.schism.nemesis.control.ClusterView;
@@ -9,6 +10,7 @@ import io.schism.nemesis.control.FreezeControl;
 import io.schism.nemesis.control.NetworkControl;
 import io.schism.nemesis.control.Node;
 import io.schism.nemesis.control.ProcessControl;
+import io.schism.nemesis.schedule.Durations;
 import io.schism.nemesis.schedule.PlannedFault;
 import io.schism.nemesis.schedule.Target;
 import java.time.Duration;
@@ -27,7 +29,7 @@ import java.util.stream.Stream;
  * overlapping faults share. Created once per run. Thread-safe.
  */
 public final class Controls {
-    /** Maximum time to wait for a leader. After that, a fault that targets the leader picks an arbitrary node. */
+    /** Maximum time to wait for a leader. After that, a fault that is aimed at a role is skipped. */
     private static final Duration LEADER_TIMEOUT = Duration.ofSeconds(2);
 
     private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
@@ -40,6 +42,8 @@ public final class Controls {
     private final Hazards hazards = new Hazards();
     /** The faults whose {@link PlannedFault#LEADER} has been applied. A fault may ask for its nodes several times. */
     private final Set<Integer> renamedFor = ConcurrentHashMap.newKeySet();
+    /** The leader by which a fault has chosen its targets, by fault ID, until the fault is injected. */
+    private final Map<Integer, Node> assumedLeaders = new ConcurrentHashMap<>();
 
     private Controls(Builder builder) {
         cluster = builder.cluster;
@@ -99,9 +103,30 @@ public final class Controls {
         return Optional.ofNullable(ports.get(type)).map(type::cast);
     }
 
-    /** Chooses the nodes for a target such as {@code leader} or {@code minority}, using the current cluster state. */
-    public List<Node> draw(Target target, Random random) {
-        return target.draw(nodes(), this::leader, random);
+    /**
+     * Chooses the nodes for a target such as {@code leader} or {@code minority}, using the current cluster state.
+     *
+     * @throws FaultSkippedException if the target is a role, and no leader is known
+     */
+    public List<Node> draw(Target target, PlannedFault planned, Random random) {
+        return target.draw(nodes(), () -> leaderFor(planned), random);
+    }
+
+    /**
+     * Returns the {@link #leader} for a fault that is aimed at a role.
+     *
+     * @throws FaultSkippedException if no leader is known
+     */
+    public Node leaderFor(PlannedFault planned) {
+        Node leader = leader().orElseThrow(() -> new FaultSkippedException(
+                "it is aimed at a role, but no leader was known for " + Durations.format(LEADER_TIMEOUT)));
+        assumedLeaders.put(planned.id(), leader);
+        return leader;
+    }
+
+    /** Returns and forgets what {@link #leaderFor} has last returned for a fault; empty if it is aimed at no role. */
+    public Optional<Node> takeAssumedLeader(PlannedFault planned) {
+        return Optional.ofNullable(assumedLeaders.remove(planned.id()));
     }
 
     /**

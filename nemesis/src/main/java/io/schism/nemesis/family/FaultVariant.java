@@ -196,7 +196,9 @@ public final class FaultVariant {
         List<Node> named = controls.namedNodes(planned);
         List<Node> nodes = selectedTarget.isPresent() && !named.isEmpty()
                 ? named
-                : selectedTarget.map(drawn -> controls.draw(drawn, random)).orElseGet(controls::nodes);
+                : selectedTarget
+                        .map(drawn -> controls.draw(drawn, planned, random))
+                        .orElseGet(controls::nodes);
         return factory.create(planned, nodes, controls, random);
     }
 

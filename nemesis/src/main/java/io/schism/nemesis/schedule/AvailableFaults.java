@@ -9,7 +9,8 @@ import java.util.Set;
 /**
  * The faults that a schedule can choose from: those that are both requested and supported.
  *
- * @param families the available families, each with at least one variant
+ * @param families the available families, each with at least one variant; a family that the selection names several
+ *     times, as in {@code kill@leader,kill@all}, has an entry for each, so that a schedule includes them all
  * @param skipped the unsupported variants, which are reported before the run
  */
 public record AvailableFaults(List<Family> families, List<SkippedVariant> skipped) {

@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -44,7 +45,7 @@ public record Plan(List<PlannedFault> faults) {
     }
 
     /**
-     * Reads a plan from the lines of {@code faults.jsonl}, ignoring events other than {@code planned}.
+     * Reads a plan from handwritten lines, or from those of {@code faults.jsonl}, whose other events it ignores.
      *
      * @throws IllegalArgumentException if a line is invalid; the message gives the line number and the problem
      */
@@ -56,11 +57,46 @@ public record Plan(List<PlannedFault> faults) {
         return new Plan(faults);
     }
 
-    /** Parses one line. {@code at} and {@code hold} are either nanoseconds or durations such as {@code 3s}. */
+    /**
+     * Returns the IDs of the faults among these valid lines that a run need not exercise: those that are marked
+     * {@code optional}, and those that a run has recorded, because a replay never meets quite the same events.
+     */
+    public static Set<Integer> optionalIds(List<Map<String, Object>> lines) {
+        return lines.stream()
+                .map(line -> new Line(0, line))
+                .filter(line -> line.planned() && (line.recorded() || Boolean.TRUE.equals(line.value("optional"))))
+                .map(line -> Math.toIntExact(line.integer("id")))
+                .collect(Collectors.toUnmodifiableSet());
+    }
+
+    /** Parses one line. {@code at} and {@code hold} are durations such as {@code 3s}, or nanoseconds if recorded. */
     private record Line(int number, Map<String, Object> line) {
+        private static final List<String> KEYS = List.of(
+                "event", "id", "at", "hold", "fault", "variant", "seed", "parameters", "on", "until", "optional");
+
+        boolean planned() {
+            return "planned".equals(text("event"));
+        }
+
+        /** Returns whether a run has written the line. */
+        boolean recorded() {
+            return line.containsKey("time");
+        }
+
         Optional<PlannedFault> read() {
-            if (!"planned".equals(text("event"))) {
-                return Optional.empty();
+            if (!planned()) {
+                if (recorded() && !line.containsKey("hold")) {
+                    return Optional.empty();
+                }
+                throw invalid("event", "must be planned");
+            }
+            for (String key : line.keySet()) {
+                if (!recorded() && !KEYS.contains(key)) {
+                    throw invalid(key, "is not known; use one of " + String.join(", ", KEYS));
+                }
+            }
+            if (!(line.getOrDefault("optional", false) instanceof Boolean)) {
+                throw invalid("optional", "must be true or false");
             }
             try {
                 return Optional.of(new PlannedFault(
@@ -100,6 +136,9 @@ public record Plan(List<PlannedFault> faults) {
             long nanos = integer(key);
             if (nanos < 0) {
                 throw invalid(key, "must not be negative");
+            }
+            if (nanos > 0 && !recorded()) {
+                throw invalid(key, "has no unit; write it like " + Durations.EXAMPLES + ", in quotes");
             }
             return Duration.ofNanos(nanos);
         }

@@ -118,6 +118,11 @@ public record PlannedFault(
         return new PlannedFault(id, at.plus(delay), hold, fault, variant, seed, parameters, on, until);
     }
 
+    /** Returns a copy with a different ID. */
+    public PlannedFault withId(int other) {
+        return new PlannedFault(other, at, hold, fault, variant, seed, parameters, on, until);
+    }
+
     /** Returns a copy with a different hold time. */
     public PlannedFault withHold(Duration other) {
         return new PlannedFault(id, at, other, fault, variant, seed, parameters, on, until);

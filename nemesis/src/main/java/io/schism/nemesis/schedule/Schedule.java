@@ -13,7 +13,7 @@ public final class Schedule {
     private final ScheduleOptions options;
     private final Random random;
     private final Deck<AvailableFaults.Family> families;
-    private final Map<String, Variants> variants = new LinkedHashMap<>();
+    private final Map<AvailableFaults.Family, Variants> variants = new LinkedHashMap<>();
     private final Map<String, Deck<Target>> targets = new LinkedHashMap<>();
 
     private Schedule(AvailableFaults availableFaults, ScheduleOptions options, long seed) {
@@ -42,8 +42,7 @@ public final class Schedule {
         List<PlannedFault> faults = new ArrayList<>();
         while (at.compareTo(end) < 0) {
             AvailableFaults.Family family = families.deal(random);
-            AvailableFaults.Variant variant = variants.computeIfAbsent(
-                            family.name(), name -> new Variants(family, random))
+            AvailableFaults.Variant variant = variants.computeIfAbsent(family, key -> new Variants(family, random))
                     .deal(random);
             Duration hold =
                     variant.instantaneous() ? Duration.ZERO : between(options.shortestHold(), options.longestHold());
@@ -81,7 +80,7 @@ public final class Schedule {
     private Map<String, String> parameters(AvailableFaults.Family family, AvailableFaults.Variant variant) {
         Map<String, String> parameters = new LinkedHashMap<>();
         if (!variant.targets().isEmpty()) {
-            String label = family.name() + ":" + variant.name();
+            String label = family.name() + ":" + variant.name() + variant.targets();
             Target target = targets.computeIfAbsent(label, name -> new Deck<>(variant.targets()))
                     .deal(random);
             parameters.put(PlannedFault.TARGET, target.id());

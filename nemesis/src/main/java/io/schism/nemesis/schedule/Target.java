@@ -6,7 +6,6 @@ import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
-import java.util.Optional;
 import java.util.Random;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -17,7 +16,7 @@ public enum Target {
     ONE("one node", Intensity.LOW, 1),
     /** One node that is not the leader. */
     FOLLOWER("one follower", Intensity.LOW, 2),
-    /** The leader, or any one node if there is no leader. */
+    /** The leader. */
     LEADER("the leader", Intensity.MEDIUM, 1),
     /** The largest set of nodes whose loss keeps the quorum. */
     MINORITY("the largest minority", Intensity.MEDIUM, 3),
@@ -70,7 +69,7 @@ public enum Target {
      * @param leader supplies the leader; called only for targets that depend on it
      * @return at least one node, sorted by name
      */
-    public List<Node> draw(List<Node> nodes, Supplier<Optional<Node>> leader, Random random) {
+    public List<Node> draw(List<Node> nodes, Supplier<Node> leader, Random random) {
         if (nodes.size() < minNodes) {
             throw new IllegalArgumentException(
                     "target (" + id() + ") needs at least " + minNodes + " nodes, but the cluster has " + nodes.size());
@@ -80,9 +79,9 @@ public enum Target {
         int majority = nodes.size() / 2 + 1;
         return switch (this) {
             case ONE -> shuffled.subList(0, 1);
-            case LEADER -> leader.get().map(List::of).orElse(shuffled.subList(0, 1));
+            case LEADER -> List.of(leader.get());
             case FOLLOWER -> {
-                leader.get().ifPresent(shuffled::remove);
+                shuffled.remove(leader.get());
                 yield List.of(shuffled.get(0));
             }
             case MINORITY -> sorted(shuffled, nodes.size() - majority);

@@ -54,6 +54,9 @@ class PlanTest {
             value = {
                 "at; -1; plan line 1: \"at\" (-1) must not be negative",
                 "hold; soon; plan line 1: \"hold\" (soon) must be a duration, written like 500ms, 1.5s or 1m30s",
+                "at; 2; 'plan line 1: \"at\" (2) has no unit; write it like 500ms, 1.5s or 1m30s, in quotes'",
+                "event; planed; plan line 1: \"event\" (planed) must be planned",
+                "optional; yes; plan line 1: \"optional\" (yes) must be true or false",
                 "id; 0; id (0) of a planned fault must be 1 or more",
                 "seed; ; plan line 1: \"seed\", which is missing, must be a whole number",
                 "fault; ; plan line 1: \"fault\", which is missing, must be text",
@@ -73,6 +76,23 @@ class PlanTest {
     }
 
     @Test
+    void rejectsUnknownKeyInHandwrittenLine() {
+        Map<String, Object> line = line();
+        line.put("untill", Map.of("event", "role"));
+
+        assertThatThrownBy(() -> Plan.fromMaps(List.of(line))).hasMessageContainingAll("\"untill\"", "is not known");
+    }
+
+    @Test
+    void readsNanosecondsInRecordedLine() {
+        Map<String, Object> line = line();
+        line.put("time", 0);
+        line.put("at", 3_000_000_000L);
+
+        assertThat(Plan.fromMaps(List.of(line)).end()).isEqualTo(Duration.ofSeconds(3));
+    }
+
+    @Test
     void rejectsDuplicateIds() {
         assertThatThrownBy(() -> Plan.fromMaps(List.of(line(), line())))
                 .hasMessage("two planned faults have the id 1; ids must be unique");
@@ -82,7 +102,7 @@ class PlanTest {
         Map<String, Object> line = new LinkedHashMap<>();
         line.put("id", 1);
         line.put("event", "planned");
-        line.put("at", 3_000_000_000L);
+        line.put("at", "3s");
         line.put("hold", 0);
         line.put("fault", "kill");
         line.put("variant", "one");

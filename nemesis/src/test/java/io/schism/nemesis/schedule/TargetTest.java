@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.schism.nemesis.control.Node;
 import java.util.List;
-import java.util.Optional;
 import java.util.Random;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -30,7 +29,7 @@ class TargetTest {
         "ALL, 5, 5"
     })
     void choosesExpectedNumberOfNodes(Target target, int nodes, int expected) {
-        assertThat(target.draw(nodes(nodes), () -> Optional.of(new Node("n1")), new Random(1)))
+        assertThat(target.draw(nodes(nodes), () -> new Node("n1"), new Random(1)))
                 .hasSize(expected)
                 .isSorted()
                 .doesNotHaveDuplicates();
@@ -40,27 +39,22 @@ class TargetTest {
     void leaderTargetsLeaderAndFollowerAvoidsIt() {
         for (int seed = 0; seed < 50; seed++) {
             Node leader = new Node("n3");
-            assertThat(Target.LEADER.draw(nodes(5), () -> Optional.of(leader), new Random(seed)))
+            assertThat(Target.LEADER.draw(nodes(5), () -> leader, new Random(seed)))
                     .containsExactly(leader);
-            assertThat(Target.FOLLOWER.draw(nodes(5), () -> Optional.of(leader), new Random(seed)))
+            assertThat(Target.FOLLOWER.draw(nodes(5), () -> leader, new Random(seed)))
                     .doesNotContain(leader);
         }
     }
 
     @Test
-    void choosesAnyNodeWhenThereIsNoLeader() {
-        assertThat(Target.LEADER.draw(nodes(3), Optional::empty, new Random(1))).hasSize(1);
-    }
-
-    @Test
     void isDeterministicForSeed() {
-        assertThat(Target.RANDOM.draw(nodes(9), Optional::empty, new Random(4)))
-                .isEqualTo(Target.RANDOM.draw(nodes(9), Optional::empty, new Random(4)));
+        assertThat(Target.RANDOM.draw(nodes(9), () -> new Node("n1"), new Random(4)))
+                .isEqualTo(Target.RANDOM.draw(nodes(9), () -> new Node("n1"), new Random(4)));
     }
 
     @Test
     void rejectsMinorityOfTwoNodeCluster() {
-        assertThatThrownBy(() -> Target.MINORITY.draw(nodes(2), Optional::empty, new Random(1)))
+        assertThatThrownBy(() -> Target.MINORITY.draw(nodes(2), () -> new Node("n1"), new Random(1)))
                 .hasMessage("target (minority) needs at least 3 nodes, but the cluster has 2");
     }
 

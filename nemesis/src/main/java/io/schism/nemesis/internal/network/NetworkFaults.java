@@ -13,6 +13,7 @@ public final class NetworkFaults {
                 Partition.family(),
                 FlappingLinks.family(),
                 PacketFault.family(),
+                Lag.family(),
                 MessageFault.family(),
                 ResetConnections.family(),
                 ServiceFault.family());

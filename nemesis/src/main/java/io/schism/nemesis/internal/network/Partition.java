@@ -2,6 +2,7 @@ package io.schism.nemesis.internal.network;
 
 import io.schism.nemesis.ActiveFault;
 import io.schism.nemesis.Fault;
+import io.schism.nemesis.FaultSkippedException;
 import io.schism.nemesis.Impact;
 import io.schism.nemesis.control.Control;
 import io.schism.nemesis.control.LinkImpairment.Drop;
@@ -56,25 +57,20 @@ record Partition(Cut cut, NetworkControl network) implements Fault {
     /** Returns the nodes in the order that the partition shape requires, with any nodes that the plan names first. */
     static List<Node> ordered(Shape shape, PlannedFault planned, Controls controls, Random random) {
         List<Node> named = controls.namedNodes(planned);
-        List<Node> nodes = defaultOrder(shape, controls, random);
+        List<Node> nodes = new ArrayList<>(controls.nodes());
+        if (shape.order() != Order.BY_NAME) {
+            Collections.shuffle(nodes, random);
+        }
+        if (shape.order() == Order.LEADER_FIRST || shape.order() == Order.FOLLOWER_FIRST) {
+            Optional<Node> leader = named.isEmpty() ? Optional.of(controls.leaderFor(planned)) : controls.leader();
+            if (leader.filter(nodes::remove).isPresent()) {
+                nodes.add(shape.order() == Order.LEADER_FIRST ? 0 : nodes.size(), leader.get());
+            } else if (named.isEmpty() && shape.order() == Order.LEADER_FIRST) {
+                throw new FaultSkippedException("the leader is a member that has joined temporarily");
+            }
+        }
         nodes.removeAll(named);
         nodes.addAll(0, named);
-        return nodes;
-    }
-
-    private static List<Node> defaultOrder(Shape shape, Controls controls, Random random) {
-        List<Node> nodes = new ArrayList<>(controls.nodes());
-        if (shape.order() == Order.BY_NAME) {
-            return nodes;
-        }
-        Collections.shuffle(nodes, random);
-        if (shape.order() == Order.RANDOM) {
-            return nodes;
-        }
-        controls.leader().filter(nodes::remove).ifPresent(leader -> {
-            int index = shape.order() == Order.LEADER_FIRST ? 0 : nodes.size();
-            nodes.add(index, leader);
-        });
         return nodes;
     }
 

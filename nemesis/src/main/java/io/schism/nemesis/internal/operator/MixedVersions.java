@@ -36,7 +36,7 @@ record MixedVersions(List<Node> nodes, String change, Controls controls, Upgrade
                 .named("mix", (planned, nodes, controls, random) -> {
                     UpgradeControl upgrades = controls.get(Control.VERSIONS);
                     return new MixedVersions(
-                            controls.draw(Target.MINORITY, random),
+                            controls.draw(Target.MINORITY, planned, random),
                             VersionChange.describeNext(upgrades),
                             controls,
                             upgrades);

@@ -55,7 +55,7 @@ record TransferLeadership(Node to, AdminControl admin, ClusterView cluster) impl
     private static Node next(PlannedFault planned, Controls controls, Random random) {
         return controls.namedNodes(planned).stream()
                 .findFirst()
-                .orElseGet(() -> controls.draw(Target.FOLLOWER, random).get(0));
+                .orElseGet(() -> controls.draw(Target.FOLLOWER, planned, random).get(0));
     }
 
     @Override

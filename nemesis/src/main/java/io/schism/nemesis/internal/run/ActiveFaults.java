@@ -77,6 +77,16 @@ final class ActiveFaults {
         return impact != null && maskedBy(other -> other != id, impact);
     }
 
+    /** Returns whether a fault targets a node, takes it down or cuts one of its links. */
+    synchronized boolean disturb(Node node) {
+        return impacts.values().stream()
+                .anyMatch(impact -> impact.targets().contains(node)
+                        || impact.down().contains(node)
+                        || impact.cut().stream()
+                                .anyMatch(link ->
+                                        link.from().equals(node) || link.to().equals(node)));
+    }
+
     private boolean cutsLinksUnmaskedAt(Duration time, Impact impact) {
         return !impact.cut().isEmpty()
                 && impact.down().isEmpty()

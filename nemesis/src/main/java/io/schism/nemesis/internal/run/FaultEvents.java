@@ -11,11 +11,9 @@ import io.schism.nemesis.schedule.PlannedFault;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 
@@ -27,7 +25,7 @@ final class FaultEvents {
     private final List<Problem> problems = new ArrayList<>();
     private final Map<String, List<Duration>> latencies = new LinkedHashMap<>();
     private final List<Missed> missed = new ArrayList<>();
-    private final Set<String> injectedFamilies = new HashSet<>();
+    private final List<PlannedFault> exercised = new ArrayList<>();
     private int verified;
 
     FaultEvents(LongSupplier clock, Consumer<FaultEvent> listener) {
@@ -53,23 +51,23 @@ final class FaultEvents {
 
     synchronized void verified(PlannedFault fault) {
         verified++;
-        injectedFamilies.add(fault.fault());
+        exercised.add(fault);
     }
 
     /** Records that an injected fault showed no measurable effect. */
     synchronized void unverified(PlannedFault fault, String name, String reason) {
-        missed.add(new Missed(fault.fault(), name, true, reason));
+        missed.add(new Missed(fault, name, true, reason));
     }
 
     synchronized void skipped(PlannedFault fault, String name, List<Node> targets, String reason) {
-        missed.add(new Missed(fault.fault(), name, false, reason));
+        missed.add(new Missed(fault, name, false, reason));
         event(fault, name, targets, new Skipped(reason));
     }
 
     /** Records that a fault is known to have been active, but had no traffic to affect. */
     synchronized void idle(PlannedFault fault, String name, String reason) {
         unverified(fault, name, reason);
-        injectedFamilies.add(fault.fault());
+        exercised.add(fault);
     }
 
     synchronized void problem(PlannedFault fault, String name, List<Node> targets, Problem.Kind kind, String message) {
@@ -102,7 +100,7 @@ final class FaultEvents {
                 verified,
                 count(Healed.class),
                 missed,
-                injectedFamilies,
+                exercised,
                 problems,
                 latencies);
     }

@@ -43,6 +43,9 @@ final class FaultRun implements Runnable {
     /** The time within which a skipped fault is taken to have only checked its preconditions. */
     private static final Duration HARMLESS_ATTEMPT = Duration.ofSeconds(1);
 
+    /** How long after choosing targets by their role a fault may be injected without asking for the leader again. */
+    private static final Duration ROLE_VALIDITY = Duration.ofMillis(100);
+
     private static final Duration FIRST_VERIFY_INTERVAL = Duration.ofMillis(25);
     private static final Duration VERIFY_INTERVAL = Duration.ofMillis(200);
     private static final int MAX_VERIFY_RETRIES = 2;
@@ -60,6 +63,7 @@ final class FaultRun implements Runnable {
     private volatile String name;
     private volatile List<Node> targets = List.of();
     private volatile boolean unhealed;
+    private volatile boolean ended;
     /**
      * Nonzero only while the call that injects the fault is running. That call may outlive its timeout; if it then
      * takes effect, the fault is healed.
@@ -112,13 +116,20 @@ final class FaultRun implements Runnable {
         } catch (FaultException e) {
             problem(Problem.Kind.NOT_INJECTED, e.getMessage());
         } finally {
+            var unused = controls.takeAssumedLeader(planned);
             settled.countDown();
             awaitInjection();
             // An unhealed fault stays registered, so that later faults account for its impact.
             if (!unhealed) {
                 activeFaults.remove(planned.id());
             }
+            ended = true;
         }
+    }
+
+    /** Returns whether the fault was healed, has failed or was skipped. Thread-safe. */
+    boolean ended() {
+        return ended;
     }
 
     /** Waits until the fault has taken effect, has failed or was skipped. Thread-safe. */
@@ -234,7 +245,11 @@ final class FaultRun implements Runnable {
     }
 
     private void execute(Fault fault) {
+        long chosenNanos = System.nanoTime();
         Before before = before(fault);
+        if (System.nanoTime() - chosenNanos > ROLE_VALIDITY.toNanos()) {
+            requireSameLeader();
+        }
         // Arm before injecting, because the fault may cause the event before the injection returns.
         planned.until()
                 .ifPresent(until -> ending = ArmedTrigger.ending(until, catalog.source(until), controls, targets));
@@ -256,6 +271,19 @@ final class FaultRun implements Runnable {
         } finally {
             held = Duration.ofNanos(events.now() - activeSince);
             heal(activeFault);
+        }
+    }
+
+    /** Skips a fault that is aimed at a role if another node has become leader since its targets were chosen. */
+    private void requireSameLeader() {
+        Optional<Node> assumed = controls.takeAssumedLeader(planned);
+        if (assumed.isPresent()
+                && controls.cluster()
+                        .leader()
+                        .filter(now -> !now.equals(assumed.get()))
+                        .isPresent()) {
+            throw new FaultSkippedException(
+                    "it is aimed at a role, but the leader changed before it could be injected");
         }
     }
 

@@ -5,47 +5,36 @@ import io.schism.nemesis.schedule.PlannedFault;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.IntUnaryOperator;
 
 /**
  * A sequence of faults that provokes a condition under which replicated systems tend to fail. {@link Scenarios} reads
- * them, and {@link ScenarioScheduler} runs them in rounds. Immutable.
+ * them, and {@link ScenarioScheduler} runs them. Immutable.
  *
- * @param coverage the condition that the scenario is meant to provoke
- * @param fromRound the first round that includes the scenario, starting at 1
- * @param dueAt the time since the start of the run from which the scenario runs next, in its first round only
- * @param repeatFor for how long the scenario is started again in each round, so that a quick system meets it more often
+ * @param coverage the conditions that the run relies on this scenario to provoke
+ * @param repeatFor for how long the scenario is started again once it is chosen, so that a quick system meets it more
+ *     often
  * @param fallbackFor a scenario that replaces this one wherever it is supported
  */
 public record FaultScenario(
         String name,
-        Optional<Coverage> coverage,
-        int fromRound,
-        Position position,
-        Optional<Duration> dueAt,
+        Set<Coverage> coverage,
         Duration repeatFor,
         Optional<String> fallbackFor,
         List<Template> templates) {
     public FaultScenario {
+        coverage = Set.copyOf(coverage);
         templates = List.copyOf(templates);
     }
 
-    /** Where in a round a scenario runs. */
-    enum Position {
-        ANY,
-        /** After the others, because recovery may be slow. */
-        LATE,
-        /** At the end, for which the last seconds of the run are reserved. */
-        LAST
-    }
-
-    /** A step as it is written, with alternative values and with times in election timeouts. */
+    /** A step as it is written, with alternatives, ranges, and times in election timeouts. */
     @FunctionalInterface
     interface Template {
         /**
          * Returns the step with concrete values.
          *
-         * @param choice maps the number of alternatives to the index of the chosen one
+         * @param choice maps the number of alternatives, or of milliseconds in a range, to the index of the chosen one
          */
         Step resolve(Duration electionTimeout, IntUnaryOperator choice);
 
@@ -69,7 +58,7 @@ public record FaultScenario(
     }
 
     FaultScenario with(List<Template> others) {
-        return new FaultScenario(name, coverage, fromRound, position, dueAt, repeatFor, fallbackFor, others);
+        return new FaultScenario(name, coverage, repeatFor, fallbackFor, others);
     }
 
     List<Step> samples() {

@@ -5,17 +5,14 @@ import io.schism.nemesis.control.Node;
 import io.schism.nemesis.family.Controls;
 import io.schism.nemesis.family.FaultVariant;
 import io.schism.nemesis.internal.run.FaultEvent.Planned;
-import io.schism.nemesis.internal.run.FaultScenario.Step;
 import io.schism.nemesis.schedule.Plan;
 import io.schism.nemesis.schedule.PlannedFault;
 import io.schism.nemesis.schedule.PlannedFault.Trigger;
 import io.schism.nemesis.spi.thread.DaemonThread;
 import java.time.Duration;
-import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
@@ -25,23 +22,14 @@ import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 
 /**
- * Executes a fault plan alongside the workload. Each fault runs on its own thread, so faults can overlap and a slow one
+ * Injects the faults of a run alongside its workload. Each fault runs on its own thread, so faults can overlap and a slow one
  * does not delay the others. Calls to the cluster have timeouts. If a nemesis thread dies, all faults are healed.
  *
- * <p>Each instance serves one run. Either call {@link #start} once, or {@link #inject} faults one by one. {@link #stop}
- * and {@link #close} are idempotent and thread-safe.
+ * <p>Each instance serves one run. Its {@link FaultSource}s {@link #start} a plan or {@link #inject} faults one by one.
+ * {@link #stop} and {@link #close} are idempotent and thread-safe.
  */
 public final class Nemesis implements AutoCloseable {
     static final String ENDED_FIRST = "the run ended first";
-
-    /** The longest wait for clients to reconnect, so that the next scenario hits a cluster under load. */
-    private static final Duration SCENARIO_GAP = Duration.ofMillis(700);
-
-    /** The number of successful requests that shows that the clients are back. */
-    private static final int SUCCESSES_BETWEEN_SCENARIOS = 50;
-
-    /** How long a step without a measurable effect may hold up the next scenario. */
-    private static final Duration SCENARIO_GRACE = Duration.ofMillis(1500);
 
     private static final Duration POLL_INTERVAL = Duration.ofMillis(20);
 
@@ -56,8 +44,6 @@ public final class Nemesis implements AutoCloseable {
     private final CountDownLatch stopping = new CountDownLatch(1);
     /** The signal that ends each active fault that {@link #inject} started, by id. */
     private final Map<Integer, CountDownLatch> releases = new ConcurrentHashMap<>();
-    /** The nodes that have not been healthy since the last scenario. */
-    private final Set<Node> unhealthy = ConcurrentHashMap.newKeySet();
 
     private final List<Thread> threads = new CopyOnWriteArrayList<>();
     private int lastId;
@@ -81,40 +67,17 @@ public final class Nemesis implements AutoCloseable {
     }
 
     /**
-     * Starts executing the plan in the background.
+     * Starts executing the plan in the background. Call this before any other fault is injected, because the plan brings
+     * its own IDs.
      *
      * @throws IllegalArgumentException if the plan has an unknown or unsupported fault; nothing is injected in that
      *     case
      */
-    public void start(Plan plan) {
+    public synchronized void start(Plan plan) {
         catalog.check(plan, controls);
-        checkNotStarted();
+        lastId = plan.faults().stream().mapToInt(PlannedFault::id).max().orElse(lastId);
         announce(plan);
         launch("nemesis", () -> plan.faults().forEach(fault -> dispatch(fault, options)));
-    }
-
-    /**
-     * Starts running fault scenarios in the background. Each starts once the previous one is healed and the cluster has
-     * recovered or the recovery deadline has passed. Faults are logged as planned when they are scheduled, so the event
-     * log is a replayable plan.
-     */
-    public void start(ScenarioScheduler scheduler, ScenarioScheduler.Feedback feedback) {
-        checkNotStarted();
-        launch("nemesis", () -> {
-            boolean stopped = stoppedBefore(scheduler.startTime());
-            while (!stopped) {
-                List<Step> steps = scheduler.next(this::now, feedback);
-                if (steps.isEmpty()) {
-                    return;
-                }
-                int first = threads.size();
-                long startNanos = System.nanoTime();
-                dispatchInOrder(steps);
-                awaitUnlessStopped(() -> endedFrom(first));
-                awaitRecovery(scheduler, startNanos, feedback);
-                stopped = stopping.getCount() == 0;
-            }
-        });
     }
 
     /**
@@ -169,9 +132,8 @@ public final class Nemesis implements AutoCloseable {
         return id;
     }
 
-    /** Runs code in the background that calls {@link #inject} and {@link #heal}. It must end once {@link #stopped}. */
+    /** Runs code in the background that injects faults. It must end once {@link #stopped}. */
     public void drive(Runnable driver) {
-        checkNotStarted();
         launch("nemesis", driver);
     }
 
@@ -203,90 +165,38 @@ public final class Nemesis implements AutoCloseable {
         healAll();
     }
 
-    /**
-     * Starts each fault relative to the time at which the previous fault took effect. Finding the leader can be slow,
-     * so fixed start times could reorder the faults.
-     */
-    private void dispatchInOrder(List<Step> steps) {
-        Duration late = Duration.ZERO;
-        for (Step step : steps) {
-            Duration due = step.fault().at();
-            late = Collections.max(
-                    List.of(late, Duration.ofMillis(now().minus(due).toMillis())));
-            PlannedFault fault = step.fault().delayedBy(late);
-            announce(new Plan(List.of(fault)));
-            dispatch(fault, options.withVerifyGracePeriod(SCENARIO_GRACE))
-                    .filter(run -> !step.background())
-                    .ifPresent(FaultRun::awaitSettled);
-            late = Duration.ofMillis(Math.max(0, now().minus(due).toMillis()));
-        }
+    /** Returns an ID that no other fault of the run has. Thread-safe. */
+    synchronized int nextId() {
+        return ++lastId;
     }
 
     /**
-     * Waits until each node has been healthy once, there is a leader, and the clients are being served again. A node that
-     * has rejoined Raft gets only as long as a lagging one, because it may take seconds more to accept clients. If
-     * that was too short, later scenarios do not wait for it until it has been healthy again.
+     * Records a fault as planned, waits for its time and starts its thread. Thread-safe.
+     *
+     * @param gracePeriod see {@link NemesisOptions#verifyGracePeriod}
+     * @return empty if the run ended first
      */
-    private void awaitRecovery(ScenarioScheduler scheduler, long scenarioNanos, ScenarioScheduler.Feedback feedback) {
-        long enough = feedback.successes() + SUCCESSES_BETWEEN_SCENARIOS;
-        Duration healed = now();
-        for (Node node : controls.nodes()) {
-            if (controls.processes().restartedAfter(node, scenarioNanos)) {
-                Duration deadline = scheduler.recoveryDeadline(healed, true);
-                awaitUnlessStopped(() -> now().compareTo(deadline) > 0 || rejoined(node) || recovered(node));
-            }
-        }
-        Duration caughtUp = scheduler.recoveryDeadline(now(), false);
-        // Skip the wait only for a minority: if most nodes were unhealthy, the cluster probably had no leader.
-        Set<Node> overdue = 2 * unhealthy.size() < controls.nodes().size() ? Set.copyOf(unhealthy) : Set.of();
-        // Under load a probe takes as long as a quick scenario, so probe all nodes at once.
-        for (Node node : controls.nodes()) {
-            unhealthy.add(node);
-            launch("nemesis probe " + node, () -> probe(node, caughtUp));
-        }
-        awaitUnlessStopped(() -> now().compareTo(caughtUp) > 0 || overdue.containsAll(unhealthy));
-        Duration latest = Collections.min(List.of(now().plus(SCENARIO_GAP), scheduler.recoveryDeadline(healed, true)));
-        awaitUnlessStopped(() -> now().compareTo(latest) > 0 || feedback.successes() >= enough);
+    Optional<FaultRun> execute(PlannedFault fault, Duration gracePeriod) {
+        announce(new Plan(List.of(fault)));
+        return dispatch(fault, options.withVerifyGracePeriod(gracePeriod));
     }
 
-    private void probe(Node node, Duration deadline) {
-        awaitUnlessStopped(() -> {
-            if (recovered(node)) {
-                unhealthy.remove(node);
-            }
-            return !unhealthy.contains(node) || now().compareTo(deadline) > 0;
-        });
+    /** Returns whether an active fault targets a node, takes it down or cuts one of its links. Thread-safe. */
+    boolean disturbs(Node node) {
+        return activeFaults.disturb(node);
     }
 
-    private boolean endedFrom(int firstThread) {
-        return threads.stream().skip(firstThread).noneMatch(Thread::isAlive);
-    }
-
-    private boolean rejoined(Node node) {
-        return controls.cluster().reportsRole(node)
-                && controls.cluster().leader().isPresent();
-    }
-
-    private boolean recovered(Node node) {
-        return controls.cluster().leader().isPresent()
-                && controls.cluster().healthy(node).orElse(true);
-    }
-
-    private void awaitUnlessStopped(BooleanSupplier condition) {
+    /** Waits until a condition holds or this nemesis is asked to stop. Thread-safe. */
+    void awaitUnlessStopped(BooleanSupplier condition) {
         boolean done = false;
         while (!done) {
-            done = stopping.getCount() == 0 || condition.getAsBoolean() || stoppedBefore(now().plus(POLL_INTERVAL));
+            done = stopped() || condition.getAsBoolean() || stoppedBefore(now().plus(POLL_INTERVAL));
         }
     }
 
-    private Duration now() {
+    /** Returns the time since the start of the run. Thread-safe. */
+    Duration now() {
         return Duration.ofNanos(events.now());
-    }
-
-    private void checkNotStarted() {
-        if (!threads.isEmpty()) {
-            throw new IllegalStateException("this nemesis has already been started; create one per run");
-        }
     }
 
     private void announce(Plan plan) {
@@ -302,7 +212,7 @@ public final class Nemesis implements AutoCloseable {
         long deadline = System.nanoTime() + timeout.toNanos();
         boolean interrupted = false;
         for (int i = 0; i < threads.size(); i++) {
-            // Thread 0 is the dispatcher, which starts the fault threads; the list stops growing once it ends.
+            // Each thread is added by an earlier one, so the list is complete once all of them have ended.
             interrupted |= joinUninterruptibly(threads.get(i), deadline);
         }
         if (interrupted) {
@@ -348,7 +258,8 @@ public final class Nemesis implements AutoCloseable {
         return Optional.of(run);
     }
 
-    private boolean stoppedBefore(Duration at) {
+    /** Waits until a time of the run, and returns whether this nemesis was asked to stop first. Thread-safe. */
+    boolean stoppedBefore(Duration at) {
         try {
             return stopping.await(at.toNanos() - events.now(), TimeUnit.NANOSECONDS);
         } catch (InterruptedException e) {
@@ -358,7 +269,8 @@ public final class Nemesis implements AutoCloseable {
         }
     }
 
-    private void launch(String name, Runnable work) {
+    /** Starts a thread that {@link #stop} waits for. Thread-safe. */
+    void launch(String name, Runnable work) {
         Thread thread = DaemonThread.of(name, work);
         thread.setUncaughtExceptionHandler((died, reason) -> {
             events.nemesisFailed(died.getName() + " died: " + reason);

@@ -1,6 +1,7 @@
 package io.schism.nemesis.internal.run;
 
 import io.schism.nemesis.internal.Plurals;
+import io.schism.nemesis.schedule.PlannedFault;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.LinkedHashMap;
@@ -10,6 +11,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /**
@@ -20,8 +22,7 @@ import java.util.stream.Collectors;
  * @param verified the number of injected faults that were verified
  * @param healed the number of injected faults that were healed
  * @param missed the faults that were skipped or had no measurable effect, in the order in which that was determined
- * @param injectedFamilies the families with a fault that was verified, or was certainly active but had nothing to
- *     affect
+ * @param exercised the faults that were verified, or were certainly active but had nothing to affect
  * @param problems the errors that occurred
  * @param latencies the injection latency of every injected fault, by family
  */
@@ -31,22 +32,22 @@ public record NemesisSummary(
         int verified,
         int healed,
         List<Missed> missed,
-        Set<String> injectedFamilies,
+        List<PlannedFault> exercised,
         List<Problem> problems,
         Map<String, List<Duration>> latencies) {
     /**
      * A fault that was skipped or had no measurable effect.
      *
-     * @param family the family, such as {@code kill}
+     * @param fault the plan entry
      * @param name the label, such as {@code kill@one}, or the display name once targets were chosen
      * @param injected true if the fault was injected without a measurable effect, false if it was skipped
      * @param reason why the fault was skipped or had no effect
      */
-    public record Missed(String family, String name, boolean injected, String reason) {}
+    public record Missed(PlannedFault fault, String name, boolean injected, String reason) {}
 
     public NemesisSummary {
         missed = List.copyOf(missed);
-        injectedFamilies = Set.copyOf(injectedFamilies);
+        exercised = List.copyOf(exercised);
         problems = List.copyOf(problems);
         Map<String, List<Duration>> sorted = new LinkedHashMap<>();
         latencies.forEach(
@@ -72,17 +73,17 @@ public record NemesisSummary(
         return missed.stream().filter(Missed::injected).count();
     }
 
-    /**
-     * Returns why the family's first missed fault was skipped or had no effect. Empty if the family is listed in
-     * {@link #injectedFamilies} or none of its faults was planned.
-     */
-    public Optional<String> missedReason(String family) {
-        return injectedFamilies.contains(family)
-                ? Optional.empty()
-                : missed.stream()
-                        .filter(fault -> fault.family().equals(family))
-                        .findFirst()
-                        .map(Missed::reason);
+    /** Returns whether any of these faults was {@linkplain #exercised() exercised}. */
+    public boolean exercisedAny(Predicate<PlannedFault> faults) {
+        return exercised.stream().anyMatch(faults);
+    }
+
+    /** Returns why the first of these faults that was missed was skipped or had no effect, or empty if none was. */
+    public Optional<String> missedReason(Predicate<PlannedFault> faults) {
+        return missed.stream()
+                .filter(each -> faults.test(each.fault()))
+                .findFirst()
+                .map(Missed::reason);
     }
 
     /** Describes the skipped faults, one line per reason: {@code "kill@one, pause@all: the run ended first"}. */

@@ -7,7 +7,6 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.schism.nemesis.Coverage;
 import io.schism.nemesis.catalog.FaultCatalog;
-import io.schism.nemesis.internal.run.FaultScenario.Position;
 import io.schism.nemesis.internal.run.FaultScenario.Step;
 import io.schism.nemesis.internal.run.FaultScenario.Template;
 import io.schism.nemesis.schedule.Durations;
@@ -18,9 +17,12 @@ import io.schism.nemesis.schedule.PlannedFault.Trigger;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.IntUnaryOperator;
 import java.util.regex.Matcher;
@@ -32,13 +34,15 @@ final class ScenarioParser {
     private static final JsonMapper JSON =
             JsonMapper.builder().enable(JsonReadFeature.ALLOW_YAML_COMMENTS).build();
 
-    private static final List<String> SCENARIO_KEYS =
-            List.of("scenario", "coverage", "fromRound", "position", "dueAt", "repeatFor", "fallbackFor");
+    private static final List<String> SCENARIO_KEYS = List.of("scenario", "coverage", "repeatFor", "fallbackFor");
     private static final List<String> STEP_KEYS = List.of(
             "at", "on", "hold", "until", "fault", "variant", "parameters", "optional", "background", "ifMissing");
 
     /** A multiple of the election timeout with an optional constant, such as {@code 2T+500ms}. */
     private static final Pattern RELATIVE_TIME = Pattern.compile("(\\d{1,6}(?:\\.\\d+)?)T(?:\\+(.+))?");
+
+    /** A range of times, such as {@code 0.2T..1T+50ms}. */
+    private static final Pattern RANGE = Pattern.compile("(.+?)\\.\\.(.+)");
 
     private ScenarioParser() {}
 
@@ -81,13 +85,13 @@ final class ScenarioParser {
 
     private static FaultScenario scenario(JsonNode object) {
         checkKeys(object, SCENARIO_KEYS);
+        JsonNode ids = object.path("coverage");
+        Set<Coverage> coverage = new HashSet<>();
+        (ids.isValueNode() ? List.of(ids) : ids).forEach(id -> coverage.add(condition("coverage", id)));
         return new FaultScenario(
                 object.path("scenario").asText(),
-                coverage(object, "coverage"),
-                get(object, Parameter.count("fromRound", "1", "")),
-                get(object, Parameter.choice("position", Position.ANY, "")),
-                object.has("dueAt") ? Optional.of(get(object, duration("dueAt"))) : Optional.empty(),
-                get(object, duration("repeatFor")),
+                coverage,
+                duration("repeatFor").parse(object.path("repeatFor").asText("0s")),
                 Optional.ofNullable(object.path("fallbackFor").textValue()),
                 List.of());
     }
@@ -127,21 +131,16 @@ final class ScenarioParser {
         });
     }
 
-    private static Optional<Coverage> coverage(JsonNode object, String key) {
-        return object.has(key)
-                ? Optional.of(get(object, Parameter.choice(key, "", "", List.of(Coverage.values()), Coverage::id)))
-                : Optional.empty();
+    private static Coverage condition(String key, JsonNode id) {
+        return Parameter.choice(key, "", "", List.of(Coverage.values()), Coverage::id)
+                .parse(id.asText());
     }
 
     private static Parameter<Duration> duration(String key) {
         return Parameter.duration(key, "0s", "");
     }
 
-    private static <T> T get(JsonNode object, Parameter<T> key) {
-        return key.parse(object.path(key.name()).asText(key.defaultValue()));
-    }
-
-    /** Chooses among alternatives and converts election timeouts to durations. */
+    /** Chooses among alternatives and within ranges, and converts election timeouts to durations. */
     private record Resolver(Duration electionTimeout, IntUnaryOperator choice) {
         Step step(JsonNode object, int number) {
             PlannedFault fault = new PlannedFault(
@@ -158,7 +157,7 @@ final class ScenarioParser {
                     fault,
                     object.path("optional").asBoolean(),
                     object.path("background").asBoolean(),
-                    coverage(object, "ifMissing"));
+                    Optional.ofNullable(object.get("ifMissing")).map(id -> condition("ifMissing", id)));
         }
 
         private Duration time(JsonNode object, String key) {
@@ -181,14 +180,32 @@ final class ScenarioParser {
         private String value(JsonNode node) {
             String text =
                     (node.isArray() && !node.isEmpty() ? node.path(choice.applyAsInt(node.size())) : node).asText();
+            Matcher range = RANGE.matcher(text);
+            if (range.matches()) {
+                return parseTime(range.group(1))
+                        .flatMap(one -> parseTime(range.group(2)).map(other -> between(one, other)))
+                        .map(Durations::format)
+                        .orElse(text);
+            }
+            return RELATIVE_TIME.matcher(text).matches()
+                    ? parseTime(text).map(Durations::format).orElse(text)
+                    : text;
+        }
+
+        /** Which bound is the lower one may depend on the election timeout. */
+        private Duration between(Duration one, Duration other) {
+            long spread = Math.min(one.minus(other).abs().toMillis(), Integer.MAX_VALUE - 1);
+            return Collections.min(List.of(one, other)).plusMillis(choice.applyAsInt((int) spread + 1));
+        }
+
+        private Optional<Duration> parseTime(String text) {
             Matcher relative = RELATIVE_TIME.matcher(text);
             if (!relative.matches()) {
-                return text;
+                return Durations.parse(text);
             }
             long millis = (long) Math.ceil(Double.parseDouble(relative.group(1)) * electionTimeout.toMillis());
             return Durations.parse(relative.group(2) == null ? "0s" : relative.group(2))
-                    .map(constant -> Durations.format(constant.plusMillis(millis)))
-                    .orElse(text);
+                    .map(constant -> constant.plusMillis(millis));
         }
     }
 }

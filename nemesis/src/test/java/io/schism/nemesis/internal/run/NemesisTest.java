@@ -93,7 +93,7 @@ class NemesisTest {
             assertThat(nemesis.await(LONG)).isTrue();
 
             assertThat(nemesis.summary().verified()).isZero();
-            assertThat(nemesis.summary().missedReason("scripted"))
+            assertThat(nemesis.summary().missedReason(missed -> missed.fault().equals("scripted")))
                     .contains("no measurable effect: 0 bytes blocked on 4 links");
             assertThat(kinds(1)).containsExactly(Planned.class, Begun.class, Evidence.class, Healed.class);
             assertThat(fault.activeCount).hasValue(0);
@@ -197,7 +197,7 @@ class NemesisTest {
             assertThat(nemesis.await(LONG)).isTrue();
 
             assertThat(nemesis.summary().verified()).isZero();
-            assertThat(nemesis.summary().missedReason("scripted"))
+            assertThat(nemesis.summary().missedReason(missed -> missed.fault().equals("scripted")))
                     .contains("no measurable effect: no response to attempt 3");
         }
     }
@@ -538,8 +538,10 @@ class NemesisTest {
             assertThat(kinds(1)).endsWith(Skipped.class).doesNotContain(Begun.class);
             assertThat(nemesis.summary().hasNoProblems()).isTrue();
             assertThat(nemesis.summary().describeSkipped()).containsExactly("scripted n1: there is no snapshot yet");
-            assertThat(nemesis.summary().missedReason("scripted")).contains("there is no snapshot yet");
-            assertThat(nemesis.summary().missedReason("other")).isEmpty();
+            assertThat(nemesis.summary().missedReason(missed -> missed.fault().equals("scripted")))
+                    .contains("there is no snapshot yet");
+            assertThat(nemesis.summary().missedReason(missed -> missed.fault().equals("other")))
+                    .isEmpty();
         }
     }
 

@@ -96,7 +96,8 @@ class ScenariosTest {
 
     @Test
     void skipsTheFaultIfNoLineMatches() throws IOException, InterruptedException {
-        assertThat(run(killOnLine("compacted")).missedReason("kill"))
+        assertThat(run(killOnLine("compacted"))
+                        .missedReason(missed -> missed.fault().equals("kill")))
                 .hasValue("its trigger never fired (no matching log event)");
         assertThat(subscriptions).hasValue(0);
     }

@@ -111,7 +111,8 @@ class TriggerTest {
         assertThat(nemesis.await(Duration.ofMinutes(1))).isTrue();
         report(1, Kind.WRITE, "late");
         assertThat(nemesis.summary().injected()).isZero();
-        assertThat(nemesis.summary().missedReason("kill")).hasValue("its trigger never fired (no matching file event)");
+        assertThat(nemesis.summary().missedReason(missed -> missed.fault().equals("kill")))
+                .hasValue("its trigger never fired (no matching file event)");
     }
 
     @ParameterizedTest

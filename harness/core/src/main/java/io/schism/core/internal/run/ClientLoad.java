@@ -12,8 +12,6 @@ import io.schism.core.internal.engine.EngineOptions;
 import io.schism.core.internal.engine.PhaseEnd;
 import io.schism.core.internal.engine.Recorder;
 import io.schism.core.internal.run.RunProgress.Phase;
-import io.schism.nemesis.family.Controls;
-import io.schism.nemesis.internal.network.LaggingNode;
 import io.schism.workloads.Workload;
 import io.schism.workloads.WorkloadOptions;
 import io.schism.workloads.client.SessionFactory;
@@ -37,7 +35,6 @@ final class ClientLoad {
     private final RunContext run;
     private final RunConfiguration configuration;
     private final Workload workload;
-    private final ObservableLag observableLag;
     private WorkloadOptions options;
     private FinalPhaseFeed finalPhase;
     private Preload preload = Preload.NONE;
@@ -50,7 +47,6 @@ final class ClientLoad {
         this.workload = configuration.selectedWorkload();
         this.options = RunFacts.workload(configuration, run.system());
         this.finalPhase = new FinalPhaseFeed(workload.finalPhase(options));
-        this.observableLag = new ObservableLag(run.events());
         // Fail early if the workload rejects these options.
         var unused = workload.generator(options).next(Context.of(options.concurrency(), options.seed()));
     }
@@ -108,10 +104,8 @@ final class ClientLoad {
     }
 
     /** Runs the main phase until the workload ends or {@code done} holds. */
-    void runMainPhase(Engine clients, Controls controls, BooleanSupplier done) {
-        try (@Nullable LaggingNode lag = run.planning().startLaggingNode(controls, workload, observableLag)) {
-            ended(clients.run(workload.pacedGenerator(options), run.events()::behind, done));
-        }
+    void runMainPhase(Engine clients, BooleanSupplier done) {
+        ended(clients.run(workload.pacedGenerator(options), run.events()::behind, done));
     }
 
     void runFinalReads(Engine clients) {

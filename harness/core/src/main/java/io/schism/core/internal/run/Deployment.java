@@ -60,19 +60,19 @@ final class Deployment implements AutoCloseable {
     }
 
     /**
-     * Creates the environment, attaches the extensions, and returns the faults that it is prepared for.
+     * Creates the environment, attaches the extensions, prepares the faults, and returns a phrase that describes them.
      *
      * @param raftObserver see {@link TestRun#observeRaft}
      */
-    FaultPlanning.Faults prepare(Consumer<RaftEvent> raftObserver) {
+    String prepare(Consumer<RaftEvent> raftObserver) {
         FaultPlanning planning = run.planning();
         boolean disks = planning.needs().contains(Control.DISKS);
         environment = Environments.create(configuration, system, directory.path(), disks, run.progressLog());
         messages = ProtocolExtension.gate(configuration.protocol(), environment, system);
-        controls = planning.controls(environment, system, events, messages);
+        controls = planning.controls(environment, system, messages);
         controls.processes()
                 .observe(this::starting, node -> events.publish(new ProcessExited(events.nanos(), node, true)));
-        FaultPlanning.Faults faults = planning.faults(controls, system, events, directory.path(), run.progressLog());
+        String faults = planning.prepare(controls, directory.path(), run.progressLog());
         Stream.of(environment, system)
                 .filter(RunExtension.class::isInstance)
                 .map(RunExtension.class::cast)
@@ -80,7 +80,7 @@ final class Deployment implements AutoCloseable {
         attach(new ProtocolExtension(
                 configuration.protocol(), configuration.soak().diskBudget(), messages, raftObserver));
         configuration.plugins().services(RunExtension.class).forEach(this::attach);
-        environment.prepare(faults.needs());
+        environment.prepare(planning.needs());
         Lifecycle.of(system).prepare(environment, directory.path());
         prepared = true;
         return faults;

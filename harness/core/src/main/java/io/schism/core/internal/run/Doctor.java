@@ -118,7 +118,7 @@ public final class Doctor {
                     ? configuration.createSystem(false, progress)
                     : configuration.system().create(SystemOptions.local(Map.of(), program));
             try (Environment cluster = Environments.create(configuration, system, directory, true, progress)) {
-                Controls controls = new FaultPlanning(configuration).controls(cluster, system);
+                Controls controls = FaultPlanning.controls(configuration, cluster, system);
                 Stream<DoctorCheck> packetFindings =
                         cluster.network().mechanism().stream().map(method -> new DoctorCheck("packets", true, method));
                 Stream<DoctorCheck> faults = plugins.faults().families().stream()

@@ -12,13 +12,9 @@ import io.schism.api.system.FaultControls;
 import io.schism.api.system.Leadership;
 import io.schism.api.system.Membership;
 import io.schism.api.system.Snapshots;
-import io.schism.api.system.TestDefaults;
 import io.schism.api.system.Upgrades;
-import io.schism.checkers.history.FaultPeriod.Family;
-import io.schism.checkers.spi.Formats;
 import io.schism.core.internal.protocol.ProtocolExtension;
 import io.schism.nemesis.catalog.FaultCatalog;
-import io.schism.nemesis.catalog.FaultSelection;
 import io.schism.nemesis.control.AdminControl;
 import io.schism.nemesis.control.ClockControl;
 import io.schism.nemesis.control.ClusterView;
@@ -33,108 +29,85 @@ import io.schism.nemesis.control.Node;
 import io.schism.nemesis.control.SnapshotControl;
 import io.schism.nemesis.control.UpgradeControl;
 import io.schism.nemesis.family.Controls;
-import io.schism.nemesis.internal.crash.CrashPointSweep;
 import io.schism.nemesis.internal.event.CompactionEvents;
 import io.schism.nemesis.internal.event.NodeReports;
-import io.schism.nemesis.internal.network.LaggingNode;
+import io.schism.nemesis.internal.run.BackgroundLag;
+import io.schism.nemesis.internal.run.FaultSource;
 import io.schism.nemesis.internal.run.Nemesis;
 import io.schism.nemesis.internal.run.NemesisOptions;
 import io.schism.nemesis.internal.run.NemesisSummary;
 import io.schism.nemesis.internal.run.ScenarioScheduler;
 import io.schism.nemesis.internal.run.Scenarios;
-import io.schism.nemesis.schedule.AvailableFaults;
-import io.schism.nemesis.schedule.Durations;
 import io.schism.nemesis.schedule.FaultLabel;
-import io.schism.nemesis.schedule.Plan;
-import io.schism.nemesis.schedule.PlannedFault;
-import io.schism.nemesis.schedule.Schedule;
-import io.schism.nemesis.schedule.ScheduleOptions;
-import io.schism.nemesis.schedule.Target;
-import io.schism.nemesis.schedule.TimeScale;
-import io.schism.workloads.Workload;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.BiConsumer;
 import java.util.function.Consumer;
-import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
+import java.util.stream.Collectors;
 
-/**
- * Plans the faults of a run: generated from the seed, read from a file, chosen during the run ({@code --faults
- * targeted}), or left to the caller of an {@linkplain TestRun#interactive interactive} run.
- */
+/** Selects the {@link FaultSource}s of a run, and gives them the controls of its environment and system. */
 final class FaultPlanning {
     private static final Duration PROBE_TIMEOUT = Duration.ofMillis(700);
-    private static final Duration SHORTEST_RUN_WITH_SKEW = Duration.ofSeconds(20);
 
     private final RunConfiguration configuration;
     private final FaultCatalog catalog;
-    private final Optional<Plan> explicitPlan;
-    private final Scenarios scenarios;
+    private final EventStream events;
     private final ReportedLeader reportedLeader = new ReportedLeader();
     private final RequestedCompactions compactions = new RequestedCompactions();
-    private final FaultSelection selection;
-    private final boolean interactive;
-    private final CrashPointRun sweep;
+    /** The source that the options select. */
+    private final FaultSource selected;
+    /** That source, and any that runs beside it. */
+    private final List<FaultSource> sources;
 
     /**
-     * Reads the plan file if there is one, and otherwise parses the fault selection.
+     * Reads and validates the faults that the options name.
      *
-     * @throws IllegalArgumentException if a fault or parameter is unknown, or the file is not a valid plan
+     * @param interactive whether the faults are only offered to the caller
+     * @throws IllegalArgumentException if a fault or parameter is unknown, or a file is invalid
      */
-    FaultPlanning(RunConfiguration configuration) {
-        this(configuration, false);
+    FaultPlanning(RunConfiguration configuration, EventStream events, boolean interactive) {
+        this.configuration = configuration;
+        this.catalog = configuration.plugins().faults();
+        this.events = events;
+        this.selected = interactive ? new FaultsOnRequest(catalog, catalog.parse(configuration.faults())) : select();
+        this.sources = lags() ? List.of(selected, new BackgroundLag(catalog)) : List.of(selected);
     }
 
-    /** Like {@link #FaultPlanning(RunConfiguration)}; an interactive run offers its faults but schedules none. */
-    FaultPlanning(RunConfiguration configuration, boolean interactive) {
-        this.interactive = interactive;
-        this.configuration = configuration;
-        this.sweep = new CrashPointRun(configuration);
-        this.catalog = configuration.plugins().faults();
-        this.explicitPlan = configuration.plan().map(file -> PlanFile.read(configuration.plugins(), file));
-        explicitPlan.ifPresent(catalog::check);
-        this.scenarios = configuration.targeted() ? scenarios(configuration, catalog) : new Scenarios(List.of());
-        this.selection = explicitPlan.isPresent() || configuration.targeted() || configuration.sweeps()
-                ? FaultSelection.NONE
-                : selected();
+    private FaultSource select() {
+        if (configuration.plan().isPresent()) {
+            return new PlanFile(configuration.plugins(), configuration.plan().get(), configuration.timeLimit());
+        }
+        if (configuration.targeted()) {
+            return new ScenarioScheduler(
+                    scenarios(configuration, catalog),
+                    catalog,
+                    configuration.scenarios().isPresent());
+        }
+        return configuration.sweeps() ? new CrashPointRun(configuration, events) : new RandomFaults(configuration);
+    }
+
+    /**
+     * Returns whether followers lag in the background. That serves workloads that probe for stale reads, on local nodes,
+     * whose traffic is proxied anyway. A plan and an interactive run have only the faults that they are given.
+     */
+    private boolean lags() {
+        return configuration.selectedWorkload().probesForStaleReads()
+                && configuration.placement() == Placement.PROCESSES
+                && configuration.nodes() > 1
+                && configuration.plan().isEmpty()
+                && !interactive()
+                && !(selected instanceof RandomFaults random && random.isEmpty());
     }
 
     boolean interactive() {
-        return interactive;
+        return selected instanceof FaultsOnRequest;
     }
 
-    private FaultSelection selected() {
-        FaultSelection selected = catalog.parse(configuration.faults())
-                .withTargets(configuration.targets())
-                .withOnlyNamed(TestDefaults.of(configuration.system()).optInFaults());
-        boolean partitionsNodes = selected.items().stream()
-                .anyMatch(item -> item.fault().equals(Family.PARTITION.id())
-                        && item.variant().isEmpty());
-        if (partitionsNodes && configuration.nodes() < 2 && !selected.everything()) {
-            throw new IllegalArgumentException("--faults partition requires at least 2 nodes; use --nodes 3,"
-                    + " or partition:client-node to partition the clients from the node");
-        }
-        return selected;
-    }
-
-    /**
-     * Returns the controls (interfaces for manipulating processes, links, disks, and so on) that the faults may need.
-     * Can be called before the environment exists.
-     */
+    /** Returns the controls (interfaces for manipulating processes, links, disks, and so on) that the faults may need. */
     Set<Control<?>> needs() {
-        if (configuration.sweeps()) {
-            return Set.of(Control.DISKS, Control.LINKS, Control.ADMINISTRATION);
-        }
-        if (configuration.targeted()) {
-            return scenarios.needs(catalog);
-        }
-        return explicitPlan.map(catalog::needs).orElseGet(() -> catalog.needs(selection));
+        return sources.stream().flatMap(source -> source.needs().stream()).collect(Collectors.toUnmodifiableSet());
     }
 
     private static Scenarios scenarios(RunConfiguration configuration, FaultCatalog catalog) {
@@ -148,21 +121,17 @@ final class FaultPlanning {
                 .orElse(builtIn);
     }
 
-    /** Returns the controls that the environment and the system offer to faults. */
-    Controls controls(Environment environment, Database system) {
-        return offeredControls(
-                        environment, system, ProtocolExtension.gate(configuration.protocol(), environment, system))
+    /** Returns the controls that an environment and a system offer to faults, outside of a run. */
+    static Controls controls(RunConfiguration configuration, Environment environment, Database system) {
+        MessageControl messages = ProtocolExtension.gate(configuration.protocol(), environment, system);
+        return offeredControls(environment, system, messages, new ReportedLeader())
                 .build();
     }
 
-    /** Returns the controls of a run, whose events can trigger faults. */
-    Controls controls(Environment environment, Database system, EventStream events, MessageControl messages) {
-        if (configuration.targeted()
-                || explicitPlan.orElse(Plan.NONE).faults().stream()
-                        .anyMatch(fault -> !fault.triggers().isEmpty())) {
-            reportedLeader.follow(events);
-        }
-        Controls.Builder controls = offeredControls(environment, system, messages)
+    /** Returns the controls of the run, whose events can trigger faults. */
+    Controls controls(Environment environment, Database system, MessageControl messages) {
+        reportedLeader.follow(events);
+        Controls.Builder controls = offeredControls(environment, system, messages, reportedLeader)
                 .add(NodeReports.class, new StreamedReports(environment, system, events));
         if (configuration.selectedWorkload().compactsOnRequest(RunFacts.workload(configuration, system))) {
             controls.add(CompactionEvents.Clients.class, compactions.control(environment.nodes(), events));
@@ -175,9 +144,10 @@ final class FaultPlanning {
         return compactions.addTo(lacking);
     }
 
-    private Controls.Builder offeredControls(Environment environment, Database system, MessageControl messages) {
+    private static Controls.Builder offeredControls(
+            Environment environment, Database system, MessageControl messages, ReportedLeader reported) {
         Controls.Builder controls = Controls.builder(
-                        new View(environment, system, reportedLeader), environment.processes(), environment.network())
+                        new View(environment, system, reported), environment.processes(), environment.network())
                 .add(ClusterView.Services.class, new ClusterView.Services(environment.services()))
                 .add(MessageControl.class, messages)
                 .add(ClockControl.class, environment.clocks())
@@ -204,216 +174,54 @@ final class FaultPlanning {
     }
 
     /**
-     * The faults of a run, ready to start.
-     *
-     * @param needs the controls that the faults use
-     * @param description a phrase for the progress message, such as {@code with 5 faults}
-     * @param start starts a nemesis with these faults
-     */
-    record Faults(Set<Control<?>> needs, String description, BiConsumer<Nemesis, ScenarioScheduler.Feedback> start) {}
-
-    /**
-     * Selects the faults. Generated faults are stretched to outlast the system's election timeout.
+     * Fits the faults to the cluster, and returns a phrase for the progress message, such as {@code with 5 faults}.
      *
      * @throws IllegalArgumentException if a requested or planned fault is unavailable in this environment
      */
-    Faults faults(Controls controls, Database system, EventStream events, Path directory, Consumer<String> progress) {
-        if (interactive) {
-            return new Faults(needs(), "with faults on request", (nemesis, feedback) -> {});
-        }
-        if (configuration.sweeps()) {
-            CrashPointSweep.requireSupported(catalog, controls);
-            CrashPointSweep.fallbackReason(controls)
-                    .map(reason ->
-                            "crash points are log messages instead of file operations, and nodes are only killed: "
-                                    + reason)
-                    .ifPresent(progress.andThen(events::note));
-            return new Faults(
-                    needs(),
-                    "with crash points",
-                    (nemesis, feedback) -> sweep.start(nemesis, controls, events, directory));
-        }
-        TimeScale scale = ElectionTimeout.of(system)
-                .map(timeout -> TimeScale.of(timeout, configuration.timeLimit()))
-                .orElse(TimeScale.NONE);
-        Faults faults = faults(controls, system, scale, skipped -> {
-            progress.accept("skipping " + skipped);
-            events.note("faults not tested: " + skipped);
-        });
-        scale.warning()
-                .filter(text -> configuration.targeted() || !selection.items().isEmpty())
-                .ifPresent(progress.andThen(events::note));
-        return faults;
-    }
-
-    private Faults faults(Controls controls, Database system, TimeScale scale, Consumer<String> skipped) {
-        if (configuration.targeted()) {
-            Duration longest = scale.apply(Duration.ofSeconds(1));
-            Optional<Duration> shorter = ElectionTimeout.of(system).filter(timeout -> timeout.compareTo(longest) < 0);
-            ScenarioScheduler.Timing timing = new ScenarioScheduler.Timing(
-                    configuration.timeLimit(),
-                    shorter.orElse(longest),
-                    configuration.selectedWorkload().quietPeriod());
-            ScenarioScheduler scheduler =
-                    new ScenarioScheduler(scenarios, catalog, controls, timing, configuration.seed());
-            scheduler.describeSkipped().forEach(skipped);
-            return new Faults(
-                    needs(),
-                    "with targeted faults"
-                            + shorter.map(timeout -> ", election timeout " + Durations.format(timeout))
-                                    .orElse(""),
-                    (nemesis, feedback) -> nemesis.start(scheduler, feedback));
-        }
-        Plan plan = plan(controls, scale, skipped);
-        int faults = plan.faults().size();
-        return new Faults(
-                catalog.needs(plan),
-                faults == 0 ? "without faults" : "with " + Formats.count(faults, "fault"),
-                (nemesis, feedback) -> nemesis.start(plan));
-    }
-
-    private Plan plan(Controls controls, TimeScale scale, Consumer<String> skipped) {
-        if (explicitPlan.isPresent()) {
-            catalog.check(explicitPlan.get(), controls);
-            return explicitPlan.get();
-        }
-        AvailableFaults repertoire =
-                catalog.availableFaults(selection, controls, configuration.profile(), configuration.keepQuorum());
-        repertoire.describeSkipped().forEach(skipped);
-        ScheduleOptions options = ScheduleOptions.of(configuration.profile(), configuration.timeLimit())
-                .scaled(scale);
-        options = configuration.faultInterval().map(options::withInterval).orElse(options);
-        // Leave room in the schedule for every requested fault family: if one is never injected, the verdict is
-        // unknown.
-        options = faultsOptional()
-                ? options
-                : options.withRoomFor(repertoire.families().size());
-        options = configuration.keepQuorum() ? options.keepingQuorum() : options;
-        Plan plan = Schedule.plan(
-                repertoire,
-                options,
+    String prepare(Controls controls, Path directory, Consumer<String> progress) {
+        FaultSource.Context context = new FaultSource.Context(
+                controls,
+                configuration.timeLimit(),
+                configuration.selectedWorkload().quietPeriod(),
                 configuration.seed(),
-                configuration.selectedWorkload().quietPeriod());
-        boolean usual = configuration.optionalFaults()
-                && configuration.faults().equals(TestDefaults.USUAL_FAULTS)
-                && configuration.targets().isEmpty()
-                && options.overlaps();
-        return usual && configuration.timeLimit().compareTo(SHORTEST_RUN_WITH_SKEW) >= 0
-                ? withClockSkew(plan, controls, skipped)
-                : plan;
+                directory,
+                skipped -> {
+                    progress.accept("skipping " + skipped);
+                    events.note("faults not tested: " + skipped);
+                },
+                progress.andThen(events::note));
+        return sources.stream()
+                .map(source -> source.prepare(context))
+                .collect(Collectors.joining(" "))
+                .strip();
     }
 
-    /**
-     * Makes the leader's clock jump just before the first fault, by more than leases and timeouts last. A skew excuses
-     * leases that end early or late, so there is only one, and most of the run comes after it.
-     */
-    private Plan withClockSkew(Plan plan, Controls controls, Consumer<String> skipped) {
-        PlannedFault skew = new PlannedFault(
-                plan.faults().size() + 1,
-                Duration.ofSeconds(2),
-                Duration.ofSeconds(4),
-                Family.CLOCK.id(),
-                "bump",
-                configuration.seed(),
-                Map.of(
-                        PlannedFault.TARGET,
-                        Target.LEADER.id(),
-                        "offset",
-                        configuration.seed() % 2 == 0 ? "30s" : "-30s"));
-        Optional<String> unsupported =
-                catalog.variant(skew.fault(), skew.variant()).unsupportedReason(controls);
-        unsupported.ifPresent(reason -> skipped.accept(skew.fault() + ": " + reason));
-        return unsupported.isPresent()
-                ? plan
-                : new Plan(
-                        Stream.concat(plan.faults().stream(), Stream.of(skew)).toList());
+    void start(Nemesis nemesis, FaultSource.Feedback feedback) {
+        sources.forEach(source -> source.start(nemesis, feedback));
     }
 
-    /**
-     * Describes a requested fault family that was never injected, or a planned fault that is scheduled after the end of
-     * the run; empty if there is neither. If faults are optional, injecting any one of them suffices.
-     */
+    /** See {@link FaultSource#missing}. */
     Optional<String> missing(NemesisSummary summary) {
-        if (interactive) {
-            return Optional.empty();
-        }
-        if (configuration.sweeps()) {
-            return sweep.missing();
-        }
-        if (configuration.targeted() && summary.injectedFamilies().isEmpty()) {
-            return Optional.of("no fault was injected: "
-                    + summary.missed().stream()
-                            .map(NemesisSummary.Missed::reason)
-                            .findFirst()
-                            .orElse("no fault scenario is possible with this cluster and --time-limit"));
-        }
-        Set<String> requestedFamilies = new LinkedHashSet<>();
-        selection.items().forEach(item -> requestedFamilies.add(item.fault()));
-        explicitPlan.ifPresent(plan -> plan.faults().forEach(fault -> requestedFamilies.add(fault.fault())));
-        List<String> missing = requestedFamilies.stream()
-                .filter(family -> !summary.injectedFamilies().contains(family))
-                .toList();
-        boolean faultsOptional = faultsOptional();
-        if (!missing.isEmpty() && (!faultsOptional || summary.injectedFamilies().isEmpty())) {
-            return Optional.of(
-                    faultsOptional
-                            ? "no fault was injected" + why(missing, summary)
-                            : missing.get(0) + " was never injected" + why(missing, summary));
-        }
-        return explicitPlan.flatMap(plan -> plan.faults().stream()
-                .filter(fault -> fault.at().compareTo(configuration.timeLimit()) >= 0)
-                .findFirst()
-                .map(lateFault -> lateFault.label() + " is scheduled at " + Durations.format(lateFault.at())
-                        + ", after the end of the run; increase --time-limit"));
-    }
-
-    /**
-     * Returns whether the verdict can be valid when only some of the requested faults, but at least one, were injected.
-     */
-    private boolean faultsOptional() {
-        return explicitPlan.isEmpty() && (selection.everything() || configuration.optionalFaults());
-    }
-
-    private static String why(List<String> missing, NemesisSummary summary) {
-        return ": "
-                + missing.stream()
-                        .flatMap(family -> summary.missedReason(family).stream())
-                        .findFirst()
-                        .orElse("the run was too short; increase --time-limit or decrease --fault-interval");
+        return sources.stream()
+                .flatMap(source -> source.missing(summary).stream())
+                .findFirst();
     }
 
     /** Returns why a fault cannot be injected on request, with a hint, or empty if it can. */
     Optional<String> unavailableReason(String family, String variant, Controls controls) {
-        boolean offered = selection.items().stream()
-                .anyMatch(item -> item.fault().equals(family)
-                        && item.variant().map(variant::equals).orElse(true));
-        return interactive && offered
+        return selected instanceof FaultsOnRequest onRequest && onRequest.offers(family, variant)
                 ? catalog.variant(family, variant).unsupportedReason(controls)
                 : Optional.of("this run does not offer " + FaultLabel.of(family, variant) + "; add it to --faults");
     }
 
     /** Creates a nemesis without starting it. */
-    Nemesis nemesis(Controls controls, EventStream events) {
+    Nemesis nemesis(Controls controls) {
         return new Nemesis(
                 catalog,
                 controls,
                 NemesisOptions.ofDefaults(),
                 events::nanos,
                 fault -> events.publish(new FaultChanged(fault)));
-    }
-
-    /**
-     * Starts delaying the replication traffic of one node at a time, to provoke stale reads. Applies only to workloads
-     * that probe for stale reads on local nodes, whose traffic is proxied anyway; returns null otherwise.
-     */
-    @Nullable
-    LaggingNode startLaggingNode(Controls controls, Workload workload, ObservableLag lag) {
-        if (!workload.probesForStaleReads()
-                || configuration.placement() != Placement.PROCESSES
-                || controls.nodes().size() < 2) {
-            return null;
-        }
-        return LaggingNode.start(controls.network(), controls.nodes(), configuration.seed(), lag::of);
     }
 
     private record View(Environment environment, Database system, ReportedLeader reported) implements ClusterView {
@@ -425,6 +233,11 @@ final class FaultPlanning {
         @Override
         public Optional<Node> leader() {
             return reported.get().or(() -> Leadership.of(system).leader(environment, PROBE_TIMEOUT));
+        }
+
+        @Override
+        public Optional<Duration> electionTimeout() {
+            return ElectionTimeout.of(system);
         }
 
         @Override

@@ -19,10 +19,10 @@ record RunContext(
         RunProblems problems,
         Consumer<String> progressLog) {
     static RunContext of(RunConfiguration configuration, Consumer<String> progressLog, boolean interactive) {
-        FaultPlanning planning = new FaultPlanning(configuration, interactive);
+        EventBus events = new EventBus(configuration.checkBudget());
+        FaultPlanning planning = new FaultPlanning(configuration, events, interactive);
         boolean versions = planning.needs().contains(Control.VERSIONS);
         Database system = RunFacts.system(configuration, configuration.selectedWorkload(), versions, progressLog);
-        EventBus events = new EventBus(configuration.checkBudget());
         return new RunContext(
                 configuration, system, planning, events, new RunProgress(events), new RunProblems(events), progressLog);
     }

@@ -5,7 +5,6 @@ import io.schism.api.system.TestDefaults;
 import io.schism.core.internal.supervisor.MachineLoad;
 import io.schism.results.RunInfo;
 import io.schism.results.internal.store.RunStore;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Collections;
@@ -57,7 +56,7 @@ public final class TargetedSettings {
 
     /** Returns the settings that the faults of a stored run were timed for, or none if the plan is not of such a run. */
     static Map<String, String> ofReplay(DatabaseProvider system, Path plan, Map<String, String> explicit) {
-        if (!plan.endsWith("faults.jsonl") || !Files.isRegularFile(plan.resolveSibling("run.json"))) {
+        if (!PlanFile.isOfRun(plan)) {
             return Map.of();
         }
         Map<String, String> recorded = new HashMap<>(RunStore.open(

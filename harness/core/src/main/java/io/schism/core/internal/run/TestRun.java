@@ -80,7 +80,7 @@ public final class TestRun {
         run.events().start();
 
         Deployment deployment = new Deployment(run, directory);
-        FaultPlanning.Faults faults;
+        String faults;
         RunRecording recording;
         try {
             faults = deployment.prepare(raftObserver);
@@ -107,8 +107,7 @@ public final class TestRun {
     }
 
     /** Runs the workload under faults, heals them, and tests the recovery. */
-    private void exercise(
-            Deployment deployment, FaultPlanning.Faults faults, RunRecording recording, RunConclusion conclusion) {
+    private void exercise(Deployment deployment, String faults, RunRecording recording, RunConclusion conclusion) {
         Environment environment = deployment.environment();
         JvmWatchdog watchdog =
                 JvmWatchdog.start(() -> progress().phase() == Phase.RUNNING && Heap.nearlyFull(), load::stop);
@@ -117,9 +116,9 @@ public final class TestRun {
                 ResourceWatch resources = deployment.watchResources();
                 Supervisor supervisor = deployment.supervise(recording.incidents);
                 Engine clients = load.connect(environment, recording);
-                Nemesis nemesis = run.planning().nemesis(deployment.controls(), events());
+                Nemesis nemesis = run.planning().nemesis(deployment.controls());
                 @Nullable ReplicaWatch replicas = deployment.watchReplicas()) {
-            run.progressLog().accept("running " + configuration().workload() + " " + faults.description());
+            run.progressLog().accept("running " + configuration().workload() + " " + faults);
             cluster = new LiveCluster(run, deployment, recording, nemesis);
             if (!baseline.entries().isEmpty()) {
                 failFast.reviewWith(violated -> recording
@@ -131,8 +130,8 @@ public final class TestRun {
             }
             progress().enter(Phase.RUNNING);
             failFast.workloadStarted();
-            faults.start().accept(nemesis, new CoverageFeedback(recording.coverage, recording.roles, clients));
-            load.runMainPhase(clients, deployment.controls(), failFast::triggered);
+            run.planning().start(nemesis, new CoverageFeedback(events(), recording.coverage, recording.roles, clients));
+            load.runMainPhase(clients, failFast::triggered);
             if (run.planning().interactive()) {
                 conclusion.storeAsReplay();
             }

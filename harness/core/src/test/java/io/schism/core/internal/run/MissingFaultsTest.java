@@ -1,98 +1,208 @@
 package io.schism.core.internal.run;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
-import io.schism.checkers.Budget;
 import io.schism.checkers.CheckResult;
-import io.schism.checkers.Checker;
-import io.schism.checkers.CombinedChecker;
 import io.schism.checkers.Verdict;
-import io.schism.checkers.history.History;
 import io.schism.core.internal.event.EventBus;
+import io.schism.core.internal.plugin.Plugins;
+import io.schism.nemesis.control.ClusterView;
+import io.schism.nemesis.control.DiskControl.FileOperation.Kind;
+import io.schism.nemesis.control.NetworkControl;
+import io.schism.nemesis.control.Node;
+import io.schism.nemesis.control.ProcessControl;
+import io.schism.nemesis.family.Controls;
+import io.schism.nemesis.internal.crash.CrashMode;
+import io.schism.nemesis.internal.crash.CrashPoint;
+import io.schism.nemesis.internal.crash.CrashPoint.Situation;
+import io.schism.nemesis.internal.crash.CrashPointEntry;
+import io.schism.nemesis.internal.crash.CrashPointEntry.Attempt;
+import io.schism.nemesis.internal.crash.CrashPointEntry.Outcome;
+import io.schism.nemesis.internal.run.FaultEvent;
+import io.schism.nemesis.internal.run.FaultSource;
+import io.schism.nemesis.internal.run.Nemesis;
+import io.schism.nemesis.internal.run.NemesisOptions;
 import io.schism.nemesis.internal.run.NemesisSummary;
 import io.schism.nemesis.internal.run.NemesisSummary.Missed;
-import io.schism.nemesis.internal.run.Problem;
+import io.schism.nemesis.schedule.PlannedFault;
 import java.io.IOException;
+import java.lang.reflect.Proxy;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
+import java.util.Optional;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
-/** Tests when a requested fault that was never injected makes the verdict unknown. */
+/** Tests which faults a run must exercise, because it is unknown otherwise. */
 class MissingFaultsTest {
-    private static final Missed NOTHING_TO_CORRUPT =
-            new Missed("corrupt-file", "corrupt-file:flip-snapshot", false, "there is no snapshot yet");
+    private static final String KILL =
+            "{\"event\":\"planned\",\"id\":%d,\"at\":\"%ds\",\"hold\":\"1s\",\"fault\":\"kill\",\"variant\":\"one\",\"seed\":1%s}\n";
 
-    @Test
-    void reportsUnknownWhenRequestedFaultIsNeverInjected() {
-        RunOptions explicitFaults = run().faults("kill,corrupt-file");
+    @TempDir
+    Path directory;
 
-        assertThat(resultOf(explicitFaults, Set.of("kill"), NOTHING_TO_CORRUPT).reason())
-                .startsWith("nemesis: corrupt-file was never injected: there is no snapshot yet; ");
-        assertThat(resultOf(explicitFaults, Set.of("kill", "corrupt-file")).verdict())
-                .isEqualTo(Verdict.VALID);
-        assertThat(resultOf(explicitFaults, Set.of("kill")).reason())
-                .contains("corrupt-file was never injected: the run was too short; increase --time-limit");
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            kill,pause           | pause       | pause was never injected: no luck
+            kill@leader,kill@all | kill@all    | kill@all was never injected: no luck
+            kill,pause           | nothing     |
+            kill@leader,kill@all | nothing     |
+            none                 | nothing     |
+            """)
+    void requiresEachNamedFault(String faults, String skipped, @Nullable String missing) {
+        assertThat(missing(run().faults(faults), fault -> fault.label().startsWith(skipped)))
+                .isEqualTo(Optional.ofNullable(missing));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"kill was never injected, UNKNOWN", ", VALID"})
+    void makesTheRunUnknownIfAnythingIsMissing(@Nullable String missing, Verdict verdict) {
+        RunProblems problems = new RunProblems(new EventBus(Duration.ZERO));
+        problems.faults(
+                new NemesisSummary(0, 0, 0, 0, List.of(), List.of(), List.of(), Map.of()),
+                Optional.ofNullable(missing));
+
+        assertThat(problems.results()).extracting(CheckResult::verdict).containsExactly(verdict);
     }
 
     @Test
-    void reportsValidWhenOptionalFaultIsSkipped() {
-        for (RunOptions options : List.of(
-                run(), run().faults("all"), run().faults("kill,corrupt-file").optionalFaults())) {
-            assertThat(resultOf(options, Set.of("kill"), NOTHING_TO_CORRUPT).verdict())
-                    .isEqualTo(Verdict.VALID);
+    void requiresAnyOneOfOptionalFaults() {
+        for (RunOptions options :
+                List.of(run(), run().faults("all"), run().faults("kill,pause").optionalFaults())) {
+            assertThat(missing(options, fault -> fault.id() > 1)).isEmpty();
+            assertThat(missing(options, fault -> true)).hasValue("no fault was injected: no luck");
         }
     }
 
     @Test
-    void reportsUnknownWhenNoFaultIsInjected() {
-        assertThat(resultOf(run(), Set.of(), new Missed("kill", "kill@one", false, "the run ended first"))
-                        .reason())
-                .startsWith("nemesis: no fault was injected: the run ended first; ");
-        assertThat(resultOf(run().faults("none"), Set.of()).verdict()).isEqualTo(Verdict.VALID);
+    void requiresEachLineOfAPlan() throws IOException {
+        RunOptions options = run().plan(plan(KILL.formatted(1, 5, "") + KILL.formatted(2, 9, "")));
+
+        assertThat(missing(options, fault -> fault.id() == 2))
+                .hasValue("fault 2 of the plan, kill@one, was not exercised: no luck");
+        assertThat(missing(options, fault -> false)).isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {",\"optional\":true", ",\"time\":0"})
+    void requiresOnlyTheFamilyOfAnOptionalOrRecordedLine(String key) throws IOException {
+        RunOptions options = run().plan(plan(KILL.formatted(1, 5, key) + KILL.formatted(2, 9, key)));
+
+        assertThat(missing(options, fault -> fault.id() == 2)).isEmpty();
+        assertThat(missing(options, fault -> true)).isPresent();
     }
 
     @Test
-    void reportsFaultScheduledAfterTimeLimit(@TempDir Path directory) throws IOException {
-        String fault =
-                "{\"event\":\"planned\",\"id\":%d,\"at\":\"%ds\",\"hold\":\"1s\",\"fault\":\"kill\",\"variant\":\"one\",\"seed\":1}\n";
-        Path plan = Files.writeString(directory.resolve("plan.jsonl"), fault.formatted(1, 5) + fault.formatted(2, 40));
-        RunOptions early = run().plan(plan);
+    void reportsFaultScheduledAfterTimeLimit() throws IOException {
+        Path plan = plan(KILL.formatted(1, 5, "") + KILL.formatted(2, 40, ""));
 
-        assertThat(resultOf(early, Set.of("kill")).reason())
-                .contains("kill@one is scheduled at 40s, after the end of the run; increase --time-limit");
-        assertThat(resultOf(run().plan(plan).timeLimit(Duration.ofSeconds(50)), Set.of("kill"))
-                        .verdict())
-                .isEqualTo(Verdict.VALID);
+        assertThat(missing(run().plan(plan), fault -> fault.id() == 2))
+                .hasValue("kill@one is scheduled at 40s, after the end of the run; increase --time-limit");
+        assertThat(missing(run().plan(plan).timeLimit(Duration.ofSeconds(50)), fault -> false))
+                .isEmpty();
+    }
+
+    @Test
+    void rejectsAnEmptyPlanUnlessARunHasRecordedIt() throws IOException {
+        Path plan = Files.writeString(directory.resolve("faults.jsonl"), "");
+
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> new PlanFile(Plugins.installed(), plan, Duration.ofSeconds(1)))
+                .withMessageEndingWith("has no faults; add one, or use --faults none");
+        Files.writeString(directory.resolve("run.json"), "{}");
+        assertThat(new PlanFile(Plugins.installed(), plan, Duration.ofSeconds(1)).needs())
+                .isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"\"event\":\"planed\",", ""})
+    void rejectsALineThatIsNotPlanned(String event) throws IOException {
+        Path plan = plan(KILL.formatted(1, 5, "") + KILL.formatted(2, 9, "").replace("\"event\":\"planned\",", event));
+
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> PlanFile.read(plan))
+                .withMessageStartingWith("plan line 2: \"event\"");
+    }
+
+    @Test
+    void requiresATryAtEachCrashPointUnlessTheSweepIsInParts() {
+        CrashPoint sync = new CrashPoint(Situation.LOAD, new CrashPoint.Step(Kind.SYNC, "log"));
+        CrashPoint rename = new CrashPoint(Situation.LOAD, new CrashPoint.Step(Kind.RENAME, "log"));
+        CrashPointEntry hit = new CrashPointEntry(sync, new Attempt(CrashMode.KILL_BEFORE, "n1", 1, Outcome.RECOVERED));
+        CrashPointEntry missed =
+                new CrashPointEntry(rename, new Attempt(CrashMode.KILL_BEFORE, "n1", 2, Outcome.MISSED));
+        CrashPointEntry untried = new CrashPointEntry(rename, null);
+
+        assertThat(CrashPointRun.missing(List.of(hit, untried), false))
+                .get()
+                .asString()
+                .startsWith("only 1 of 2 crash points");
+        assertThat(CrashPointRun.missing(List.of(hit, untried), true)).isEmpty();
+        assertThat(CrashPointRun.missing(List.of(hit, missed, untried), false)).isEmpty();
+        assertThat(CrashPointRun.missing(List.of(missed), true)).isPresent();
     }
 
     private static RunOptions run() {
         return ScriptedRun.options().timeLimit(Duration.ofSeconds(30));
     }
 
-    /** Returns the result of a run without violations in which only these fault families were injected. */
-    private static CheckResult resultOf(RunOptions run, Set<String> injectedFamilies, Missed... missed) {
-        NemesisSummary summary =
-                new NemesisSummary(3, 1, 1, 1, List.of(missed), injectedFamilies, List.<Problem>of(), Map.of());
-        RunProblems verdict = new RunProblems(new EventBus(Duration.ZERO));
-        verdict.faults(summary, new FaultPlanning(run.build()).missing(summary));
-        return new CombinedChecker("run", List.of(new AlwaysValid()), verdict.results())
-                .check(History.of(List.of()), Budget.ofDefaults());
+    private Path plan(String lines) throws IOException {
+        return Files.writeString(directory.resolve("plan.jsonl"), lines);
     }
 
-    private record AlwaysValid() implements Checker {
+    /** Returns an implementation that supports everything, for a run that ends before its first fault. */
+    private static <T> T idle(Class<T> type) {
+        return type.cast(Proxy.newProxyInstance(
+                type.getClassLoader(), new Class<?>[] {type}, (proxy, method, arguments) -> Optional.empty()));
+    }
+
+    private static final class ThreeNodes implements ClusterView {
         @Override
-        public String name() {
-            return "content";
+        public List<Node> nodes() {
+            return List.of(new Node("n1"), new Node("n2"), new Node("n3"));
         }
 
         @Override
-        public CheckResult check(History history, Budget budget) {
-            return CheckResult.of(name(), Verdict.VALID, "fine", Map.of());
+        public Optional<Node> leader() {
+            return Optional.empty();
         }
+    }
+
+    /** Returns what a run has missed if it skipped some of its planned faults and verified all others. */
+    private Optional<String> missing(RunOptions options, Predicate<PlannedFault> skipped) {
+        RunConfiguration configuration = options.build();
+        FaultPlanning planning = new FaultPlanning(configuration, new EventBus(Duration.ZERO), false);
+        Controls controls = Controls.builder(new ThreeNodes(), idle(ProcessControl.class), idle(NetworkControl.class))
+                .build();
+        planning.prepare(controls, directory, line -> {});
+        List<PlannedFault> planned = new CopyOnWriteArrayList<>();
+        try (Nemesis nemesis = new Nemesis(
+                configuration.plugins().faults(),
+                controls,
+                NemesisOptions.ofDefaults(),
+                () -> -Long.MAX_VALUE / 2,
+                event -> {
+                    if (event.what() instanceof FaultEvent.Planned) {
+                        planned.add(event.planned());
+                    }
+                })) {
+            planning.start(nemesis, idle(FaultSource.Feedback.class));
+        }
+        List<Missed> missed = planned.stream()
+                .filter(skipped)
+                .map(fault -> new Missed(fault, fault.label(), false, "no luck"))
+                .toList();
+        List<PlannedFault> exercised = planned.stream().filter(skipped.negate()).toList();
+        return planning.missing(new NemesisSummary(0, 0, 0, 0, missed, exercised, List.of(), Map.of()));
     }
 }

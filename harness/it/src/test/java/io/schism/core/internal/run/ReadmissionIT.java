@@ -25,7 +25,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -64,7 +63,7 @@ class ReadmissionIT {
                         new RunRecording(run.events(), directory, info, unchecked, Clock.startingNow())) {
             environment.start(system);
             Readiness.await(environment, system, START_TIMEOUT);
-            Controls controls = new FaultPlanning(configuration).controls(environment, system);
+            Controls controls = FaultPlanning.controls(configuration, environment, system);
             MembershipControl membership = controls.get(Control.MEMBERSHIP);
             controls.hazards().begin(1, Hazard.MEMBERSHIP_CHANGE, List.of(REMOVED));
             controls.hazards().end(1, true);
@@ -72,7 +71,7 @@ class ReadmissionIT {
             environment.processes().kill(REMOVED);
             environment.processes().start(REMOVED);
             assertThat(members(membership)).isNotEmpty().doesNotContain(REMOVED);
-            NemesisSummary noFaults = new NemesisSummary(0, 0, 0, 0, List.of(), Set.of(), List.of(), Map.of());
+            NemesisSummary noFaults = new NemesisSummary(0, 0, 0, 0, List.of(), List.of(), List.of(), Map.of());
             try (Supervisor supervisor =
                     Supervisor.start(environment, system, controls, recording.incidents, run.events())) {
                 new RunRecovery(run, recording, supervisor, noFaults).awaitReady();

@@ -50,10 +50,15 @@ class StoreRunIT {
         assertThat((Long) replay.details().get("responses")).isPositive();
     }
 
-    /**
-     * Stale reads occur without any fault, because runs of the store workload delay the replication traffic of one node
-     * at a time.
-     */
+    @Test
+    void injectsNoLagWithoutFaults() {
+        assertThat(WholeRun.of(store("ratis").faults("none").timeLimit(Duration.ofSeconds(3)))
+                        .record()
+                        .faults())
+                .isEmpty();
+    }
+
+    /** Lag alone makes local reads stale. */
     @ParameterizedTest
     @CsvSource({"ratis, stale", "etcd, serializable"})
     void detectsStaleLocalReads(String system, String read) {
@@ -61,7 +66,7 @@ class StoreRunIT {
             Requires.etcd();
         }
         assertDetected(
-                store(system).settings(Map.of("read", read)).faults("none").timeLimit(Duration.ofSeconds(8)));
+                store(system).settings(Map.of("read", read)).faults("lag").timeLimit(Duration.ofSeconds(8)));
     }
 
     @Test
@@ -91,12 +96,13 @@ class StoreRunIT {
         assertThat(outcome.record().info().configuration()).containsEntry("faults", "targeted");
         PublishedSchemas.assertValidVerdict(outcome.directory());
         assertThat(PlanFile.read(outcome.directory().resolve("faults.jsonl")).faults())
+                .hasSameSizeAs(outcome.record().faults())
+                .anyMatch(fault -> fault.fault().equals("lag"))
+                .filteredOn(fault -> !fault.fault().equals("lag"))
                 .isNotEmpty()
-                .allMatch(fault -> fault.until().isPresent())
-                .hasSameSizeAs(outcome.record().faults());
+                .allMatch(fault -> fault.until().isPresent());
         assertThat(CoverageSummary.counts(outcome.result()).keySet())
                 .containsAll(Scenarios.forCluster(FaultCatalog.standard()).all().stream()
-                        .filter(scenario -> scenario.fromRound() == 1)
                         .flatMap(scenario -> scenario.coverage().stream())
                         .toList());
     }

@@ -133,7 +133,7 @@ public final class Bisect {
         } catch (IOException e) {
             throw new EnvironmentException("cannot create " + directory + ": " + e.getMessage(), e);
         }
-        AtomicFile.write(planFile(), setup.plan());
+        AtomicFile.write(planFile(), setup.plan(true));
         List<LoggedRun> logged = JsonLines.read(logFile(), LoggedRun.class).stream()
                 .filter(run -> binaries.contains(run.binary) && run.trial != Trial.INCONCLUSIVE)
                 .toList();

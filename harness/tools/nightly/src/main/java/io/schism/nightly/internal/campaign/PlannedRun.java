@@ -23,7 +23,7 @@ record PlannedRun(String target, String workload, List<String> faults, List<Stri
     private static final List<String> RANDOM_FAULT_OPTIONS = List.of("--optional-faults", "--fault-interval", "2s");
     private static final String RANDOM_TIME_LIMIT = "20s";
 
-    /** A time limit that fits the first round of {@code --faults targeted}. */
+    /** A time limit that fits the scenarios of {@code --faults targeted} that provoke the main conditions. */
     private static final String TARGETED_TIME_LIMIT = "35s";
 
     /** A time limit that leaves most of the run for crashes, after the points have been discovered. */

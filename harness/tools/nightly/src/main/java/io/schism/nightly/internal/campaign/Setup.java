@@ -1,6 +1,7 @@
 package io.schism.nightly.internal.campaign;
 
 import io.schism.api.environment.provider.OwnEnvironment;
+import io.schism.checkers.history.FaultPeriod.Family;
 import io.schism.core.internal.plugin.Plugins;
 import io.schism.core.internal.run.TargetedSettings;
 import io.schism.nemesis.internal.crash.CrashPointSweep;
@@ -107,6 +108,7 @@ record Setup(List<PlannedFault> faults, Map<String, String> options, Map<String,
         return new Setup(
                 faults.stream()
                         .filter(fault -> target.faults().contains(fault.label())
+                                || fault.fault().equals(Family.LAG.id())
                                 || (target.allowsCrashPoints() && CrashPointSweep.FAULTS.contains(fault.label())))
                         .toList(),
                 trustedOptions,
@@ -159,12 +161,17 @@ record Setup(List<PlannedFault> faults, Map<String, String> options, Map<String,
         List<String> arguments = new ArrayList<>(List.of("test"));
         options.forEach((name, value) -> arguments.addAll(List.of("--" + name, value)));
         settings.forEach((name, value) -> arguments.addAll(List.of("--set", name + "=" + value)));
-        arguments.addAll(List.of("--plan", plan.toString()));
+        arguments.addAll(faults.isEmpty() ? List.of("--faults", "none") : List.of("--plan", plan.toString()));
         return arguments;
     }
 
     /** Returns the faults in the format of {@code --plan}. */
     String plan() {
+        return plan(false);
+    }
+
+    /** Like {@link #plan()}. If the faults are {@code optional}, a run that misses some of them can still be valid. */
+    String plan(boolean optional) {
         StringBuilder lines = new StringBuilder();
         for (PlannedFault fault : faults) {
             Map<String, @Nullable Object> line = new LinkedHashMap<>();
@@ -178,6 +185,9 @@ record Setup(List<PlannedFault> faults, Map<String, String> options, Map<String,
             line.put("parameters", fault.parameters());
             fault.on().ifPresent(trigger -> line.put("on", trigger.fields()));
             fault.until().ifPresent(trigger -> line.put("until", trigger.fields()));
+            if (optional) {
+                line.put("optional", true);
+            }
             lines.append(Json.line(line)).append('\n');
         }
         return lines.toString();

@@ -104,7 +104,7 @@ class StoredPlanTest {
 
         assertThat(String.join(" ", recorded.confinedTo(planned, target).arguments(Path.of("plan"))))
                 .isEqualTo(
-                        "test --system ratis --workload set --time-limit 20s --nodes 5 --set read=logged --plan plan");
+                        "test --system ratis --workload set --time-limit 20s --nodes 5 --set read=logged --faults none");
         assertThatThrownBy(() -> recorded.with("rate", "@file").confinedTo(planned, target))
                 .hasMessageContaining("malformed rate");
     }

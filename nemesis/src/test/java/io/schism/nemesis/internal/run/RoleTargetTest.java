@@ -1,0 +1,116 @@
+package io.schism.nemesis.internal.run;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.schism.nemesis.ActiveFault;
+import io.schism.nemesis.Fault;
+import io.schism.nemesis.Impact;
+import io.schism.nemesis.Polling;
+import io.schism.nemesis.Verification;
+import io.schism.nemesis.catalog.FaultCatalog;
+import io.schism.nemesis.control.ClusterView;
+import io.schism.nemesis.control.Node;
+import io.schism.nemesis.control.ProbeResults;
+import io.schism.nemesis.family.Controls;
+import io.schism.nemesis.family.FaultFamily;
+import io.schism.nemesis.family.FaultVariant;
+import io.schism.nemesis.schedule.Plan;
+import io.schism.nemesis.schedule.PlannedFault;
+import io.schism.nemesis.schedule.Target;
+import io.schism.nemesis.simulated.SimulatedCluster;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Supplier;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Tests that a fault that is aimed at a role hits that role, or is skipped. */
+@Timeout(120)
+class RoleTargetTest {
+    private final SimulatedCluster cluster = new SimulatedCluster(3);
+    private final List<FaultEvent> events = new CopyOnWriteArrayList<>();
+
+    @ParameterizedTest
+    @CsvSource({"kill, leader", "pause, follower", "partition, leader", "flap, leader", "partition, one-link"})
+    void skipsTheFaultIfNoLeaderIsKnown(String fault, String variant) {
+        NemesisSummary summary = run(FaultCatalog.standard(), Optional::empty, fault, variant);
+
+        assertThat(summary.injected()).isZero();
+        assertThat(summary.describeSkipped()).singleElement().asString().endsWith("no leader was known for 2s");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"kill, leader", "partition, leader"})
+    void hitsTheKnownLeader(String fault, String variant) {
+        run(FaultCatalog.standard(), () -> Optional.of(cluster.node(2)), fault, variant);
+
+        assertThat(events)
+                .filteredOn(event -> event.event().equals("begun"))
+                .flatMap(FaultEvent::targets)
+                .containsExactly(cluster.node(2));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1, 1", "2, 0"})
+    void skipsTheFaultIfTheLeaderChangesWhileItIsPrepared(int laterLeader, int injected) {
+        AtomicInteger leader = new AtomicInteger(1);
+        FaultVariant.Factory slowlyPrepared = (planned, nodes, controls, random) -> new Fault() {
+            @Override
+            public String name() {
+                return "slow";
+            }
+
+            @Override
+            public Impact impact() {
+                return Impact.on(nodes);
+            }
+
+            @Override
+            public Optional<ProbeResults> probeBefore() {
+                Polling.sleep(Duration.ofMillis(150));
+                leader.set(laterLeader);
+                return Optional.empty();
+            }
+
+            @Override
+            public ActiveFault inject() {
+                return ActiveFault.of(() -> new Verification(true, "done", Map.of()), () -> {});
+            }
+        };
+        FaultCatalog catalog = new FaultCatalog(List.of(new FaultFamily(
+                "slow", "Is slow.", FaultVariant.of("Hits %s.").forEach(List.of(Target.LEADER), slowlyPrepared))));
+
+        NemesisSummary summary = run(catalog, () -> Optional.of(cluster.node(leader.get())), "slow", "leader");
+
+        assertThat(summary.injected()).isEqualTo(injected);
+        assertThat(summary.skipped()).isEqualTo(1 - injected);
+    }
+
+    private NemesisSummary run(FaultCatalog catalog, Supplier<Optional<Node>> leader, String fault, String variant) {
+        ClusterView view = new ClusterView() {
+            @Override
+            public List<Node> nodes() {
+                return cluster.nodes();
+            }
+
+            @Override
+            public Optional<Node> leader() {
+                return leader.get();
+            }
+        };
+        Controls controls =
+                Controls.builder(view, cluster.processes(), cluster.network()).build();
+        try (Nemesis nemesis =
+                new Nemesis(catalog, controls, NemesisOptions.ofDefaults(), System::nanoTime, events::add)) {
+            nemesis.start(new Plan(
+                    List.of(new PlannedFault(1, Duration.ZERO, Duration.ofMillis(1), fault, variant, 1, Map.of()))));
+            assertThat(nemesis.await(Duration.ofMinutes(1))).isTrue();
+            return nemesis.summary();
+        }
+    }
+}
