@@ -25,6 +25,7 @@ final class DurabilityRules {
     /** Checks the term of a message. */
     void term(MemberState member, Traced sent) {
         RaftMessage message = sent.message();
+        tally.diskObserved(message.from(), member.disk.observed());
         Predicate<Content> hasTerm = content -> content.hasTerm(message.term());
         if (unsynced(RaftRule.TERM_SYNCED, member, hasTerm)) {
             report(

@@ -24,6 +24,7 @@ public final class RuleTally {
     private final Map<Key, Finding> firstViolations = new LinkedHashMap<>();
     private final Map<Key, Long> counts = new HashMap<>();
     private final List<String> gaps = new ArrayList<>();
+    private final Set<String> syncsNotSeen = new TreeSet<>();
     private List<Deviation> deviations = List.of();
     private boolean suspended;
     private long excused;
@@ -81,6 +82,19 @@ public final class RuleTally {
 
     public long excused() {
         return excused;
+    }
+
+    /** Notes whether a member's disk was observed when one of its messages needed a sync. */
+    void diskObserved(String member, boolean observed) {
+        if (observed) {
+            syncsNotSeen.remove(member);
+        } else {
+            syncsNotSeen.add(member);
+        }
+    }
+
+    public List<String> syncsNotSeen() {
+        return List.copyOf(syncsNotSeen);
     }
 
     void report(RaftRule rule, String message, Proof proof) {

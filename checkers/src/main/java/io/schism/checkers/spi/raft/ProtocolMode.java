@@ -11,7 +11,7 @@ public enum ProtocolMode {
     ADVISORY,
     /** A violation is invalid, unless it is a known deviation. What cannot be checked is shown. The default. */
     AUTO,
-    /** Like {@link #AUTO}, but a gap is unknown. */
+    /** Like {@link #AUTO}, but syncs are observed in every run. A gap is unknown, and so are syncs that are not seen. */
     ENFORCE,
     /** Like {@link #ENFORCE}, but known deviations are invalid too. */
     STRICT;

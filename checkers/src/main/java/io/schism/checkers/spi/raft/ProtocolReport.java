@@ -20,6 +20,7 @@ import java.util.stream.Collectors;
  * @param cases how often each rule was applied, by id
  * @param excused the cases in which a member relied on an unsynced write that may have survived a power failure
  * @param findings the broken rules, in the order of their first violations
+ * @param syncsNotSeen the members whose messages needed a sync, but none of whose writes was observed
  * @param notChecked why the trace, or a part of it, was not checked
  */
 public record ProtocolReport(
@@ -30,6 +31,7 @@ public record ProtocolReport(
         Map<String, Long> cases,
         long excused,
         List<Finding> findings,
+        List<String> syncsNotSeen,
         List<String> notChecked) {
     /** The name of the result. */
     public static final String NAME = "protocol";
@@ -85,7 +87,7 @@ public record ProtocolReport(
 
     /** Returns the report of a run whose protocol cannot be observed. */
     public static ProtocolReport notChecked(String reason) {
-        return new ProtocolReport(0, 0, 0, 0, Map.of(), 0, List.of(), List.of(reason));
+        return new ProtocolReport(0, 0, 0, 0, Map.of(), 0, List.of(), List.of(), List.of(reason));
     }
 
     /** Returns a message as findings show it, such as {@code vote: term 5, index 90, log term 4}. */
@@ -102,7 +104,7 @@ public record ProtocolReport(
 
     /** Returns the result, whose verdict is its effect on the run: always valid in the advisory mode. */
     public CheckResult result(ProtocolMode mode) {
-        CheckResult result = CheckResult.of(NAME, Verdict.VALID, describe(), new Setting(mode.id()))
+        CheckResult result = CheckResult.of(NAME, Verdict.VALID, describe(mode), new Setting(mode.id()))
                 .withDetails(this);
         List<Finding> failures =
                 findings.stream().filter(finding -> finding.fails(mode)).toList();
@@ -116,12 +118,21 @@ public record ProtocolReport(
         }
         return mode.requiresCheck()
                 ? result.withUnchecked(
-                        notChecked.stream().map(gap -> "not checked: " + gap).toList())
+                        gaps(mode).stream().map(gap -> "not checked: " + gap).toList())
                 : result;
     }
 
+    /** Returns what was not checked. Syncs are missing only in the modes that ask for them. */
+    private List<String> gaps(ProtocolMode mode) {
+        List<String> gaps = new ArrayList<>(notChecked);
+        if (mode.requiresCheck() && !syncsNotSeen.isEmpty()) {
+            gaps.add("the syncs of " + String.join(", ", syncsNotSeen) + " were not seen");
+        }
+        return gaps;
+    }
+
     /** Describes a result that does not fail the run. */
-    private String describe() {
+    private String describe(ProtocolMode mode) {
         List<String> parts = new ArrayList<>();
         Optional<Finding> alarm = findings.stream()
                 .filter(finding -> finding.deviation().isEmpty())
@@ -141,7 +152,7 @@ public record ProtocolReport(
         if (!known.isEmpty()) {
             parts.add("known: " + String.join(", ", known));
         }
-        notChecked.stream().findFirst().ifPresent(gap -> parts.add("not checked: " + gap));
+        gaps(mode).stream().findFirst().ifPresent(gap -> parts.add("not checked: " + gap));
         return String.join("; ", parts);
     }
 }

@@ -52,6 +52,15 @@ public final class RaftChecker implements Consumer<RaftEvent> {
         long elections = cases.getOrDefault(RaftRule.ELECTED_BY_QUORUM.id(), 0L);
         List<String> gaps =
                 elections == 0 && tally.gaps().isEmpty() ? List.of("the trace has no election") : tally.gaps();
-        return new ProtocolReport(messages, syncs, elections, restarts, cases, tally.excused(), tally.findings(), gaps);
+        return new ProtocolReport(
+                messages,
+                syncs,
+                elections,
+                restarts,
+                cases,
+                tally.excused(),
+                tally.findings(),
+                tally.syncsNotSeen(),
+                gaps);
     }
 }

@@ -313,15 +313,27 @@ final class RaftCheckerTest {
 
     @Test
     void modeDecidesTheVerdict() {
-        assertThat(verdicts(script)).containsExactly(Verdict.VALID, Verdict.VALID, Verdict.VALID, Verdict.VALID);
+        assertThat(verdicts(withDisks(script))).containsOnly(Verdict.VALID);
         assertThat(verdicts(script.add(new Gap(0, "overload"))))
                 .containsExactly(Verdict.VALID, Verdict.VALID, Verdict.UNKNOWN, Verdict.UNKNOWN);
         assertThat(verdicts(new RaftScript()))
                 .containsExactly(Verdict.VALID, Verdict.VALID, Verdict.UNKNOWN, Verdict.UNKNOWN);
         assertThat(verdicts(RaftRulesTest.script(RaftRule.ACK_SYNCED, true)))
                 .containsExactly(Verdict.VALID, Verdict.INVALID, Verdict.INVALID, Verdict.INVALID);
-        assertThat(verdicts(withUnsyncedEntry(Circumstance.ANY).send(ack("b", "a", 1, 2))))
+        assertThat(verdicts(withDisks(withUnsyncedEntry(Circumstance.ANY).send(ack("b", "a", 1, 2)))))
                 .containsExactly(Verdict.VALID, Verdict.VALID, Verdict.VALID, Verdict.INVALID);
+    }
+
+    @Test
+    void enforcedCheckIsUnknownIfTheSyncsOfAMemberWereNotSeen() {
+        assertThat(verdicts(script)).containsExactly(Verdict.VALID, Verdict.VALID, Verdict.UNKNOWN, Verdict.UNKNOWN);
+        assertThat(script.report().result(ProtocolMode.STRICT).reason()).contains("the syncs of a, b were not seen");
+    }
+
+    /** Shows a sync of both active members, and a message that needs it. */
+    private static RaftScript withDisks(RaftScript trace) {
+        trace.write("a", 1, "a", 0).sync("a").send(append("a", "b", 1, entry(1, 2)));
+        return trace.write("b", 1, "a", 0).sync("b").send(vote("b", "a", 1));
     }
 
     private static List<Verdict> verdicts(RaftScript trace) {

@@ -17,7 +17,7 @@ import java.util.function.Consumer;
  * @param hosts the value of {@code --hosts}; those beyond the initial members are spares
  * @param endpoints the value of {@code --endpoints}; one for each node, or none
  * @param containers the options for nodes in containers
- * @param disks whether the faults need a fault-injecting disk for each node
+ * @param disks whether each node needs a disk that injects faults and shows its syncs
  * @param keepData whether to keep the nodes' data after the run
  * @param progress receives one-line progress messages about slow steps
  */

@@ -30,6 +30,11 @@ public interface Tappable {
             return 0;
         }
 
+        /** Returns the share of the journal's room that unread operations take, from 0 to 1. Cheap and thread-safe. */
+        default double usage() {
+            return 0;
+        }
+
         /** Passes on the unread operations before a position. Returns false if some were lost for lack of room. */
         default boolean readTo(long position, Handler handler) throws IOException {
             return true;

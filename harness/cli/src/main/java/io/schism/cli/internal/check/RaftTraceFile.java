@@ -5,6 +5,7 @@ import io.schism.checkers.Checker;
 import io.schism.checkers.catalog.CheckerOptions;
 import io.schism.checkers.history.RecordedHistory;
 import io.schism.checkers.spi.raft.ProtocolMode;
+import io.schism.checkers.spi.raft.ProtocolReport;
 import io.schism.checkers.spi.raft.RaftTraceReader;
 import java.nio.file.Path;
 import java.util.List;
@@ -20,7 +21,9 @@ record RaftTraceFile(Path path) implements CheckSource {
 
     @Override
     public Optional<CheckResult> resultWithoutHistory() {
-        return Optional.of(RaftTraceReader.check(path).result(ProtocolMode.ENFORCE));
+        ProtocolReport report = RaftTraceReader.check(path);
+        // A gap is unknown, but writes and syncs are optional in a trace.
+        return Optional.of(report.result(report.notChecked().isEmpty() ? ProtocolMode.AUTO : ProtocolMode.ENFORCE));
     }
 
     @Override

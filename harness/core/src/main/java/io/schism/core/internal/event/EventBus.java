@@ -17,6 +17,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -40,6 +41,7 @@ public final class EventBus implements EventStream, ResultSource, AutoCloseable 
     private final List<Subscriber<?>> queued = new CopyOnWriteArrayList<>();
     private final List<GuardedChecker<?>> checkers = new CopyOnWriteArrayList<>();
     private final List<Runnable> polls = new CopyOnWriteArrayList<>();
+    private final List<BooleanSupplier> backlogs = new CopyOnWriteArrayList<>();
     private final Queue<RunEvent> queue = new ConcurrentLinkedQueue<>();
     private final AtomicLong published = new AtomicLong();
     private final AtomicLong delivered = new AtomicLong();
@@ -126,6 +128,11 @@ public final class EventBus implements EventStream, ResultSource, AutoCloseable 
         polls.add(task);
     }
 
+    /** Adds a checker that has a queue of its own. The stream is {@link #behind} while the condition holds. */
+    public void addBacklog(BooleanSupplier behind) {
+        backlogs.add(behind);
+    }
+
     @Override
     public List<CheckResult> alarms() {
         return withFailure(checkers.stream().flatMap(checker -> checker.alarm().stream()));
@@ -156,7 +163,8 @@ public final class EventBus implements EventStream, ResultSource, AutoCloseable 
      * pace of the checkers.
      */
     public synchronized boolean behind() {
-        boolean behind = published.get() - delivered.get() >= BACKLOG_LIMIT;
+        boolean behind = published.get() - delivered.get() >= BACKLOG_LIMIT
+                || backlogs.stream().anyMatch(BooleanSupplier::getAsBoolean);
         if (behindSince != null || behind) {
             long now = System.nanoTime();
             // A long pause between two calls means that the engine had nothing to invoke.

@@ -25,8 +25,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Copies peer traffic into a queue, and merges it with the journal of the disks. The order is causal: each observation
- * is queued before its node can proceed, and follows all that the journal held at that moment. If the queue or the
- * journal is full, the trace ends with a gap. Thread-safe, but only one thread may {@link #drain}.
+ * is queued before its node can proceed, and follows all that the journal held at that moment. The clients pause while
+ * the tap is {@link #behind}. If the queue or the journal fills up nevertheless, the trace ends with a gap.
+ * Thread-safe, but only one thread may {@link #drain}.
  *
  * <p>Traffic waits for the decoder only while the {@link MessageGate} has interceptors. After a gap, all of it passes.
  */
@@ -34,9 +35,13 @@ final class DecodingTap implements Tappable.Tap {
     /** The bytes that are charged for an observation on top of its data. */
     private static final int OVERHEAD = 96;
 
-    private static final String OVERLOAD = "decoding fell behind the traffic; lower --rate";
+    /** The share of the queue or the journal at which the clients pause. The rest takes what the nodes still send. */
+    private static final double HIGH_WATER_MARK = 0.25;
+
+    private static final String OVERLOAD = "the nodes sent or wrote more at once than the decoder can buffer";
 
     private final Queue<Observed> queue = new ConcurrentLinkedQueue<>();
+    private final long capacity;
     private final AtomicLong free;
     private final LongSupplier clock;
     private final Consumer<RaftEvent> events;
@@ -67,6 +72,7 @@ final class DecodingTap implements Tappable.Tap {
             Consumer<RaftEvent> events) {
         this.clock = clock;
         this.events = events;
+        this.capacity = capacity;
         free = new AtomicLong(capacity);
         assembler = new TraceAssembler(protocol, voters, events);
         this.journal = journal;
@@ -169,6 +175,16 @@ final class DecodingTap implements Tappable.Tap {
             accepting = false;
             step.abandon();
         }
+    }
+
+    /** Returns whether so much awaits decoding that the clients must pause. If so, wakes the decoder. */
+    boolean behind() {
+        double queueUsage = 1 - (double) free.get() / capacity;
+        boolean behind = accepting && Math.max(queueUsage, journal.usage()) >= HIGH_WATER_MARK;
+        if (behind) {
+            LockSupport.unpark(decoder);
+        }
+        return behind;
     }
 
     /** Waits until traffic is waiting for the decoder, or at most for the given time. */

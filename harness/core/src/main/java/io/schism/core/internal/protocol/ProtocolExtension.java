@@ -13,6 +13,7 @@ import io.schism.checkers.spi.raft.ProtocolMode;
 import io.schism.checkers.spi.raft.ProtocolReport;
 import io.schism.checkers.spi.raft.RaftChecker;
 import io.schism.checkers.spi.raft.RaftTraceReader;
+import io.schism.nemesis.control.DiskControl;
 import io.schism.nemesis.control.Node;
 import io.schism.nemesis.spi.thread.DaemonThread;
 import java.io.IOException;
@@ -20,11 +21,12 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
 /**
- * Adds the result {@code protocol} to a run. Decodes and checks on a thread of its own, because a backlog on the event
- * stream would slow the load down.
+ * Adds the result {@code protocol} to a run. Decodes and checks on a thread of its own, because its events are
+ * too many for the event stream.
  */
 public final class ProtocolExtension implements RunExtension {
     private static final long MAX_QUEUE_BYTES = 128 << 20;
@@ -36,6 +38,7 @@ public final class ProtocolExtension implements RunExtension {
     private final MessageGate gate;
     private final Consumer<RaftEvent> observer;
     private Runnable onDetach = () -> {};
+    private volatile BooleanSupplier behind = () -> false;
     private volatile ProtocolReport report = ProtocolReport.notChecked("the system supplies no Raft events");
     private volatile boolean detached;
 
@@ -63,6 +66,18 @@ public final class ProtocolExtension implements RunExtension {
             return new MessageGate(Optional.of("Raft messages are not decoded; remove --protocol off"));
         }
         return new MessageGate(protocol.raftUnsupportedReason());
+    }
+
+    /** Returns whether the nodes need mounted disks, on which their syncs can be observed, even without disk faults. */
+    public static boolean needsDisks(ProtocolMode mode, Database system) {
+        return mode.requiresCheck()
+                && system instanceof RaftProtocol protocol
+                && protocol.raftUnsupportedReason().isEmpty();
+    }
+
+    /** Returns whether decoding is so far behind that no operation should be invoked now. Thread-safe. */
+    public boolean behind() {
+        return behind.getAsBoolean();
     }
 
     @Override
@@ -103,6 +118,12 @@ public final class ProtocolExtension implements RunExtension {
             report = ProtocolReport.notChecked("the disks cannot be observed: " + e.getMessage());
             return;
         }
+        if (mode.requiresCheck()) {
+            run.environment()
+                    .disks()
+                    .flatMap(DiskControl::lossUnsupportedReason)
+                    .ifPresent(reason -> run.events().note("syncs cannot be observed: " + reason));
+        }
         List<Node> nodes = run.environment().nodes();
         RaftChecker checker = new RaftChecker();
         StoredTrace trace = new StoredTrace(
@@ -119,6 +140,7 @@ public final class ProtocolExtension implements RunExtension {
                 capacity,
                 trace.andThen(checker).andThen(observer));
         environment.tap(tap);
+        behind = tap::behind;
         CompletableFuture<Void> done = CompletableFuture.runAsync(
                 () -> {
                     try (trace) {

@@ -2,6 +2,7 @@ package io.schism.core.internal.run;
 
 import io.schism.api.environment.Environment;
 import io.schism.api.environment.EnvironmentException;
+import io.schism.api.environment.provider.Placement;
 import io.schism.api.event.EventStream;
 import io.schism.api.event.RunEvent.ProcessExited;
 import io.schism.api.event.RunEvent.ProcessStarting;
@@ -66,7 +67,9 @@ final class Deployment implements AutoCloseable {
      */
     String prepare(Consumer<RaftEvent> raftObserver) {
         FaultPlanning planning = run.planning();
-        boolean disks = planning.needs().contains(Control.DISKS);
+        boolean disks = planning.needs().contains(Control.DISKS)
+                || (configuration.placement() == Placement.PROCESSES
+                        && ProtocolExtension.needsDisks(configuration.protocol(), system));
         environment = Environments.create(configuration, system, directory.path(), disks, run.progressLog());
         messages = ProtocolExtension.gate(configuration.protocol(), environment, system);
         controls = planning.controls(environment, system, messages);
@@ -77,8 +80,10 @@ final class Deployment implements AutoCloseable {
                 .filter(RunExtension.class::isInstance)
                 .map(RunExtension.class::cast)
                 .forEach(this::attach);
-        attach(new ProtocolExtension(
-                configuration.protocol(), configuration.soak().diskBudget(), messages, raftObserver));
+        ProtocolExtension protocol = new ProtocolExtension(
+                configuration.protocol(), configuration.soak().diskBudget(), messages, raftObserver);
+        attach(protocol);
+        run.events().addBacklog(protocol::behind);
         configuration.plugins().services(RunExtension.class).forEach(this::attach);
         environment.prepare(planning.needs());
         Lifecycle.of(system).prepare(environment, directory.path());

@@ -17,7 +17,7 @@ final class Environments {
      * Creates the environment of a run without starting any node.
      *
      * @param directory the run directory
-     * @param disks whether the faults need a fault-injecting disk for each node
+     * @param disks whether each node needs a disk that injects faults and shows its syncs
      * @param progress receives progress messages about slow steps
      */
     static Environment create(

@@ -57,6 +57,11 @@ final class DecodingTapTest {
         }
 
         @Override
+        public double usage() {
+            return syncs < 0 ? 1 : (syncs - read) / 100.0;
+        }
+
+        @Override
         public boolean readTo(long position, Handler handler) throws IOException {
             for (; read < position; read++) {
                 handler.accept(
@@ -266,6 +271,30 @@ final class DecodingTapTest {
         send(old, 1);
 
         assertThat(drained()).endsWith(new Sent(0, vote(2), 2), new Sent(0, vote(1), 1));
+    }
+
+    @Test
+    void losesNothingIfTheLoadPausesWhileItIsBehind() {
+        Flow flow = tap.connecting(A, B);
+        for (int round = 0; round < 10; round++) {
+            assertThat(tap.behind()).isFalse();
+            for (int i = 0; i < 1_000 && !tap.behind(); i++) {
+                send(flow, 1);
+            }
+            assertThat(drained()).isNotEmpty().hasOnlyElementsOfType(Sent.class);
+        }
+    }
+
+    @Test
+    void isBehindWhileTheJournalFillsUpButNotAfterAGap() {
+        syncs = 50;
+        assertThat(tap.behind()).isTrue();
+        tap.drain();
+        assertThat(tap.behind()).isFalse();
+
+        syncs = -1;
+        tap.drain();
+        assertThat(tap.behind()).isFalse();
     }
 
     @Test

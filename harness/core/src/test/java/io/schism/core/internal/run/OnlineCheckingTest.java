@@ -24,6 +24,7 @@ import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -49,6 +50,17 @@ class OnlineCheckingTest {
         events.close();
         assertThat(events.failure()).isEmpty();
         assertThat(events.behind()).isFalse();
+    }
+
+    @Test
+    void holdsLoadBackWhileACheckerWithAQueueOfItsOwnIsBehind() {
+        AtomicBoolean behind = new AtomicBoolean(true);
+        try (EventBus events = new EventBus(Duration.ofHours(1))) {
+            events.addBacklog(behind::get);
+            assertThat(events.behind()).isTrue();
+            behind.set(false);
+            assertThat(events.behind()).isFalse();
+        }
     }
 
     @Test

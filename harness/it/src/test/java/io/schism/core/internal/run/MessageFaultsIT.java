@@ -69,6 +69,7 @@ final class MessageFaultsIT {
     }
 
     private RunOptions configuration(String system, String plan) throws IOException {
+        Requires.fuse(); // an enforced check includes the syncs
         return RunConfiguration.builder()
                 .system(system)
                 .nodes(3)

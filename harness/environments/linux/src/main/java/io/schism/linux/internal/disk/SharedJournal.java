@@ -78,6 +78,13 @@ public final class SharedJournal implements Tappable.Journal {
     }
 
     @Override
+    public double usage() {
+        long read = (long) COUNTER.getVolatile(header, READ);
+        long written = position();
+        return written == OVERFLOWED ? 1 : (double) (written - read) / ring.capacity();
+    }
+
+    @Override
     public boolean readTo(long position, Handler handler) throws IOException {
         long next = (long) COUNTER.getVolatile(header, READ);
         while (next < position) {

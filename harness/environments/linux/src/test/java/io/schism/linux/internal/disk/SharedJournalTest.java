@@ -40,6 +40,7 @@ final class SharedJournalTest {
             long position = reader.position();
             writer.append(write(i + 1));
             List<FileOperation> read = new ArrayList<>();
+            assertThat(reader.usage()).isBetween(0.57, 0.58);
 
             assertThat(reader.readTo(position, (age, operation) -> read.add(operation)))
                     .isTrue();

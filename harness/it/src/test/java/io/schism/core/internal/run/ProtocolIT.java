@@ -1,0 +1,59 @@
+package io.schism.core.internal.run;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.schism.checkers.CheckResult;
+import io.schism.checkers.Verdict;
+import io.schism.checkers.spi.raft.ProtocolMode;
+import io.schism.checkers.spi.raft.ProtocolReport;
+import io.schism.core.spi.verdict.RunOutcome;
+import io.schism.linux.Requires;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The check of the Raft protocol on real clusters. */
+@Timeout(600)
+final class ProtocolIT {
+    @TempDir
+    Path directory;
+
+    @Test
+    void strictModeDetectsMissingSyncsWithoutAnyDiskFault() {
+        Requires.etcd();
+        Requires.fuse();
+        RunOptions strict = configuration("etcd").protocol(ProtocolMode.STRICT);
+
+        RunOutcome control = WholeRun.of(strict);
+        assertThat(control.result().verdict()).as(control.result().reason()).isEqualTo(Verdict.VALID);
+        assertThat(protocol(control).cases().get("ack-synced")).isPositive();
+
+        RunOutcome unsynced = WholeRun.of(strict.settings(Map.of("unsafe-no-fsync", "on")));
+        assertThat(unsynced.result().verdict()).as(unsynced.result().reason()).isEqualTo(Verdict.INVALID);
+        assertThat(protocol(unsynced).findings())
+                .isNotEmpty()
+                .allMatch(finding -> finding.rule().endsWith("-synced"));
+    }
+
+    private static ProtocolReport protocol(RunOutcome outcome) {
+        CheckResult result = outcome.result().parts().stream()
+                .filter(part -> part.checker().equals(ProtocolReport.NAME))
+                .findFirst()
+                .orElseThrow();
+        return result.details(ProtocolReport.class).orElseThrow();
+    }
+
+    private RunOptions configuration(String system) {
+        return RunConfiguration.builder()
+                .system(system)
+                .nodes(3)
+                .workload("register")
+                .faults("none")
+                .timeLimit(Duration.ofSeconds(4))
+                .seed(1)
+                .runs(directory);
+    }
+}
