@@ -4,7 +4,6 @@ import io.schism.checkers.CheckResult;
 import io.schism.checkers.history.FaultPeriod;
 import io.schism.checkers.history.FaultTimeline;
 import io.schism.checkers.history.History;
-import io.schism.results.internal.metrics.Activity;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;

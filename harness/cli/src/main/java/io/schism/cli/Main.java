@@ -6,12 +6,11 @@ import io.schism.cli.internal.console.SafeWriter;
 import io.schism.cli.spi.console.ExitCode;
 import io.schism.cli.spi.console.Subcommand;
 import io.schism.cli.spi.console.UsageException;
-import io.schism.core.UserPlugins;
-import io.schism.core.internal.plugin.Plugins;
-import io.schism.core.internal.run.Version;
+import io.schism.core.internal.run.Doctor;
 import io.schism.core.spi.jvm.Heap;
+import io.schism.core.spi.plugin.Plugins;
 import io.schism.nemesis.schedule.Durations;
-import io.schism.results.internal.store.RunStoreException;
+import io.schism.results.spi.store.RunStoreException;
 import java.io.PrintWriter;
 import java.lang.management.ManagementFactory;
 import java.nio.charset.Charset;
@@ -78,7 +77,7 @@ public final class Main implements Runnable, Subcommand.Root {
             })
     void plugin(String path) {
         try {
-            userPlugins = Optional.of(UserPlugins.load(path));
+            userPlugins = Optional.of(Plugins.withUsers(path));
             globalOptions = List.of("--plugin", path);
         } catch (IllegalArgumentException e) {
             throw new ParameterException(spec.commandLine(), String.valueOf(e.getMessage()), e);
@@ -279,7 +278,7 @@ public final class Main implements Runnable, Subcommand.Root {
     static final class Versions implements IVersionProvider {
         @Override
         public String[] getVersion() {
-            return new String[] {"schism " + Version.ofSchism() + ", Java " + Runtime.version()};
+            return new String[] {"schism " + Doctor.version() + ", Java " + Runtime.version()};
         }
     }
 }

@@ -5,7 +5,7 @@ import io.schism.cli.spi.console.HelpPosition;
 import io.schism.cli.spi.console.Interrupts;
 import io.schism.cli.spi.console.Subcommand;
 import io.schism.cli.spi.console.UsageException;
-import io.schism.results.internal.store.RunStore;
+import io.schism.results.spi.store.RunStore;
 import io.schism.results.spi.web.LoopbackServer;
 import java.io.IOException;
 import java.io.PrintWriter;

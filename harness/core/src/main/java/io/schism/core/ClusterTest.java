@@ -10,13 +10,17 @@ import io.schism.api.spi.client.ClientWorkloads;
 import io.schism.api.system.Database;
 import io.schism.api.system.DatabaseProvider;
 import io.schism.api.system.SystemWorkloads;
+import io.schism.checkers.CheckResult;
 import io.schism.checkers.Verdict;
 import io.schism.contract.ContractReport;
+import io.schism.core.internal.plugin.ClusterProvider;
+import io.schism.core.internal.plugin.PlainProvider;
 import io.schism.core.internal.run.ContractRun;
 import io.schism.core.internal.run.RunConfiguration;
 import io.schism.core.internal.run.RunOptions;
 import io.schism.core.internal.run.TestRun;
 import io.schism.core.spi.verdict.RunOutcome;
+import io.schism.results.RunRecord;
 import io.schism.results.spi.report.ConsoleSummary;
 import io.schism.workloads.SessionWorkload;
 import java.nio.file.Path;
@@ -170,8 +174,17 @@ public final class ClusterTest {
         return this;
     }
 
+    /**
+     * The outcome of a test. Immutable.
+     *
+     * @param directory the run directory
+     * @param result the combined result of the checkers
+     * @param record all recorded data of the run
+     */
+    public record Outcome(Path directory, CheckResult result, RunRecord record) {}
+
     /** Runs the test and returns its outcome, whatever the verdict. */
-    public RunOutcome run() {
+    public Outcome run() {
         // A long-running cluster still holds the keys of earlier runs, which may have used the same seed.
         String prefix = "run" + seed + "." + Long.toString(System.currentTimeMillis(), Character.MAX_RADIX) + "-";
         SessionWorkload workload = specification.apply(prefix);
@@ -181,7 +194,7 @@ public final class ClusterTest {
             throw new IllegalArgumentException("workload (" + workload.name()
                     + ") needs an empty cluster; start the cluster for each test instead of sharing it");
         }
-        return new TestRun(
+        RunOutcome outcome = new TestRun(
                         options.system(system)
                                 .settings(settings)
                                 .workload(workload)
@@ -190,6 +203,7 @@ public final class ClusterTest {
                                 .build(),
                         line -> {})
                 .execute();
+        return new Outcome(outcome.directory(), outcome.result(), outcome.record());
     }
 
     /**
@@ -197,8 +211,8 @@ public final class ClusterTest {
      *
      * @throws AssertionError if the verdict is invalid (the message contains the counterexample) or unknown
      */
-    public RunOutcome verify() {
-        RunOutcome outcome = run();
+    public Outcome verify() {
+        Outcome outcome = run();
         if (outcome.result().verdict() != Verdict.VALID) {
             throw new AssertionError(explanation(outcome));
         }
@@ -231,7 +245,7 @@ public final class ClusterTest {
      * Returns a multi-line summary of the outcome: the verdict, any counterexample, the seed and the path of the
      * report.
      */
-    public static String explanation(RunOutcome outcome) {
+    public static String explanation(Outcome outcome) {
         return ConsoleSummary.ofFailure(
                 outcome.record(), outcome.directory().toAbsolutePath().toString());
     }

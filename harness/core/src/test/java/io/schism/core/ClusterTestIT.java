@@ -9,7 +9,7 @@ import io.schism.api.cluster.NotAppliedException;
 import io.schism.api.internal.client.ClientOutcomes;
 import io.schism.checkers.Verdict;
 import io.schism.checkers.history.ErrorKind;
-import io.schism.core.spi.verdict.RunOutcome;
+import io.schism.core.internal.plugin.ClusterEnvironment;
 import io.schism.nemesis.control.Node;
 import io.schism.results.RecordedCall;
 import io.schism.workloads.client.Outcome;
@@ -46,7 +46,8 @@ class ClusterTestIT {
 
     @Test
     void reportsValidWhenReadsGoToThePrimary() {
-        RunOutcome outcome = test(new ToyStore(false)).workload("register").run();
+        ClusterTest.Outcome outcome =
+                test(new ToyStore(false)).workload("register").run();
 
         assertThat(outcome.result().verdict())
                 .as(ClusterTest.explanation(outcome))
@@ -94,7 +95,7 @@ class ClusterTestIT {
 
     @Test
     void verifiesKillsByProbingNodes() {
-        RunOutcome outcome = test(new ToyStore(false))
+        ClusterTest.Outcome outcome = test(new ToyStore(false))
                 .faults("kill")
                 .faultInterval(Duration.ofSeconds(1))
                 .seed(3)
@@ -181,7 +182,7 @@ class ClusterTestIT {
         ToyStore store = new ToyStore(false);
         store.start();
         for (int i = 0; i < 2; i++) {
-            RunOutcome outcome =
+            ClusterTest.Outcome outcome =
                     test(store).running().workload("register").seed(7).run();
             assertThat(outcome.result().verdict())
                     .as(ClusterTest.explanation(outcome))
@@ -195,7 +196,7 @@ class ClusterTestIT {
         AtomicLong last = new AtomicLong();
         for (LongFunction<Object> idFormat :
                 List.<LongFunction<Object>>of(number -> 1_000_000 - number, number -> "id-" + number)) {
-            RunOutcome outcome = test(new Cluster() {
+            ClusterTest.Outcome outcome = test(new Cluster() {
                         @Override
                         public void start() {}
 

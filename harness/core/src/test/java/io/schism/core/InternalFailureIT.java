@@ -16,6 +16,8 @@ import io.schism.api.system.SystemOptions;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Checker;
 import io.schism.checkers.Verdict;
+import io.schism.core.internal.plugin.ClusterEnvironment;
+import io.schism.core.internal.plugin.ClusterProvider;
 import io.schism.core.internal.run.RunConfiguration;
 import io.schism.core.internal.run.TestRun;
 import io.schism.core.spi.verdict.RunOutcome;

@@ -1,6 +1,6 @@
 package io.schism.core;
 
-import io.schism.core.internal.plugin.Plugins;
+import io.schism.core.spi.plugin.Plugins;
 import java.io.IOException;
 import java.net.URL;
 import java.net.URLClassLoader;

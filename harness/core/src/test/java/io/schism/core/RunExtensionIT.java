@@ -12,6 +12,7 @@ import io.schism.api.event.RunEvent.ProcessStarting;
 import io.schism.api.event.RunExtension;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Verdict;
+import io.schism.core.internal.plugin.ClusterProvider;
 import io.schism.core.internal.run.RunConfiguration;
 import io.schism.core.internal.run.TestRun;
 import io.schism.core.spi.verdict.RunOutcome;

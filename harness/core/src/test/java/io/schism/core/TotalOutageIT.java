@@ -7,6 +7,8 @@ import io.schism.api.cluster.Cluster;
 import io.schism.api.cluster.ClusterClient;
 import io.schism.api.cluster.Killable;
 import io.schism.checkers.Verdict;
+import io.schism.core.internal.plugin.ClusterEnvironment;
+import io.schism.core.internal.plugin.ClusterProvider;
 import io.schism.core.internal.run.RunConfiguration;
 import io.schism.core.internal.run.RunOptions;
 import io.schism.core.internal.run.TestRun;
@@ -31,9 +33,7 @@ class TotalOutageIT {
     void isValidWhenTheNodesRestart() {
         RunOutcome outcome = run(false);
 
-        assertThat(outcome.result().verdict())
-                .as(ClusterTest.explanation(outcome))
-                .isEqualTo(Verdict.VALID);
+        assertThat(outcome.result().verdict()).as(outcome.result().reason()).isEqualTo(Verdict.VALID);
     }
 
     @Test

@@ -10,7 +10,6 @@ import io.schism.checkers.Verdict;
 import io.schism.checkers.replay.StoreRequest;
 import io.schism.checkers.replay.StoreResponse;
 import io.schism.checkers.replay.StoreResponse.WatchResponse;
-import io.schism.core.spi.verdict.RunOutcome;
 import io.schism.workloads.catalog.Workloads;
 import io.schism.workloads.client.RevisionedStore;
 import io.schism.workloads.client.WatchableStore;
@@ -33,7 +32,7 @@ class TypedClientIT {
 
     @Test
     void detectsStaleReads() {
-        RunOutcome outcome = test(new Store(Bug.STALE_READS)).run();
+        ClusterTest.Outcome outcome = test(new Store(Bug.STALE_READS)).run();
 
         assertThat(outcome.result().verdict())
                 .as(ClusterTest.explanation(outcome))

@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assumptions.abort;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.schism.api.environment.EnvironmentException;
-import io.schism.core.internal.plugin.Plugins;
+import io.schism.core.spi.plugin.Plugins;
 import io.schism.docker.StandInImages;
 import io.schism.docker.internal.DockerEngine;
 import io.schism.docker.internal.image.LocalImages;

@@ -7,7 +7,7 @@ import com.github.dockerjava.api.DockerClient;
 import io.schism.api.system.Database;
 import io.schism.api.system.SystemOptions;
 import io.schism.cli.spi.console.ExitCode;
-import io.schism.core.internal.plugin.Plugins;
+import io.schism.core.spi.plugin.Plugins;
 import io.schism.docker.internal.DockerEngine;
 import io.schism.docker.internal.RequiresDocker;
 import io.schism.docker.internal.image.LocalImages;

@@ -7,8 +7,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import io.schism.api.cluster.ClusterClient;
 import io.schism.checkers.Verdict;
 import io.schism.core.ClusterTest;
-import io.schism.core.internal.plugin.Plugins;
-import io.schism.core.spi.verdict.RunOutcome;
+import io.schism.core.spi.plugin.Plugins;
 import io.schism.docker.internal.DockerEngine;
 import io.schism.docker.internal.RequiresDocker;
 import io.schism.docker.internal.image.LocalImages;
@@ -46,7 +45,7 @@ class ContainerClusterIT {
         String image = images.buildIfMissing(
                 ImageSpec.of(Plugins.installed().system("etcd").create(), Optional.empty()));
 
-        RunOutcome outcome = ClusterTest.of(new OneEtcd(image))
+        ClusterTest.Outcome outcome = ClusterTest.of(new OneEtcd(image))
                 .faults("kill")
                 .faultInterval(Duration.ofSeconds(3))
                 .timeLimit(Duration.ofSeconds(10))

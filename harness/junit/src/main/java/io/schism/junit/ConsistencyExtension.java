@@ -6,7 +6,6 @@ import io.schism.api.system.Database;
 import io.schism.api.system.DatabaseProvider;
 import io.schism.checkers.Verdict;
 import io.schism.core.ClusterTest;
-import io.schism.core.spi.verdict.RunOutcome;
 import io.schism.nemesis.schedule.Durations;
 import java.lang.reflect.Field;
 import java.lang.reflect.Method;
@@ -50,7 +49,7 @@ final class ConsistencyExtension implements InvocationInterceptor {
             startShared(cluster, context.getParent().orElse(context));
             test.running();
         }
-        RunOutcome outcome = test.run();
+        ClusterTest.Outcome outcome = test.run();
         if (outcome.result().verdict() == Verdict.UNKNOWN && annotation.skipUnknown()) {
             throw new TestAbortedException(ClusterTest.explanation(outcome));
         }

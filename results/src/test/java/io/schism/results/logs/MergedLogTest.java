@@ -2,9 +2,9 @@ package io.schism.results.logs;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.schism.results.internal.store.Json;
 import io.schism.results.logs.LogLine.Level;
 import io.schism.results.logs.MergedLog.Moment;
+import io.schism.results.spi.store.Json;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -3,9 +3,9 @@ package io.schism.distribution.commands;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.schism.cli.Main;
-import io.schism.core.internal.plugin.Plugins;
 import io.schism.core.internal.run.RunConfiguration;
 import io.schism.core.internal.run.RunOptions;
+import io.schism.core.spi.plugin.Plugins;
 import io.schism.nemesis.internal.crash.CrashPointSweep;
 import io.schism.nemesis.internal.run.ScenarioScheduler;
 import java.io.IOException;

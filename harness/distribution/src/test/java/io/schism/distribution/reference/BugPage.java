@@ -2,7 +2,7 @@ package io.schism.distribution.reference;
 
 import io.schism.api.bugs.KnownBug;
 import io.schism.api.bugs.KnownBug.Expected;
-import io.schism.core.internal.plugin.Plugins;
+import io.schism.core.spi.plugin.Plugins;
 import io.schism.nightly.internal.campaign.BugCatalog;
 import java.util.List;
 import java.util.stream.Collectors;

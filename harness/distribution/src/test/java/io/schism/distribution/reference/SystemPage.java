@@ -2,7 +2,7 @@ package io.schism.distribution.reference;
 
 import io.schism.api.system.DatabaseProvider;
 import io.schism.api.system.Documented;
-import io.schism.core.internal.plugin.Plugins;
+import io.schism.core.spi.plugin.Plugins;
 import io.schism.nemesis.schedule.Parameter;
 import java.util.List;
 

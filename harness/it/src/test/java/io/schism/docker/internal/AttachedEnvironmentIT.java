@@ -8,7 +8,7 @@ import io.schism.api.environment.provider.EnvironmentRequest;
 import io.schism.api.environment.provider.EnvironmentRequest.Compose;
 import io.schism.api.environment.provider.EnvironmentRequest.Containers;
 import io.schism.api.system.Database;
-import io.schism.core.internal.plugin.Plugins;
+import io.schism.core.spi.plugin.Plugins;
 import io.schism.docker.StandInImages;
 import io.schism.nemesis.control.ClockControl.Skew;
 import io.schism.nemesis.control.Link;

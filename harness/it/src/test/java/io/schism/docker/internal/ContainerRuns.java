@@ -1,7 +1,7 @@
 package io.schism.docker.internal;
 
 import com.github.dockerjava.api.DockerClient;
-import io.schism.core.internal.plugin.Plugins;
+import io.schism.core.spi.plugin.Plugins;
 import io.schism.docker.internal.image.LocalImages;
 import io.schism.docker.internal.sidecar.ExecSession;
 import io.schism.linux.Requires;

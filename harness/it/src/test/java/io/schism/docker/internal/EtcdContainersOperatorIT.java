@@ -2,7 +2,7 @@ package io.schism.docker.internal;
 
 import io.schism.api.environment.Environment;
 import io.schism.api.system.Database;
-import io.schism.core.internal.plugin.Plugins;
+import io.schism.core.spi.plugin.Plugins;
 import io.schism.docker.internal.image.LocalImages;
 import io.schism.linux.Requires;
 import io.schism.linux.spi.image.ImageSpec;

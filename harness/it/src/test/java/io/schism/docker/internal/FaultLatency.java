@@ -3,7 +3,7 @@ package io.schism.docker.internal;
 import io.schism.api.spi.admin.Readiness;
 import io.schism.api.system.Database;
 import io.schism.api.system.Leadership;
-import io.schism.core.internal.plugin.Plugins;
+import io.schism.core.spi.plugin.Plugins;
 import io.schism.docker.internal.image.LocalImages;
 import io.schism.linux.spi.image.ImageSpec;
 import io.schism.nemesis.ActiveFault;

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.schism.api.environment.Environment;
 import io.schism.api.system.Database;
-import io.schism.core.internal.plugin.Plugins;
+import io.schism.core.spi.plugin.Plugins;
 import io.schism.docker.internal.image.LocalImages;
 import io.schism.linux.spi.image.ImageSpec;
 import io.schism.local.OperatorContract;

@@ -9,7 +9,7 @@ import io.schism.checkers.spi.Formats;
 import io.schism.cli.spi.console.ExitCode;
 import io.schism.cli.spi.console.Subcommand;
 import io.schism.cli.spi.console.UsageException;
-import io.schism.core.internal.plugin.Plugins;
+import io.schism.core.spi.plugin.Plugins;
 import io.schism.results.spi.file.DirectoryTree;
 import java.io.IOException;
 import java.io.PrintWriter;

@@ -2,7 +2,7 @@ package io.schism.it.bench;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.schism.core.internal.plugin.Plugins;
+import io.schism.core.spi.plugin.Plugins;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;

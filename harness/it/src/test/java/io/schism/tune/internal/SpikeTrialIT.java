@@ -7,7 +7,7 @@ import io.schism.api.system.timeouts.Timeouts;
 import io.schism.checkers.Verdict;
 import io.schism.linux.Requires;
 import io.schism.results.RoleChange.Role;
-import io.schism.results.internal.store.RoleLog;
+import io.schism.results.spi.store.RoleLog;
 import io.schism.simulation.StallForecast;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -13,6 +13,7 @@ import io.schism.results.RecordedCall;
 import io.schism.results.RunRecord;
 import io.schism.results.Traffic;
 import io.schism.results.Traffic.Message;
+import io.schism.results.internal.metrics.Aggregates;
 import io.schism.results.internal.metrics.TimeSeries;
 import io.schism.results.internal.timeline.OperationText;
 import io.schism.results.spi.cluster.CauseContext;
@@ -184,7 +185,7 @@ public final class RunDiagram {
             return data.with(data.detailedRanges(), data.load(), view());
         }
         // The diagram has only the calls of the excerpt, so the counts come from the aggregates.
-        TimeSeries series = run.activity().series();
+        TimeSeries series = Aggregates.of(run).series();
         Diagram.Load load = new Diagram.Load(
                 series.slice(),
                 diagram.nodes().stream()

@@ -28,7 +28,7 @@ public final class NodeRecovery {
                 ? info.nodes()
                         .subList(0, Math.min(info.concurrency(), info.nodes().size()))
                 : List.of();
-        run.activity().firstResponses().forEach((node, times) -> responseTimes.put(node, new TreeSet<>(times)));
+        Aggregates.of(run).firstResponses().forEach((node, times) -> responseTimes.put(node, new TreeSet<>(times)));
         for (RecordedCall call : RecordedCall.of(run.history())) {
             if (call.served()
                     && call.kind() != OperationKind.BOOKKEEPING

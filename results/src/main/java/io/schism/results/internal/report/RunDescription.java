@@ -11,6 +11,7 @@ import io.schism.nemesis.Coverage;
 import io.schism.results.FaultWindow;
 import io.schism.results.RunInfo;
 import io.schism.results.RunRecord;
+import io.schism.results.internal.metrics.Aggregates;
 import io.schism.results.internal.metrics.OperationMetrics;
 import io.schism.results.internal.metrics.RunMetrics;
 import io.schism.results.spi.CoverageSummary;
@@ -35,7 +36,10 @@ public final class RunDescription {
         sentences.add(load(run.info(), metrics));
         sentences.add(faults(run.faults()));
         outage(run, metrics).ifPresent(sentences::add);
-        run.activity().unexpected().groups().forEach(error -> sentences.add("Unexpected error: " + error(error) + "."));
+        Aggregates.of(run)
+                .unexpected()
+                .groups()
+                .forEach(error -> sentences.add("Unexpected error: " + error(error) + "."));
         CoverageSummary.in(run.result()).ifPresent(coverage -> sentences.add("Coverage: " + coverage + "."));
         sentences.addAll(caveats(run));
         return sentences;

@@ -5,6 +5,8 @@ import io.schism.checkers.history.FaultPeriod;
 import io.schism.nemesis.control.Link;
 import io.schism.nemesis.internal.run.FaultEvent;
 import io.schism.results.FaultWindow;
+import io.schism.results.spi.store.Json;
+import io.schism.results.spi.store.JsonLines;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -42,7 +44,7 @@ public final class FaultLog {
      * Returns the planned faults in order of their ids, or none if the file is missing. Skips stalls of the harness
      * itself, which are not injected faults, and any line that a crash has truncated.
      */
-    static List<FaultWindow> read(Path file) {
+    public static List<FaultWindow> read(Path file) {
         FaultLog log = new FaultLog();
         JsonLines.read(file, Line.class).forEach(log::add);
         return log.faults();

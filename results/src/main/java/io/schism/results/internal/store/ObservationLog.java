@@ -3,6 +3,7 @@ package io.schism.results.internal.store;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import io.schism.checkers.history.MalformedHistoryException;
 import io.schism.checkers.replica.Observation;
+import io.schism.results.spi.store.Json;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -5,6 +5,7 @@ import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
 import io.schism.checkers.Verdict;
 import io.schism.results.RunInfo;
+import io.schism.results.spi.store.RunDirectory;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -32,7 +33,7 @@ public record RunSummary(
         Instant started) {
     private static final JsonFactory FACTORY = new JsonFactory();
 
-    static RunSummary of(Path root, RunDirectory run) {
+    public static RunSummary of(Path root, RunDirectory run) {
         String id = root.relativize(run.path()).toString().replace('\\', '/');
         Optional<RunInfo> info = run.readInfo();
         Verdict verdict = null;

@@ -9,6 +9,7 @@ import io.schism.results.BugLabel;
 import io.schism.results.Cause;
 import io.schism.results.Classification;
 import io.schism.results.Failure;
+import io.schism.results.spi.store.RunDirectory;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
@@ -29,7 +30,7 @@ import org.jspecify.annotations.Nullable;
  * @param notes remarks that do not affect the verdict, one sentence each
  * @param checkers one entry per checker
  */
-record VerdictFile(
+public record VerdictFile(
         Verdict verdict,
         String reason,
         int formatVersion,
@@ -47,11 +48,12 @@ record VerdictFile(
         @JsonInclude(JsonInclude.Include.NON_EMPTY) List<String> notTested,
         List<String> notes,
         List<CheckResult> checkers) {
-    VerdictFile {
+    public VerdictFile {
         Objects.requireNonNull(verdict, "verdict");
     }
 
-    static VerdictFile of(CheckResult result, List<String> notes, Classification classification, boolean failedFast) {
+    public static VerdictFile of(
+            CheckResult result, List<String> notes, Classification classification, boolean failedFast) {
         return new VerdictFile(
                 result.verdict(),
                 result.reason(),
@@ -70,7 +72,7 @@ record VerdictFile(
     }
 
     /** Returns the stored failures or, if there are none, those that follow from the checkers and the label. */
-    List<Failure> allFailures() {
+    public List<Failure> allFailures() {
         if (!failures.isEmpty()) {
             return failures;
         }
@@ -80,12 +82,12 @@ record VerdictFile(
                 .toList();
     }
 
-    CheckResult result() {
+    public CheckResult result() {
         return CheckResult.of("run", verdict, reason, Map.of()).withParts(checkers);
     }
 
     /** Parses a verdict id. An unrecognized id yields {@link Verdict#UNKNOWN}, never {@link Verdict#VALID}. */
-    static Verdict verdict(String id) {
+    public static Verdict verdict(String id) {
         return Arrays.stream(Verdict.values())
                 .filter(verdict -> verdict.id().equals(id))
                 .findFirst()

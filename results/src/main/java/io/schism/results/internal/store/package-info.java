@@ -1,6 +1,6 @@
 /**
- * Run storage. {@link io.schism.results.internal.store.RunStore} is a directory of runs,
- * {@link io.schism.results.internal.store.RunDirectory} is one run, and {@link io.schism.results.internal.store.JsonLines} records events
+ * Run storage. {@link io.schism.results.spi.store.RunStore} is a directory of runs,
+ * {@link io.schism.results.spi.store.RunDirectory} is one run, and {@link io.schism.results.spi.store.JsonLines} records events
  * during a run.
  */
 @NullMarked

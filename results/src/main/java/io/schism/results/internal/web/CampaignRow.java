@@ -1,9 +1,9 @@
 package io.schism.results.internal.web;
 
 import io.schism.results.Failure;
-import io.schism.results.internal.store.JsonLines;
-import io.schism.results.internal.store.RunStoreException;
 import io.schism.results.spi.file.DirectoryTree;
+import io.schism.results.spi.store.JsonLines;
+import io.schism.results.spi.store.RunStoreException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,8 +1,8 @@
 package io.schism.results.internal.web;
 
 import com.sun.net.httpserver.HttpExchange;
-import io.schism.results.internal.store.RunStore;
-import io.schism.results.internal.store.RunStoreException;
+import io.schism.results.spi.store.RunStore;
+import io.schism.results.spi.store.RunStoreException;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;

@@ -1,7 +1,7 @@
 package io.schism.results.internal.web;
 
-import io.schism.results.internal.store.RunStoreException;
 import io.schism.results.spi.file.DirectoryTree;
+import io.schism.results.spi.store.RunStoreException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;

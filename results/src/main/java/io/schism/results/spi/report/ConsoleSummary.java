@@ -11,6 +11,7 @@ import io.schism.results.Failure;
 import io.schism.results.RunInfo;
 import io.schism.results.RunRecord;
 import io.schism.results.internal.cluster.RunDiagram;
+import io.schism.results.internal.metrics.Aggregates;
 import io.schism.results.internal.metrics.OperationMetrics;
 import io.schism.results.internal.metrics.RunMetrics;
 import io.schism.results.internal.report.GuaranteeSummary;
@@ -167,7 +168,7 @@ public final class ConsoleSummary {
                             paragraph("system", failure.anomaly() + " × " + Formats.count(failure.count()), ""));
         }
         load(run);
-        errors(run.activity().unexpected(), run.isExcerpt() ? "history/" : "history.jsonl");
+        errors(Aggregates.of(run).unexpected(), run.isExcerpt() ? "history/" : "history.jsonl");
         for (CheckResult checker : Headline.checkers(run.result())) {
             checker.details(CheckResult.Summary.class)
                     .ifPresent(metrics -> paragraph(Priority.NOTE, "metrics", metrics.summary()));
@@ -205,7 +206,7 @@ public final class ConsoleSummary {
     }
 
     private void load(RunRecord run) {
-        RunMetrics metrics = run.activity().metrics();
+        RunMetrics metrics = Aggregates.of(run).metrics();
         long total = metrics.all().total();
         if (total + metrics.bookkeeping() == 0) {
             line("load", "No operation was recorded.", "");

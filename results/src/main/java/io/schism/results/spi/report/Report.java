@@ -12,6 +12,7 @@ import io.schism.results.RunInfo;
 import io.schism.results.RunRecord;
 import io.schism.results.internal.cluster.DetailWindow;
 import io.schism.results.internal.cluster.RunDiagram;
+import io.schism.results.internal.metrics.Aggregates;
 import io.schism.results.internal.metrics.NodeRecovery;
 import io.schism.results.internal.metrics.RunMetrics;
 import io.schism.results.internal.report.ChartData;
@@ -29,8 +30,6 @@ import io.schism.results.internal.report.ResourceSection;
 import io.schism.results.internal.report.RunDescription;
 import io.schism.results.internal.report.Tables;
 import io.schism.results.internal.report.ViolationReplay;
-import io.schism.results.internal.store.JsonLines;
-import io.schism.results.internal.store.RunDirectory;
 import io.schism.results.internal.timeline.Timeline;
 import io.schism.results.logs.LogFormat;
 import io.schism.results.logs.MergedLog;
@@ -38,6 +37,8 @@ import io.schism.results.logs.MergedLog.Moment;
 import io.schism.results.spi.cluster.Diagram;
 import io.schism.results.spi.page.Page;
 import io.schism.results.spi.replay.RaftReplay;
+import io.schism.results.spi.store.JsonLines;
+import io.schism.results.spi.store.RunDirectory;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -154,10 +155,10 @@ public final class Report {
             MergedLog logs,
             int maxSections) {
         RunInfo info = run.info();
-        RunMetrics metrics = run.activity().metrics();
+        RunMetrics metrics = Aggregates.of(run).metrics();
         AvailabilityMetrics availability = AvailabilityMetrics.in(RunDescription.availability(run));
         DetailWindow focus = DetailWindow.of(run);
-        ChartData charts = new ChartData(run.activity().series());
+        ChartData charts = new ChartData(Aggregates.of(run).series());
         NodeRecovery serving = new NodeRecovery(run);
         EvidenceSections evidence = EvidenceSections.of(
                 run.result(),
@@ -194,7 +195,7 @@ public final class Report {
                 points,
                 run.isExcerpt(),
                 Tables.Metrics.of(metrics.operations()),
-                Tables.Errors.of(run.activity().errors()),
+                Tables.Errors.of(Aggregates.of(run).errors()),
                 info.concurrency() > 0 ? info.nodes() : List.of(),
                 Tables.Gaps.of(availability),
                 Tables.Outage.of(availability),

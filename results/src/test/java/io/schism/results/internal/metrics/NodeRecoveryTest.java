@@ -86,7 +86,7 @@ class NodeRecoveryTest {
         call(1, 30, Type.FAIL, "not-sent: connection refused");
 
         List<ErrorMetrics> errors =
-                Activity.of(History.of(operations), SampleRuns.info()).errors();
+                Aggregates.of(History.of(operations), SampleRuns.info()).errors();
 
         assertThat(errors).extracting(ErrorMetrics::kind).containsExactly("the counter was …", "not-sent");
         assertThat(errors.get(0).byNode()).containsExactly(2L, 0L, 0L, 0L, 0L);

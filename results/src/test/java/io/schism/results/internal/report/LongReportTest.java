@@ -15,7 +15,7 @@ import io.schism.results.RoleChange;
 import io.schism.results.RunRecord;
 import io.schism.results.SampleRuns;
 import io.schism.results.Traffic;
-import io.schism.results.internal.metrics.Activity;
+import io.schism.results.internal.metrics.Aggregates;
 import io.schism.results.internal.metrics.TimeSeries;
 import io.schism.results.spi.report.Report;
 import java.util.ArrayList;
@@ -127,8 +127,8 @@ class LongReportTest {
                 null);
     }
 
-    private static Activity activity(List<Operation> operations) {
-        Activity.Builder builder = Activity.builder(SampleRuns.info());
+    private static Aggregates activity(List<Operation> operations) {
+        Aggregates.Builder builder = Aggregates.builder(SampleRuns.info());
         operations.forEach(builder);
         return builder.build();
     }

@@ -11,6 +11,7 @@ import io.schism.checkers.replica.Observation.Query;
 import io.schism.checkers.replica.Observation.StateHash;
 import io.schism.checkers.replica.Observation.Status;
 import io.schism.checkers.replica.Observation.Timing;
+import io.schism.results.spi.store.JsonLines;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

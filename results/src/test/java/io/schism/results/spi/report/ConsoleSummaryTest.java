@@ -17,7 +17,7 @@ import io.schism.checkers.stats.Statistics;
 import io.schism.results.FaultWindow;
 import io.schism.results.RunRecord;
 import io.schism.results.SampleRuns;
-import io.schism.results.internal.store.Json;
+import io.schism.results.spi.store.Json;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

@@ -13,7 +13,7 @@ import io.schism.checkers.history.HistoryStream.NotStreamableException;
 import io.schism.checkers.history.OperationJson;
 import io.schism.checkers.history.RecordedHistory;
 import io.schism.cli.spi.console.UsageException;
-import io.schism.core.internal.plugin.Plugins;
+import io.schism.core.spi.plugin.Plugins;
 import io.schism.core.spi.verdict.RunVerdict;
 import java.util.ArrayList;
 import java.util.Arrays;

@@ -13,8 +13,7 @@ import io.schism.checkers.history.HistoryStream;
 import io.schism.checkers.history.MalformedHistoryException;
 import io.schism.checkers.history.RecordedHistory;
 import io.schism.cli.spi.console.UsageException;
-import io.schism.core.internal.plugin.Plugins;
-import io.schism.core.internal.run.NodeLogScan;
+import io.schism.core.spi.plugin.Plugins;
 import io.schism.core.spi.verdict.Baseline;
 import io.schism.core.spi.verdict.RunVerdict;
 import io.schism.core.spi.verdict.StoredRun;
@@ -22,12 +21,11 @@ import io.schism.nemesis.schedule.Durations;
 import io.schism.results.BugLabel;
 import io.schism.results.RunInfo;
 import io.schism.results.RunRecord;
-import io.schism.results.internal.store.Announcement;
-import io.schism.results.internal.store.RunDirectory;
-import io.schism.results.internal.store.RunStore;
-import io.schism.results.internal.store.RunStoreException;
 import io.schism.results.logs.LogFormat;
 import io.schism.results.spi.report.Report;
+import io.schism.results.spi.store.RunDirectory;
+import io.schism.results.spi.store.RunStore;
+import io.schism.results.spi.store.RunStoreException;
 import io.schism.workloads.SessionWorkload;
 import io.schism.workloads.Workload;
 import io.schism.workloads.WorkloadOptions;
@@ -94,8 +92,7 @@ record RecordedRun(Plugins plugins, Path path, RunDirectory run, HistoryOptions 
 
     /** Names the violations of an unfinished run. They do not make it invalid: the final check can retract them. */
     private String describeAnnouncements() {
-        List<String> violations =
-                run.readAnnouncements().stream().map(Announcement::describe).toList();
+        List<String> violations = StoredRun.announcements(run);
         return violations.isEmpty()
                 ? ""
                 : "; " + String.join("; ", violations)
@@ -117,7 +114,7 @@ record RecordedRun(Plugins plugins, Path path, RunDirectory run, HistoryOptions 
 
     @Override
     public List<String> notes() {
-        return NodeLogScan.recordedNotes(run);
+        return StoredRun.crashNotes(run);
     }
 
     @Override

@@ -5,7 +5,7 @@ import io.schism.checkers.Checker;
 import io.schism.checkers.catalog.CheckerOptions;
 import io.schism.checkers.history.RecordedHistory;
 import io.schism.cli.spi.console.UsageException;
-import io.schism.core.internal.plugin.Plugins;
+import io.schism.core.spi.plugin.Plugins;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;

@@ -1,7 +1,7 @@
 package io.schism.cli.spi.console;
 
 import io.schism.cli.internal.console.SafeWriter;
-import io.schism.core.internal.plugin.Plugins;
+import io.schism.core.spi.plugin.Plugins;
 import java.io.PrintWriter;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;

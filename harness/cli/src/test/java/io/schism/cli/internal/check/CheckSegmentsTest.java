@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.schism.cli.CommandRun;
 import io.schism.results.RunInfo;
-import io.schism.results.internal.store.Announcement;
-import io.schism.results.internal.store.HistoryFiles;
-import io.schism.results.internal.store.RunDirectory;
-import io.schism.results.internal.store.RunStore;
+import io.schism.results.spi.store.AtomicFile;
+import io.schism.results.spi.store.HistoryFiles;
+import io.schism.results.spi.store.RunDirectory;
+import io.schism.results.spi.store.RunStore;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
@@ -57,7 +57,8 @@ class CheckSegmentsTest {
     @Test
     void namesViolationThatWasReportedBeforeTheKill() throws IOException {
         RunDirectory run = run("null");
-        run.writeAnnouncements(List.of(new Announcement("linearizable", 3_000_000, 4)));
+        AtomicFile.write(run.interimFile(), """
+                {"violations": [{"checker": "linearizable", "time": 3000000, "index": 4}]}""");
         run.history().delete(run.history().segments().get(0));
 
         CommandRun check = CommandRun.of("check", run.path().toString());

@@ -11,7 +11,7 @@ import io.schism.checkers.history.History;
 import io.schism.checkers.history.Operation;
 import io.schism.checkers.history.OperationJson;
 import io.schism.cli.CommandRun;
-import io.schism.results.internal.store.RunStore;
+import io.schism.results.spi.store.RunStore;
 import io.schism.workloads.Workload;
 import io.schism.workloads.catalog.Workloads;
 import io.schism.workloads.memory.Bug;

@@ -3,10 +3,10 @@ package io.schism.cli.internal.check;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.schism.checkers.history.HistoryOptions;
-import io.schism.core.internal.plugin.Plugins;
+import io.schism.core.spi.plugin.Plugins;
 import io.schism.results.RunInfo;
-import io.schism.results.internal.store.RunDirectory;
-import io.schism.results.internal.store.RunStore;
+import io.schism.results.spi.store.RunDirectory;
+import io.schism.results.spi.store.RunStore;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,7 +1,10 @@
 package io.schism.core.internal.coverage;
 
+import io.schism.api.event.EventStream;
+import io.schism.api.event.RunEvent;
 import io.schism.results.FaultWindow;
 import io.schism.results.RoleChange;
+import io.schism.results.spi.store.ClusterLog;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -40,5 +43,17 @@ public record ClusterEvents(
         changes.sort(Comparator.comparingLong(RoleChange::time));
         return new ClusterEvents(
                 faults.stream().filter(fault -> fault.overlaps(from, to)).toList(), changes, snapshots);
+    }
+
+    /** Returns a log that records the faults, roles and polls of a run from now on. */
+    public static ClusterLog follow(EventStream events) {
+        ClusterLog log = new ClusterLog();
+        events.subscribeDirect(RunEvent.FaultChanged.class, event -> log.add(event.fault()));
+        events.subscribeDirect(
+                RunEvent.RoleChanged.class,
+                event -> log.add(
+                        new RoleChange(event.node().name(), event.time(), event.time(), event.role(), event.term())));
+        events.subscribeDirect(RunEvent.ReplicaObserved.class, event -> log.add(event.observation()));
+        return log;
     }
 }

@@ -3,6 +3,7 @@ package io.schism.core.internal.engine;
 import io.schism.checkers.history.ErrorKind;
 import io.schism.checkers.history.Operation;
 import io.schism.checkers.history.OperationKind;
+import io.schism.core.spi.engine.OperationCounts;
 import io.schism.workloads.Workload;
 import io.schism.workloads.client.Outcome;
 import io.schism.workloads.client.SessionFactory;

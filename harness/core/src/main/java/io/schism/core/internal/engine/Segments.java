@@ -1,9 +1,9 @@
 package io.schism.core.internal.engine;
 
 import io.schism.nemesis.spi.thread.DaemonThread;
-import io.schism.results.internal.store.HistoryFiles;
-import io.schism.results.internal.store.HistoryFiles.Segment;
-import io.schism.results.internal.store.RunStoreException;
+import io.schism.results.spi.store.HistoryFiles;
+import io.schism.results.spi.store.HistoryFiles.Segment;
+import io.schism.results.spi.store.RunStoreException;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Files;

@@ -1,4 +1,4 @@
-/** Finds systems, faults and other plug-ins. See {@link io.schism.core.internal.plugin.Plugins}. */
+/** Finds systems, faults and other plug-ins. See {@link io.schism.core.spi.plugin.Plugins}. */
 @NullMarked
 package io.schism.core.internal.plugin;
 

@@ -7,6 +7,7 @@ import io.schism.checkers.raft.RaftEvent.Gap;
 import io.schism.checkers.raft.RaftEvent.Sent;
 import io.schism.core.internal.protocol.TraceAssembler.DecodedPiece;
 import io.schism.core.internal.protocol.TraceAssembler.Direction;
+import io.schism.core.spi.protocol.MessageGate;
 import io.schism.nemesis.control.DiskControl.FileOperation;
 import io.schism.nemesis.control.MessageControl.Fate;
 import io.schism.nemesis.control.Node;

@@ -13,6 +13,7 @@ import io.schism.checkers.spi.raft.ProtocolMode;
 import io.schism.checkers.spi.raft.ProtocolReport;
 import io.schism.checkers.spi.raft.RaftChecker;
 import io.schism.checkers.spi.raft.RaftTraceReader;
+import io.schism.core.spi.protocol.MessageGate;
 import io.schism.nemesis.control.DiskControl;
 import io.schism.nemesis.control.Node;
 import io.schism.nemesis.spi.thread.DaemonThread;

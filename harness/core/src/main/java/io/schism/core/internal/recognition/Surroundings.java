@@ -7,7 +7,6 @@ import io.schism.checkers.history.HistoryArchive;
 import io.schism.checkers.history.Operation;
 import io.schism.core.internal.cause.Causes;
 import io.schism.results.RunRecord;
-import io.schism.results.internal.store.Excerpt;
 import io.schism.results.spi.cluster.LeaseRenewal;
 import java.util.List;
 

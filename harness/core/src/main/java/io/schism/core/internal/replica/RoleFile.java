@@ -2,7 +2,7 @@ package io.schism.core.internal.replica;
 
 import io.schism.api.event.EventStream;
 import io.schism.api.event.RunEvent.RoleChanged;
-import io.schism.results.internal.store.RoleLog;
+import io.schism.results.spi.store.RoleLog;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.concurrent.ConcurrentSkipListMap;

@@ -12,7 +12,7 @@ import io.schism.nemesis.internal.run.FaultSource;
 import io.schism.nemesis.internal.run.Nemesis;
 import io.schism.nemesis.internal.run.NemesisSummary;
 import io.schism.results.internal.report.CrashPointTable;
-import io.schism.results.internal.store.JsonLines;
+import io.schism.results.spi.store.JsonLines;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Objects;

@@ -8,7 +8,7 @@ import io.schism.api.system.Binaries;
 import io.schism.api.system.Database;
 import io.schism.api.system.DatabaseProvider;
 import io.schism.api.system.SystemOptions;
-import io.schism.core.internal.plugin.Plugins;
+import io.schism.core.spi.plugin.Plugins;
 import io.schism.nemesis.family.Controls;
 import io.schism.nemesis.schedule.FaultLabel;
 import io.schism.results.spi.file.DirectoryTree;
@@ -165,5 +165,10 @@ public final class Doctor {
         } catch (IOException e) {
             throw new EnvironmentException("cannot remove " + directory + ": " + e.getMessage(), e);
         }
+    }
+
+    /** Returns the version of Schism, or {@code development} when not running from a jar. */
+    public static String version() {
+        return Version.ofSchism();
     }
 }

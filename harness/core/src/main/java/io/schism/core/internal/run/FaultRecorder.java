@@ -15,7 +15,7 @@ import io.schism.nemesis.internal.run.FaultEvent.Begun;
 import io.schism.nemesis.internal.run.FaultEvent.Healed;
 import io.schism.nemesis.internal.run.Problem;
 import io.schism.results.RunInfo;
-import io.schism.results.internal.store.JsonLines;
+import io.schism.results.spi.store.JsonLines;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.List;

@@ -1,7 +1,6 @@
 package io.schism.core.internal.run;
 
 import io.schism.checkers.spi.Formats;
-import io.schism.results.internal.store.RunDirectory;
 import io.schism.results.logs.MergedLog;
 import io.schism.results.spi.file.DirectoryTree;
 import java.io.IOException;
@@ -56,13 +55,6 @@ public final class NodeLogScan {
     }
 
     private NodeLogScan() {}
-
-    /** Returns the notes about node crashes that were stored with the verdict of a finished run. */
-    public static List<String> recordedNotes(RunDirectory run) {
-        return run.readNotes().stream()
-                .filter(note -> note.contains("uncaught exception"))
-                .toList();
-    }
 
     /** Returns one note for each distinct failure in the logs under {@code nodes/NODE/} of a run directory. */
     static List<String> notes(Path run) {

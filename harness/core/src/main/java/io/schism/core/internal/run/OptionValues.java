@@ -3,7 +3,7 @@ package io.schism.core.internal.run;
 import io.schism.api.environment.provider.EnvironmentProvider;
 import io.schism.api.system.DatabaseProvider;
 import io.schism.api.system.SystemWorkloads;
-import io.schism.core.internal.plugin.Plugins;
+import io.schism.core.spi.plugin.Plugins;
 import io.schism.nemesis.family.FaultFamily;
 import io.schism.nemesis.schedule.Intensity;
 import io.schism.nemesis.schedule.Parameter;

@@ -2,7 +2,7 @@ package io.schism.core.internal.run;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import io.schism.checkers.spi.Formats;
-import io.schism.core.internal.plugin.Plugins;
+import io.schism.core.spi.plugin.Plugins;
 import io.schism.nemesis.catalog.FaultCatalog;
 import io.schism.nemesis.control.Control;
 import io.schism.nemesis.internal.run.FaultSource;
@@ -11,7 +11,7 @@ import io.schism.nemesis.internal.run.NemesisSummary;
 import io.schism.nemesis.schedule.Durations;
 import io.schism.nemesis.schedule.Plan;
 import io.schism.nemesis.schedule.PlannedFault;
-import io.schism.results.internal.store.Json;
+import io.schism.results.spi.store.Json;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

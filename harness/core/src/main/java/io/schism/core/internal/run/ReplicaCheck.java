@@ -9,9 +9,7 @@ import io.schism.checkers.replica.Observation;
 import io.schism.checkers.spi.replica.ReplicaConsistency;
 import io.schism.core.internal.event.ResultSource;
 import io.schism.core.spi.jvm.Heap;
-import io.schism.results.internal.store.ObservationLog;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
@@ -32,7 +30,7 @@ final class ReplicaCheck implements ResultSource {
 
     private final Supplier<History> faults;
     private final Deque<Observation> recent = new ArrayDeque<>();
-    private final Path file;
+    private final Stored stored;
     private final Budget budget;
     private boolean settled;
     private long nextCheck = DELAY;
@@ -42,11 +40,11 @@ final class ReplicaCheck implements ResultSource {
      * Creates the check of one run.
      *
      * @param faults supplies the history of the faults so far
-     * @param file where the run stores the statuses, which are too many to keep in memory
+     * @param stored reads the statuses, which are too many to keep in memory
      */
-    ReplicaCheck(Supplier<History> faults, Path file, Budget budget) {
+    ReplicaCheck(Supplier<History> faults, Stored stored, Budget budget) {
         this.faults = faults;
-        this.file = file;
+        this.stored = stored;
         this.budget = budget;
     }
 
@@ -79,8 +77,7 @@ final class ReplicaCheck implements ResultSource {
     public List<CheckResult> results() {
         try {
             return settled
-                    ? List.of(CombinedChecker.checkSafely(
-                            new ReplicaConsistency(ObservationLog.read(file)), faults.get(), budget))
+                    ? List.of(CombinedChecker.checkSafely(new ReplicaConsistency(stored.read()), faults.get(), budget))
                     : List.of();
         } catch (IOException | RuntimeException | OutOfMemoryError e) {
             return List.of(CheckResult.unknown(
@@ -91,5 +88,10 @@ final class ReplicaCheck implements ResultSource {
 
     private static long time(Observation observation) {
         return observation.occasion().responseTime();
+    }
+
+    /** The responses that a run has stored. */
+    interface Stored {
+        List<Observation> read() throws IOException;
     }
 }

@@ -7,18 +7,18 @@ import io.schism.checkers.history.History;
 import io.schism.checkers.spi.Formats;
 import io.schism.checkers.stats.Statistics;
 import io.schism.core.internal.engine.Recorder;
+import io.schism.core.internal.recognition.Excerpt;
 import io.schism.core.internal.run.RunProgress.Phase;
 import io.schism.core.spi.jvm.Heap;
 import io.schism.core.spi.verdict.Baseline;
 import io.schism.core.spi.verdict.CheckedRun;
 import io.schism.core.spi.verdict.RunOutcome;
+import io.schism.results.Activity;
 import io.schism.results.Classification;
 import io.schism.results.RunInfo;
 import io.schism.results.RunRecord;
-import io.schism.results.internal.metrics.Activity;
-import io.schism.results.internal.store.Excerpt;
-import io.schism.results.internal.store.RunDirectory;
 import io.schism.results.logs.LogFormat;
+import io.schism.results.spi.store.RunDirectory;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -52,7 +52,7 @@ final class RunConclusion {
         OnlineChecking checking = recording.checking;
         this.replicas = new ReplicaCheck(
                 recording.activity::nemesisHistory,
-                directory.replicasFile(),
+                directory::readObservations,
                 checking.options().budget());
         run.events().subscribe(RunEvent.ReplicaObserved.class, event -> replicas.onNodeStatus(event.observation()));
         checking.combineWith(List.of(

@@ -11,7 +11,7 @@ import io.schism.api.system.DatabaseProvider;
 import io.schism.api.system.SystemWorkloads;
 import io.schism.api.system.TestDefaults;
 import io.schism.checkers.spi.raft.ProtocolMode;
-import io.schism.core.internal.plugin.Plugins;
+import io.schism.core.spi.plugin.Plugins;
 import io.schism.nemesis.internal.crash.CrashPointSweep;
 import io.schism.nemesis.internal.run.ScenarioScheduler;
 import io.schism.nemesis.schedule.Intensity;

@@ -5,7 +5,7 @@ import io.schism.api.event.RunEvent.FaultChanged;
 import io.schism.api.event.RunEvent.ReplicaObserved;
 import io.schism.checkers.replica.Observation;
 import io.schism.core.internal.engine.Engine;
-import io.schism.core.internal.engine.OperationCounts;
+import io.schism.core.spi.engine.OperationCounts;
 import io.schism.nemesis.internal.run.FaultEvent;
 import io.schism.nemesis.internal.run.FaultEvent.Begun;
 import io.schism.nemesis.internal.run.FaultEvent.Healed;

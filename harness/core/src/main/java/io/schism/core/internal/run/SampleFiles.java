@@ -3,8 +3,8 @@ package io.schism.core.internal.run;
 import io.schism.api.event.EventStream;
 import io.schism.api.event.RunEvent.ReplicaObserved;
 import io.schism.api.event.RunEvent.ResourcesSampled;
-import io.schism.results.internal.store.JsonLines;
-import io.schism.results.internal.store.RunDirectory;
+import io.schism.results.spi.store.JsonLines;
+import io.schism.results.spi.store.RunDirectory;
 import java.io.UncheckedIOException;
 import org.jspecify.annotations.Nullable;
 

@@ -3,10 +3,10 @@ package io.schism.core.internal.run;
 import io.schism.api.event.EventStream;
 import io.schism.checkers.Unchecked;
 import io.schism.core.internal.engine.Segments;
-import io.schism.results.internal.store.Announcement;
-import io.schism.results.internal.store.Excerpt;
-import io.schism.results.internal.store.RunDirectory;
-import io.schism.results.internal.store.RunStoreException;
+import io.schism.core.internal.recognition.Excerpt;
+import io.schism.core.internal.recording.Announcement;
+import io.schism.results.spi.store.RunDirectory;
+import io.schism.results.spi.store.RunStoreException;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -48,7 +48,8 @@ final class SegmentRetention implements Segments.Retention {
         }
         if (changed) {
             try {
-                directory.writeAnnouncements(
+                Announcement.write(
+                        directory,
                         checkers.stream().distinct().map(violations::get).toList());
             } catch (RunStoreException e) {
                 events.note(String.valueOf(e.getMessage()));

@@ -1,5 +1,6 @@
 package io.schism.core.internal.run;
 
+import io.schism.checkers.spi.Formats;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
@@ -18,7 +19,8 @@ public record SoakOptions(
 
     public SoakOptions {
         if (diskBudget < MIN_DISK_BUDGET) {
-            throw new IllegalArgumentException("--disk-budget (" + Sizes.format(diskBudget) + ") must be at least 1MB");
+            throw new IllegalArgumentException(
+                    "--disk-budget (" + Formats.exactBytes(diskBudget) + ") must be at least 1MB");
         }
     }
 
@@ -72,8 +74,8 @@ public record SoakOptions(
             return new SoakOptions(
                     Boolean.TRUE.equals(failFast),
                     keepDataOnViolation,
-                    Sizes.parse("--disk-budget", diskBudget),
-                    Sizes.parse("--preload", preload),
+                    Formats.parseBytes("--disk-budget", diskBudget),
+                    Formats.parseBytes("--preload", preload),
                     trackHeap);
         }
     }

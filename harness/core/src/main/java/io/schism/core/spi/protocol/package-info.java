@@ -1,4 +1,4 @@
-/** What real-time and lock-step runs share to build a Raft trace. */
+/** Assembles a Raft trace, and holds and releases the messages between nodes. */
 @NullMarked
 package io.schism.core.spi.protocol;
 

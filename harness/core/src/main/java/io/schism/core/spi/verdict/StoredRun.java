@@ -15,14 +15,14 @@ import io.schism.checkers.spi.raft.ProtocolReport;
 import io.schism.checkers.spi.raft.RaftTraceReader;
 import io.schism.checkers.spi.replica.ReplicaConsistency;
 import io.schism.core.internal.coverage.CoverageChecker;
+import io.schism.core.internal.recognition.Excerpt;
+import io.schism.core.internal.recording.Announcement;
 import io.schism.core.internal.supervisor.IncidentLog;
+import io.schism.results.Activity;
 import io.schism.results.RunInfo;
 import io.schism.results.RunRecord;
-import io.schism.results.internal.metrics.Activity;
-import io.schism.results.internal.store.Excerpt;
-import io.schism.results.internal.store.ObservationLog;
-import io.schism.results.internal.store.RunDirectory;
 import io.schism.results.logs.LogFormat;
+import io.schism.results.spi.store.RunDirectory;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.util.ArrayList;
@@ -49,7 +49,7 @@ public record StoredRun(RunDirectory directory, RunInfo info, Optional<DatabaseP
     public CombinedChecker checker(List<Checker> ofHistory, Predicate<CheckResult> replaced) throws IOException {
         List<Checker> checkers = new ArrayList<>(ofHistory);
         if (Files.isReadable(directory.replicasFile())) {
-            checkers.add(new ReplicaConsistency(ObservationLog.read(directory.replicasFile())));
+            checkers.add(new ReplicaConsistency(directory.readObservations()));
         }
         checkers.add(
                 new CoverageChecker(info, directory.readFaults(), directory.readRoles(), directory.readSnapshots()));
@@ -137,5 +137,17 @@ public record StoredRun(RunDirectory directory, RunInfo info, Optional<DatabaseP
                 directory.readNotes(),
                 system.map(LogFormat::of).orElse(LogFormat.TEXT));
         return new CheckedRun(record, archive, system, checkers, budget, directory.failedFast());
+    }
+
+    /** Describes each violation that was reported during a run that has no verdict, as a clause. */
+    public static List<String> announcements(RunDirectory directory) {
+        return Announcement.read(directory).stream().map(Announcement::describe).toList();
+    }
+
+    /** Returns the notes about node crashes that were stored with the verdict of a finished run. */
+    public static List<String> crashNotes(RunDirectory run) {
+        return run.readNotes().stream()
+                .filter(note -> note.contains("uncaught exception"))
+                .toList();
     }
 }

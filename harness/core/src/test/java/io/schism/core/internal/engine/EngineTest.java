@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.schism.checkers.history.History;
 import io.schism.checkers.history.HistoryReader;
 import io.schism.checkers.history.Operation;
+import io.schism.core.spi.engine.OperationCounts;
 import io.schism.workloads.client.Outcome;
 import io.schism.workloads.client.StoreException;
 import io.schism.workloads.generate.Generator;

@@ -2,9 +2,9 @@ package io.schism.core.internal.engine;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.schism.results.internal.store.HistoryFiles;
-import io.schism.results.internal.store.HistoryFiles.Segment;
-import io.schism.results.internal.store.RunStore;
+import io.schism.results.spi.store.HistoryFiles;
+import io.schism.results.spi.store.HistoryFiles.Segment;
+import io.schism.results.spi.store.RunStore;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Files;

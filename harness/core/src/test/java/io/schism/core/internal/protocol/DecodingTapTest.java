@@ -16,6 +16,7 @@ import io.schism.checkers.raft.RaftEvent.Synced;
 import io.schism.checkers.raft.RaftMessage;
 import io.schism.checkers.raft.RaftMessage.MessageType;
 import io.schism.checkers.spi.raft.RaftTraceReader;
+import io.schism.core.spi.protocol.MessageGate;
 import io.schism.nemesis.control.DiskControl.FileOperation;
 import io.schism.nemesis.control.MessageControl;
 import io.schism.nemesis.control.MessageControl.Fate;

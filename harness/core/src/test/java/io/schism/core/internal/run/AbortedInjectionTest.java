@@ -9,7 +9,7 @@ import io.schism.checkers.history.History;
 import io.schism.nemesis.control.Node;
 import io.schism.nemesis.internal.run.FaultEvent;
 import io.schism.nemesis.schedule.PlannedFault;
-import io.schism.results.internal.store.RunStore;
+import io.schism.results.spi.store.RunStore;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;

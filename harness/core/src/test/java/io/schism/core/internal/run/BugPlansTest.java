@@ -3,7 +3,7 @@ package io.schism.core.internal.run;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.schism.core.internal.plugin.Plugins;
+import io.schism.core.spi.plugin.Plugins;
 import java.io.IOException;
 import java.net.URL;
 import java.net.URLClassLoader;

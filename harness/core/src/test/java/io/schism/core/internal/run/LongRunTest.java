@@ -9,12 +9,12 @@ import io.schism.checkers.history.Operation.Type;
 import io.schism.checkers.linear.Linearizable;
 import io.schism.checkers.model.Models;
 import io.schism.core.internal.engine.Recorder;
+import io.schism.core.internal.recording.Announcement;
 import io.schism.core.spi.verdict.RunOutcome;
 import io.schism.nemesis.Polling;
-import io.schism.results.internal.store.Announcement;
-import io.schism.results.internal.store.HistoryFiles.Segment;
-import io.schism.results.internal.store.RunDirectory;
-import io.schism.results.internal.store.RunStore;
+import io.schism.results.spi.store.HistoryFiles.Segment;
+import io.schism.results.spi.store.RunDirectory;
+import io.schism.results.spi.store.RunStore;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -42,7 +42,7 @@ class LongRunTest {
         List<Segment> segments = directory.history().segments();
         assertThat(segments.subList(0, segments.size() - 1)).isNotEmpty().allMatch(Segment::compressed);
         assertThat(outcome.record().isExcerpt()).isTrue();
-        assertThat(outcome.record().activity().metrics().all().ok()).isEqualTo(12_000);
+        assertThat(outcome.record().activity().ok()).isEqualTo(12_000);
         assertThat(outcome.record().history().operations())
                 .extracting(Operation::value)
                 .contains(-1L);
@@ -66,10 +66,10 @@ class LongRunTest {
         try (ScriptedRun run = new ScriptedRun(directory, CHECKERS, Long.MAX_VALUE, () -> 7)) {
             run.recorder().record(0, Type.INVOKE, "read", 0L, null, null);
             run.recorder().record(0, Type.OK, "read", 0L, -1L, null);
-            while (directory.readAnnouncements().isEmpty()) {
+            while (Announcement.read(directory).isEmpty()) {
                 assertThat(Polling.sleep(Duration.ofMillis(10))).isTrue();
             }
-            assertThat(directory.readAnnouncements()).containsExactly(new Announcement("linearizable", 7, 2));
+            assertThat(Announcement.read(directory)).containsExactly(new Announcement("linearizable", 7, 2));
 
             run.conclude();
         }

@@ -18,7 +18,6 @@ import io.schism.checkers.history.Operation;
 import io.schism.checkers.replica.Observation;
 import io.schism.core.internal.event.EventBus;
 import io.schism.nemesis.Polling;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -102,8 +101,7 @@ class OnlineCheckingTest {
     }
 
     private static ReplicaCheck alarmFor(long secondHash) {
-        ReplicaCheck alarm =
-                new ReplicaCheck(() -> History.of(List.of()), Path.of("replicas.jsonl"), Budget.ofDefaults());
+        ReplicaCheck alarm = new ReplicaCheck(() -> History.of(List.of()), List::of, Budget.ofDefaults());
         alarm.onNodeStatus(hash("n1", 1, 5, 7));
         alarm.onNodeStatus(hash("n2", 1, 5, secondHash));
         alarm.onNodeStatus(hash("n1", 40, 6, 9));

@@ -13,7 +13,7 @@ import io.schism.core.spi.verdict.Baseline;
 import io.schism.core.spi.verdict.RunOutcome;
 import io.schism.nemesis.internal.run.FaultEvent;
 import io.schism.results.RunInfo;
-import io.schism.results.internal.store.RunDirectory;
+import io.schism.results.spi.store.RunDirectory;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;

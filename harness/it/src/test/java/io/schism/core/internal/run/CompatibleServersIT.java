@@ -10,7 +10,8 @@ import io.schism.core.spi.verdict.RunOutcome;
 import io.schism.etcd.internal.EtcdReleases;
 import io.schism.etcd.internal.NeedsEtcd;
 import io.schism.results.Failure;
-import io.schism.results.internal.store.RunStore;
+import io.schism.results.internal.metrics.Aggregates;
+import io.schism.results.spi.store.RunStore;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -82,7 +83,7 @@ class CompatibleServersIT {
 
         assertThat(String.join("\n", outcome.record().notes())).contains("leases, locks", "delete is not implemented");
         assertThat(outcome.result().notTested()).contains("serializable-reads", "key-versions");
-        assertThat(outcome.record().activity().metrics().all().preconditionFailed())
+        assertThat(Aggregates.of(outcome.record()).metrics().all().preconditionFailed())
                 .isLessThanOrEqualTo(outcome.record().history().operations().stream()
                         .filter(each -> each.type() == Operation.Type.FAIL && !each.unsupported())
                         .count());

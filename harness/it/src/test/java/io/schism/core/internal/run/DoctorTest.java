@@ -2,7 +2,7 @@ package io.schism.core.internal.run;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.schism.core.internal.plugin.Plugins;
+import io.schism.core.spi.plugin.Plugins;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 

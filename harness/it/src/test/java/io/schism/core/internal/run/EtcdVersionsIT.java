@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.schism.api.environment.DoctorCheck;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Verdict;
-import io.schism.core.internal.plugin.Plugins;
+import io.schism.core.spi.plugin.Plugins;
 import io.schism.core.spi.verdict.RunOutcome;
 import io.schism.etcd.internal.NeedsEtcd;
 import io.schism.nemesis.catalog.FaultCatalog;

@@ -4,7 +4,7 @@ import io.schism.api.system.timeouts.Timeouts;
 import io.schism.nemesis.spi.thread.Uninterrupted;
 import io.schism.results.RoleChange;
 import io.schism.results.RoleChange.Role;
-import io.schism.results.internal.store.JsonLines;
+import io.schism.results.spi.store.JsonLines;
 import io.schism.tune.internal.Measurement.Consistency;
 import io.schism.tune.internal.Measurement.Failover;
 import java.nio.file.Path;

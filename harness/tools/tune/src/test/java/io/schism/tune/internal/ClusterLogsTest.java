@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.schism.api.system.timeouts.LogEvent.Stall.Kind;
 import io.schism.api.system.timeouts.TimeoutModel;
 import io.schism.api.system.timeouts.Timeouts;
-import io.schism.core.internal.plugin.Plugins;
+import io.schism.core.spi.plugin.Plugins;
 import io.schism.tune.internal.observation.ClusterLogs;
 import io.schism.tune.internal.observation.ClusterLogs.Cause;
 import io.schism.tune.internal.observation.ClusterLogs.Election;

@@ -17,7 +17,7 @@ import io.schism.explore.internal.run.LockStepTarget;
 import io.schism.explore.internal.schedule.ClusterShape;
 import io.schism.explore.internal.schedule.StepKind;
 import io.schism.explore.internal.search.SearchTotals;
-import io.schism.results.internal.store.Json;
+import io.schism.results.spi.store.Json;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.Writer;

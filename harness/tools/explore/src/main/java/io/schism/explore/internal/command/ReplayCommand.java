@@ -10,7 +10,7 @@ import io.schism.explore.internal.run.FailureStory;
 import io.schism.explore.internal.run.Replaying;
 import io.schism.explore.internal.run.Replaying.Divergence;
 import io.schism.explore.internal.schedule.Reproducer;
-import io.schism.results.internal.store.Json;
+import io.schism.results.spi.store.Json;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;

@@ -11,7 +11,7 @@ import io.schism.checkers.history.OperationJson;
 import io.schism.checkers.raft.RaftEvent;
 import io.schism.checkers.spi.raft.RaftTraceReader;
 import io.schism.checkers.spi.raft.RaftTraceWriter;
-import io.schism.core.internal.run.Version;
+import io.schism.core.internal.run.Doctor;
 import io.schism.core.spi.verdict.CheckedRun;
 import io.schism.core.spi.verdict.RunOutcome;
 import io.schism.core.spi.verdict.RunVerdict;
@@ -20,9 +20,9 @@ import io.schism.explore.internal.schedule.Reproducer;
 import io.schism.nemesis.control.Node;
 import io.schism.results.RunInfo;
 import io.schism.results.RunRecord;
-import io.schism.results.internal.store.Json;
-import io.schism.results.internal.store.RunDirectory;
-import io.schism.results.internal.store.RunStore;
+import io.schism.results.spi.store.Json;
+import io.schism.results.spi.store.RunDirectory;
+import io.schism.results.spi.store.RunStore;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -54,7 +54,7 @@ final class LockStepRun {
         configuration.put("set", target.settings());
         configuration.put("model", Episode.MODEL);
         Map<String, String> versions = new LinkedHashMap<>(software);
-        versions.put("schism", Version.ofSchism());
+        versions.put("schism", Doctor.version());
         info = new RunInfo(
                 command,
                 target.system().name(),

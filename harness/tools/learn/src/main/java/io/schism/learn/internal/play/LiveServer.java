@@ -4,7 +4,7 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import com.sun.net.httpserver.Headers;
 import com.sun.net.httpserver.HttpExchange;
 import io.schism.api.environment.EnvironmentException;
-import io.schism.results.internal.store.Json;
+import io.schism.results.spi.store.Json;
 import io.schism.results.spi.web.LoopbackServer;
 import java.io.IOException;
 import java.net.URI;

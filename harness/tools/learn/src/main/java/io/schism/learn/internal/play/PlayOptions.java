@@ -1,8 +1,8 @@
 package io.schism.learn.internal.play;
 
 import io.schism.api.system.DatabaseProvider;
-import io.schism.core.internal.plugin.Plugins;
 import io.schism.core.internal.run.RunConfiguration;
+import io.schism.core.spi.plugin.Plugins;
 import io.schism.results.spi.report.CommandLine;
 import java.nio.file.Path;
 import java.time.Duration;

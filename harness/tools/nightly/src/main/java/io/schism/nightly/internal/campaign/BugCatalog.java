@@ -4,7 +4,7 @@ import io.schism.api.bugs.KnownBug;
 import io.schism.api.bugs.KnownBugs;
 import io.schism.api.system.DatabaseProvider;
 import io.schism.api.system.Settings;
-import io.schism.core.internal.plugin.Plugins;
+import io.schism.core.spi.plugin.Plugins;
 import io.schism.core.spi.verdict.Baseline;
 import java.util.List;
 import java.util.Map;

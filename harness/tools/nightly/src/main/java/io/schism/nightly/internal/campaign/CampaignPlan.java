@@ -1,7 +1,7 @@
 package io.schism.nightly.internal.campaign;
 
 import io.schism.checkers.spi.Formats;
-import io.schism.core.internal.plugin.Plugins;
+import io.schism.core.spi.plugin.Plugins;
 import io.schism.nemesis.schedule.FaultLabel;
 import java.util.ArrayDeque;
 import java.util.ArrayList;

@@ -1,7 +1,7 @@
 package io.schism.nightly.internal.campaign;
 
 import io.schism.checkers.spi.Formats;
-import io.schism.results.internal.store.JsonLines;
+import io.schism.results.spi.store.JsonLines;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;

@@ -1,12 +1,12 @@
 package io.schism.nightly.internal.campaign;
 
 import io.schism.api.environment.EnvironmentException;
-import io.schism.core.internal.plugin.Plugins;
+import io.schism.core.spi.plugin.Plugins;
 import io.schism.nightly.internal.report.CampaignDirectory;
 import io.schism.nightly.internal.report.CampaignReport;
 import io.schism.nightly.internal.report.CampaignRun;
-import io.schism.results.internal.store.RunStore;
-import io.schism.results.internal.store.RunStoreException;
+import io.schism.results.spi.store.RunStore;
+import io.schism.results.spi.store.RunStoreException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashSet;

@@ -1,13 +1,13 @@
 package io.schism.nightly.internal.campaign;
 
 import io.schism.api.environment.EnvironmentException;
-import io.schism.core.internal.plugin.Plugins;
+import io.schism.core.spi.plugin.Plugins;
 import io.schism.core.spi.verdict.Baseline;
 import io.schism.nightly.internal.report.CampaignDirectory;
 import io.schism.nightly.internal.report.CampaignReport;
-import io.schism.results.internal.store.Json;
-import io.schism.results.internal.store.JsonLines;
 import io.schism.results.spi.file.DirectoryTree;
+import io.schism.results.spi.store.Json;
+import io.schism.results.spi.store.JsonLines;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

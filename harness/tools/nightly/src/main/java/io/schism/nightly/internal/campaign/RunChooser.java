@@ -1,6 +1,6 @@
 package io.schism.nightly.internal.campaign;
 
-import io.schism.core.internal.plugin.Plugins;
+import io.schism.core.spi.plugin.Plugins;
 import io.schism.nemesis.internal.crash.CrashPointSweep;
 import io.schism.nemesis.internal.run.ScenarioScheduler;
 import io.schism.nemesis.schedule.FaultLabel;

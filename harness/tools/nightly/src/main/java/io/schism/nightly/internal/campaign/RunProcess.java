@@ -3,13 +3,14 @@ package io.schism.nightly.internal.campaign;
 import io.schism.api.environment.EnvironmentException;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Verdict;
+import io.schism.core.spi.verdict.StoredRun;
 import io.schism.nemesis.schedule.Durations;
-import io.schism.results.internal.store.AtomicFile;
-import io.schism.results.internal.store.Json;
-import io.schism.results.internal.store.JsonLines;
-import io.schism.results.internal.store.RunDirectory;
-import io.schism.results.internal.store.RunStore;
-import io.schism.results.internal.store.RunStoreException;
+import io.schism.results.spi.store.AtomicFile;
+import io.schism.results.spi.store.Json;
+import io.schism.results.spi.store.JsonLines;
+import io.schism.results.spi.store.RunDirectory;
+import io.schism.results.spi.store.RunStore;
+import io.schism.results.spi.store.RunStoreException;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -248,10 +249,9 @@ public final class RunProcess {
                             .readVerdict()
                             .filter(result -> result.verdict() == Verdict.INVALID)
                             .map(CheckResult::reason)
-                    : latest.get().readAnnouncements().stream()
+                    : StoredRun.announcements(latest.get()).stream()
                             .findFirst()
-                            .map(first ->
-                                    first.describe() + ", and the run ended without a verdict; run schism check on it");
+                            .map(first -> first + ", and the run ended without a verdict; run schism check on it");
             return violation.map(reason -> new Outcome(Verdict.INVALID, reason, directory, took, failsFast));
         } catch (IOException | RunStoreException e) {
             return Optional.empty(); // the run did not get that far

@@ -2,12 +2,12 @@ package io.schism.nightly.internal.campaign;
 
 import io.schism.api.environment.provider.OwnEnvironment;
 import io.schism.checkers.history.FaultPeriod.Family;
-import io.schism.core.internal.plugin.Plugins;
 import io.schism.core.internal.run.TargetedSettings;
+import io.schism.core.spi.plugin.Plugins;
 import io.schism.nemesis.internal.crash.CrashPointSweep;
 import io.schism.nemesis.schedule.PlannedFault;
 import io.schism.results.RunInfo;
-import io.schism.results.internal.store.Json;
+import io.schism.results.spi.store.Json;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;

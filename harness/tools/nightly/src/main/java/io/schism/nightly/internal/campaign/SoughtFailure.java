@@ -4,8 +4,8 @@ import io.schism.checkers.CheckResult;
 import io.schism.checkers.Verdict;
 import io.schism.checkers.txn.IsolationDetails;
 import io.schism.results.Failure;
-import io.schism.results.internal.store.RunDirectory;
-import io.schism.results.internal.store.RunStore;
+import io.schism.results.spi.store.RunDirectory;
+import io.schism.results.spi.store.RunStore;
 import java.nio.file.Path;
 import java.util.List;
 

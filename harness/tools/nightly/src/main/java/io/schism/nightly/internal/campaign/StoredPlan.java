@@ -1,10 +1,10 @@
 package io.schism.nightly.internal.campaign;
 
-import io.schism.core.internal.plugin.Plugins;
+import io.schism.core.spi.plugin.Plugins;
 import io.schism.nightly.internal.report.CampaignDirectory;
 import io.schism.nightly.internal.report.EarlierCampaigns;
 import io.schism.nightly.internal.report.Gate;
-import io.schism.results.internal.store.Json;
+import io.schism.results.spi.store.Json;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;

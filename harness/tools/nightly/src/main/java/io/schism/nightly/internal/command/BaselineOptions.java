@@ -3,7 +3,7 @@ package io.schism.nightly.internal.command;
 import io.schism.checkers.spi.Formats;
 import io.schism.cli.spi.console.BaselineReader;
 import io.schism.cli.spi.console.UsageException;
-import io.schism.core.internal.plugin.Plugins;
+import io.schism.core.spi.plugin.Plugins;
 import io.schism.core.spi.verdict.Baseline;
 import io.schism.nightly.internal.campaign.BaselineFile;
 import java.nio.file.Files;

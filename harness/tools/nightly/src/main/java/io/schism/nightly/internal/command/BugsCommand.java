@@ -10,7 +10,7 @@ import io.schism.cli.spi.console.HelpPosition;
 import io.schism.cli.spi.console.Interrupts;
 import io.schism.cli.spi.console.Subcommand;
 import io.schism.cli.spi.console.UsageException;
-import io.schism.core.internal.plugin.Plugins;
+import io.schism.core.spi.plugin.Plugins;
 import io.schism.nightly.internal.campaign.BugCatalog;
 import io.schism.results.spi.report.CommandLine;
 import io.schism.workloads.catalog.Workloads;

@@ -9,7 +9,7 @@ import io.schism.nightly.internal.campaign.BaselineFile;
 import io.schism.nightly.internal.campaign.BugCatalog;
 import io.schism.nightly.internal.report.CampaignDirectory;
 import io.schism.nightly.internal.report.CampaignRun;
-import io.schism.results.internal.store.RunStoreException;
+import io.schism.results.spi.store.RunStoreException;
 import java.nio.file.Path;
 import java.time.LocalDate;
 import java.time.ZoneId;

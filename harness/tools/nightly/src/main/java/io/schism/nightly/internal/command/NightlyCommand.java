@@ -1,12 +1,12 @@
 package io.schism.nightly.internal.command;
 
+import io.schism.checkers.spi.Formats;
 import io.schism.cli.Main;
 import io.schism.cli.spi.console.ExitCode;
 import io.schism.cli.spi.console.HelpPosition;
 import io.schism.cli.spi.console.Interrupts;
 import io.schism.cli.spi.console.Subcommand;
 import io.schism.cli.spi.console.UsageException;
-import io.schism.core.internal.run.Sizes;
 import io.schism.core.spi.verdict.Baseline;
 import io.schism.nightly.internal.campaign.Campaign;
 import io.schism.nightly.internal.campaign.PlanOptions;
@@ -135,7 +135,7 @@ public final class NightlyCommand extends Subcommand {
                 runs,
                 name.or(planOptions::campaignName)
                         .orElseGet(() -> CampaignDirectory.dayOf(Instant.now()).toString())));
-        long limit = UsageException.ifInvalid(() -> Sizes.parse("--keep", keep));
+        long limit = UsageException.ifInvalid(() -> Formats.parseBytes("--keep", keep));
         Baseline accepted = baseline.load(plugins(), noSummary || kubernetes.dryRun() ? line -> {} : out::println)
                 .orElse(Baseline.EMPTY);
         if (onKubernetes) {

@@ -1,15 +1,15 @@
 package io.schism.nightly.internal.kubernetes;
 
 import io.schism.api.environment.EnvironmentException;
-import io.schism.core.internal.run.Version;
+import io.schism.core.internal.run.Doctor;
 import io.schism.nightly.internal.campaign.RemoteShards;
 import io.schism.nightly.internal.kubernetes.PodProtocol.Kind;
 import io.schism.nightly.internal.kubernetes.PodProtocol.Message;
 import io.schism.nightly.internal.kubernetes.PodProtocol.Stamp;
 import io.schism.nightly.internal.report.CampaignDirectory;
 import io.schism.process.spi.Subprocess;
-import io.schism.results.internal.store.AtomicFile;
-import io.schism.results.internal.store.Json;
+import io.schism.results.spi.store.AtomicFile;
+import io.schism.results.spi.store.Json;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
@@ -51,7 +51,7 @@ public final class PodSession {
     public void serve() {
         try {
             wire.sendMarker();
-            wire.send(Kind.HELLO, Version.ofSchism(), Files.exists(directory.start()));
+            wire.send(Kind.HELLO, Doctor.version(), Files.exists(directory.start()));
             while (true) {
                 handle(wire.receive());
             }

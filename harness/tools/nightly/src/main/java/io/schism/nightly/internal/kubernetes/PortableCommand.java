@@ -1,7 +1,7 @@
 package io.schism.nightly.internal.kubernetes;
 
 import io.schism.api.environment.EnvironmentException;
-import io.schism.core.UserPlugins;
+import io.schism.core.spi.plugin.Plugins;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -51,7 +51,7 @@ public final class PortableCommand {
      * Adds {@code --plugin}. Class directories travel as jars, and libraries in a {@code lib} directory beside them.
      */
     public void addPlugin(String path) {
-        UserPlugins.ClassPath classPath = UserPlugins.classPath(path);
+        Plugins.ClassPath classPath = Plugins.classPath(path);
         List<String> jars = new ArrayList<>();
         for (Path entry : classPath.code()) {
             String name = PLUGIN_DIRECTORY + jars.size() + ".jar";

@@ -1,7 +1,7 @@
 package io.schism.nightly.internal.kubernetes;
 
 import io.schism.api.environment.EnvironmentException;
-import io.schism.core.internal.run.Version;
+import io.schism.core.internal.run.Doctor;
 import io.schism.nemesis.Polling;
 import io.schism.nightly.internal.campaign.RemoteShards;
 import io.schism.nightly.internal.kubernetes.PodProtocol.Kind;
@@ -10,8 +10,8 @@ import io.schism.nightly.internal.kubernetes.PodProtocol.Stamp;
 import io.schism.nightly.internal.report.CampaignDirectory;
 import io.schism.nightly.internal.report.CampaignRun;
 import io.schism.nightly.internal.report.EarlierCampaigns;
-import io.schism.results.internal.store.AtomicFile;
-import io.schism.results.internal.store.Json;
+import io.schism.results.spi.store.AtomicFile;
+import io.schism.results.spi.store.Json;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
@@ -80,9 +80,9 @@ final class ShardClient {
     void follow(PodProtocol wire) throws IOException {
         wire.awaitMarker();
         Message hello = wire.receive();
-        if (!hello.text(0).equals(Version.ofSchism())) {
-            throw new EnvironmentException("the image has Schism " + hello.text(0) + ", but this is "
-                    + Version.ofSchism() + "; build a new one with schism doctor --images harness");
+        if (!hello.text(0).equals(Doctor.version())) {
+            throw new EnvironmentException("the image has Schism " + hello.text(0) + ", but this is " + Doctor.version()
+                    + "; build a new one with schism doctor --images harness");
         }
         if (shards.finished(number)) {
             release(wire, 0);

@@ -1,9 +1,9 @@
 package io.schism.nightly.internal.report;
 
-import io.schism.results.internal.store.AtomicFile;
-import io.schism.results.internal.store.JsonLines;
-import io.schism.results.internal.store.RunStoreException;
 import io.schism.results.spi.file.DirectoryTree;
+import io.schism.results.spi.store.AtomicFile;
+import io.schism.results.spi.store.JsonLines;
+import io.schism.results.spi.store.RunStoreException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.channels.FileChannel;

@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Verdict;
 import io.schism.nightly.internal.campaign.RunProcess.Outcome;
-import io.schism.results.internal.store.Announcement;
-import io.schism.results.internal.store.RunDirectory;
-import io.schism.results.internal.store.RunStore;
+import io.schism.results.spi.store.AtomicFile;
+import io.schism.results.spi.store.RunDirectory;
+import io.schism.results.spi.store.RunStore;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -51,7 +51,8 @@ class RunProcessTest {
     void keepsViolationThatWasAnnouncedBeforeTheRunDied() throws IOException {
         RunDirectory run = storedRun(Verdict.VALID, Instant.now());
         Files.delete(run.verdictFile());
-        run.writeAnnouncements(List.of(new Announcement("set", 1, 2)));
+        AtomicFile.write(run.interimFile(), """
+                {"violations": [{"checker": "set", "time": 1, "index": 2}]}""");
         Files.setLastModifiedTime(run.interimFile(), FileTime.from(Instant.now().plus(Duration.ofDays(1))));
 
         assertThat(dyingRun().verdict()).isEqualTo(Verdict.INVALID);

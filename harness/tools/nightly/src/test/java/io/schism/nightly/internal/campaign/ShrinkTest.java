@@ -2,9 +2,9 @@ package io.schism.nightly.internal.campaign;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.schism.core.internal.plugin.Plugins;
 import io.schism.core.internal.run.PlanFile;
-import io.schism.results.internal.store.RunStore;
+import io.schism.core.spi.plugin.Plugins;
+import io.schism.results.spi.store.RunStore;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

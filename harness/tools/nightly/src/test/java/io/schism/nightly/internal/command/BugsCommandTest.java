@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.schism.api.bugs.KnownBug;
 import io.schism.cli.CommandRun;
-import io.schism.core.internal.plugin.Plugins;
+import io.schism.core.spi.plugin.Plugins;
 import io.schism.nightly.internal.campaign.BugCatalog;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -1,8 +1,8 @@
 package io.schism.tune.internal.command;
 
 import io.schism.cli.spi.console.UsageException;
-import io.schism.core.internal.plugin.Plugins;
 import io.schism.core.internal.run.RunConfiguration;
+import io.schism.core.spi.plugin.Plugins;
 import io.schism.tune.internal.Conditions;
 import io.schism.tune.internal.command.simulate.SimulateCommand;
 import io.schism.tune.internal.command.simulate.TopologyOptions;

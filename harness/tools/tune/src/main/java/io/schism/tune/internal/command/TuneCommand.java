@@ -9,7 +9,7 @@ import io.schism.cli.spi.console.HelpPosition;
 import io.schism.cli.spi.console.Interrupts;
 import io.schism.cli.spi.console.Subcommand;
 import io.schism.cli.spi.console.UsageException;
-import io.schism.results.internal.store.Json;
+import io.schism.results.spi.store.Json;
 import io.schism.simulation.FailoverStatistics.Way;
 import io.schism.tune.internal.Advisor;
 import io.schism.tune.internal.Check;

@@ -6,7 +6,7 @@ import io.schism.api.system.timeouts.Timeouts;
 import io.schism.checkers.Verdict;
 import io.schism.checkers.spi.Formats;
 import io.schism.cli.spi.console.UsageException;
-import io.schism.results.internal.store.Json;
+import io.schism.results.spi.store.Json;
 import io.schism.tune.internal.Check;
 import io.schism.tune.internal.Conditions;
 import io.schism.tune.internal.MeasuredComparison;

@@ -1,0 +1,5 @@
+/** The progress of the engine. */
+@NullMarked
+package io.schism.core.spi.engine;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,309 @@
+package io.schism.core.spi.plugin;
+
+import io.schism.api.cluster.Cluster;
+import io.schism.api.environment.provider.EnvironmentProvider;
+import io.schism.api.environment.provider.Placement;
+import io.schism.api.spi.client.ClientProgramProvider;
+import io.schism.api.system.Database;
+import io.schism.api.system.DatabaseProvider;
+import io.schism.api.system.Spelling;
+import io.schism.api.system.SystemWorkloads;
+import io.schism.api.system.TestDefaults;
+import io.schism.core.internal.plugin.PluginClassLoader;
+import io.schism.core.internal.plugin.UserPlugins;
+import io.schism.nemesis.catalog.FaultCatalog;
+import io.schism.nemesis.catalog.FaultProvider;
+import io.schism.workloads.SessionWorkload;
+import io.schism.workloads.catalog.Workloads;
+import java.nio.file.Path;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.ServiceLoader;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The registry of the plug-ins that one class loader provides: systems, environments, faults and any other service
+ * listed in {@code META-INF/services}. Thread-safe. The command line creates one registry and passes it to everything
+ * that looks up a plug-in by name.
+ */
+public final class Plugins {
+    private static final Plugins INSTALLED = new Plugins(Plugins.class.getClassLoader(), List.of());
+
+    private final ClassLoader loader;
+    private final List<DatabaseProvider> unlisted;
+    private @Nullable Providers providers;
+
+    private record Providers(
+            List<DatabaseProvider> systems, List<DatabaseProvider> userSystems, List<FaultProvider> faults) {}
+
+    private Plugins(ClassLoader loader, List<DatabaseProvider> unlisted) {
+        this.loader = loader;
+        this.unlisted = List.copyOf(unlisted);
+    }
+
+    /** Loads the providers on first use. That opens every jar, which a command such as {@code check} rarely needs. */
+    private synchronized Providers providers() {
+        if (providers == null) {
+            providers = loadProviders();
+        }
+        return providers;
+    }
+
+    private Providers loadProviders() {
+        List<DatabaseProvider> listed = services(DatabaseProvider.class);
+        List<DatabaseProvider> userSystems = Stream.concat(
+                        unlisted.stream().filter(system -> listed.stream().noneMatch(system.getClass()::isInstance)),
+                        listed.stream().filter(Plugins::isFromUser))
+                .toList();
+        // The order of a class path is arbitrary, but help and reference pages must be stable.
+        Stream<DatabaseProvider> installed = listed.stream()
+                .filter(system -> !isFromUser(system))
+                .sorted(Comparator.comparing((DatabaseProvider system) ->
+                                !TestDefaults.of(system).isDefaultSystem())
+                        .thenComparing(DatabaseProvider::name));
+        List<DatabaseProvider> systems =
+                Stream.concat(installed, userSystems.stream()).toList();
+        Set<String> names = new HashSet<>();
+        for (DatabaseProvider system : systems) {
+            if (!names.add(system.name())) {
+                throw new IllegalArgumentException(
+                        "two systems have the name " + system.name() + "; rename your class or override name()");
+            }
+        }
+        return new Providers(systems, userSystems, services(FaultProvider.class));
+    }
+
+    /** Returns the plug-ins on Schism's own class path. */
+    public static Plugins installed() {
+        return INSTALLED;
+    }
+
+    /**
+     * Loads the plug-ins that a class loader and its parents provide.
+     *
+     * @param unlisted further systems, which have no entry in {@code META-INF/services}
+     * @throws IllegalArgumentException if two systems have the same name
+     * @throws java.util.ServiceConfigurationError if a listed class cannot be instantiated
+     */
+    public static Plugins load(ClassLoader loader, List<DatabaseProvider> unlisted) {
+        Plugins plugins = new Plugins(loader, unlisted);
+        plugins.providers();
+        return plugins;
+    }
+
+    /** Returns the class loader that provides the plug-ins and their resources. */
+    public ClassLoader classLoader() {
+        return loader;
+    }
+
+    /** Returns a new instance of every implementation of a service, in class path order. */
+    public <T> List<T> services(Class<T> service) {
+        return ServiceLoader.load(service, loader).stream()
+                .map(ServiceLoader.Provider::get)
+                .toList();
+    }
+
+    /**
+     * Returns the built-in faults and those of every {@link FaultProvider}.
+     *
+     * @throws IllegalArgumentException if two faults have the same name
+     */
+    public FaultCatalog faults() {
+        return FaultCatalog.standardWith(providers().faults);
+    }
+
+    /** Returns the environments, ordered by {@link Placement} and name. The first one is the default. */
+    public List<EnvironmentProvider> environments() {
+        return services(EnvironmentProvider.class).stream()
+                .sorted(Comparator.comparing(EnvironmentProvider::placement).thenComparing(EnvironmentProvider::name))
+                .toList();
+    }
+
+    /**
+     * Returns the environment that {@code --hosts} implies.
+     *
+     * @throws IllegalArgumentException if no installed environment runs nodes on hosts
+     */
+    public EnvironmentProvider environmentForHosts() {
+        return environmentFor(Placement.HOSTS, "runs nodes on other hosts; omit --hosts");
+    }
+
+    /**
+     * Returns the environment that {@code --endpoints} implies.
+     *
+     * @throws IllegalArgumentException if no installed environment tests a running cluster
+     */
+    public EnvironmentProvider environmentForEndpoints() {
+        return environmentFor(Placement.ENDPOINTS, "tests a running cluster; omit --endpoints");
+    }
+
+    /**
+     * Returns the environment that {@code --compose} implies.
+     *
+     * @throws IllegalArgumentException if no installed environment runs containers
+     */
+    public EnvironmentProvider environmentForContainers() {
+        return environmentFor(Placement.CONTAINERS, "runs containers; omit --compose");
+    }
+
+    private EnvironmentProvider environmentFor(Placement placement, String purpose) {
+        return environments().stream()
+                .filter(provider -> provider.placement() == placement)
+                .findFirst()
+                .orElseThrow(() -> new IllegalArgumentException("no installed environment " + purpose));
+    }
+
+    /**
+     * Returns the environment to use when {@code --env} is omitted.
+     *
+     * @throws IllegalArgumentException if there is no environment
+     */
+    public EnvironmentProvider defaultEnvironment() {
+        return environments().stream()
+                .filter(provider -> provider.placement() != Placement.ENDPOINTS)
+                .findFirst()
+                .orElseThrow(Plugins::noEnvironment);
+    }
+
+    /**
+     * Returns the environment with the given name.
+     *
+     * @throws IllegalArgumentException if there is none; the message lists the installed environments
+     */
+    public EnvironmentProvider environment(String name) {
+        List<EnvironmentProvider> all = environments();
+        return all.stream()
+                .filter(provider -> provider.name().equals(name))
+                .findFirst()
+                .orElseThrow(() -> all.isEmpty()
+                        ? noEnvironment()
+                        : new IllegalArgumentException("--env (" + name + ") is unknown or not installed; use "
+                                + all.stream()
+                                        .map(EnvironmentProvider::name)
+                                        .collect(Collectors.joining(", "))
+                                        .replaceFirst(", (?=[^,]*$)", " or ")));
+    }
+
+    /** Returns all systems: the default, the other installed ones by name, and then the {@link #userSystems}. */
+    public List<DatabaseProvider> systems() {
+        return providers().systems;
+    }
+
+    /** Returns the systems that are not on Schism's own class path, such as those of {@code --plugin}. */
+    public List<DatabaseProvider> userSystems() {
+        return providers().userSystems;
+    }
+
+    /** Returns the names of the {@link #systems}. */
+    public List<String> systemNames() {
+        return systems().stream().map(DatabaseProvider::name).toList();
+    }
+
+    /**
+     * Returns the system to test when {@code --system} is omitted.
+     *
+     * @throws IllegalArgumentException if there is no system
+     */
+    public DatabaseProvider defaultSystem() {
+        return systems().stream().findFirst().orElseThrow(Plugins::noSystem);
+    }
+
+    /**
+     * Returns the system that {@code --client} implies.
+     *
+     * @throws IllegalArgumentException if no installed system runs client programs
+     */
+    public DatabaseProvider systemForClientPrograms() {
+        return systems().stream()
+                .filter(ClientProgramProvider.class::isInstance)
+                .findFirst()
+                .orElseThrow(
+                        () -> new IllegalArgumentException("no installed system runs client programs; omit --client"));
+    }
+
+    /** Returns the system with the given name. */
+    public Optional<DatabaseProvider> findSystem(String name) {
+        return systems().stream().filter(system -> system.name().equals(name)).findFirst();
+    }
+
+    /**
+     * Returns the system with the given name.
+     *
+     * @throws IllegalArgumentException if there is none; the message lists the known systems
+     */
+    public DatabaseProvider system(String name) {
+        return findSystem(name)
+                .orElseThrow(() -> systems().isEmpty()
+                        ? noSystem()
+                        : new IllegalArgumentException(
+                                "--system " + name + " is not known" + Spelling.hint(name, systemNames())));
+    }
+
+    /** Returns the built-in workloads, followed by those of each system. Names can repeat. */
+    public List<SessionWorkload> workloads() {
+        return Stream.concat(
+                        Workloads.all().stream(),
+                        systems().stream().flatMap(system -> SystemWorkloads.of(system).workloads().stream()))
+                .toList();
+    }
+
+    /**
+     * Returns the first of the {@link #workloads} with the given name.
+     *
+     * @throws IllegalArgumentException if there is none
+     */
+    public SessionWorkload workload(String name) {
+        return workloads().stream()
+                .filter(workload -> workload.name().equals(name))
+                .findFirst()
+                .orElseGet(() -> Workloads.named(name));
+    }
+
+    private static boolean isFromUser(DatabaseProvider system) {
+        return !Objects.equals(system.getClass().getClassLoader(), Plugins.class.getClassLoader());
+    }
+
+    private static IllegalArgumentException noEnvironment() {
+        return new IllegalArgumentException(
+                "no environment is installed; add io.schism:schism-local to the class path");
+    }
+
+    private static IllegalArgumentException noSystem() {
+        return new IllegalArgumentException("no system is installed; load one with --plugin PATH");
+    }
+
+    /**
+     * Returns the installed plug-ins together with those on the given path. A {@link DatabaseProvider}, a public
+     * {@link Database} or a {@link Cluster} with a no-argument constructor is found without an entry in
+     * {@code META-INF/services}.
+     *
+     * @param path jars or class directories, separated as in a class path
+     * @throws IllegalArgumentException if the path provides nothing or a class cannot be instantiated
+     */
+    public static Plugins withUsers(String path) {
+        return UserPlugins.load(path);
+    }
+
+    /**
+     * Returns the files that {@link #withUsers} would use.
+     *
+     * @throws IllegalArgumentException if an entry of the path does not exist or is the root of a Maven project
+     */
+    public static ClassPath classPath(String path) {
+        return PluginClassLoader.resolve(path);
+    }
+
+    /**
+     * The files of a plug-in, in class path order.
+     *
+     * @param code the jars and class directories that hold the plug-in itself
+     * @param libraries the jars that it depends on
+     */
+    public record ClassPath(List<Path> code, List<Path> libraries) {}
+}

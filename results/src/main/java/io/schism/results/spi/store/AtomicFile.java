@@ -1,0 +1,63 @@
+package io.schism.results.spi.store;
+
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.FileSystemException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
+
+/** Replaces files and links atomically: readers see the old or the new version, never a partial one. */
+public final class AtomicFile {
+    private AtomicFile() {}
+
+    /** Creates or replaces the file. */
+    public static void write(Path file, String text) {
+        Path temporary = file.resolveSibling("." + file.getFileName() + ".part");
+        boolean interrupted = Thread.interrupted(); // it would close the channel
+        try {
+            try (FileChannel channel = FileChannel.open(
+                    temporary,
+                    StandardOpenOption.CREATE,
+                    StandardOpenOption.TRUNCATE_EXISTING,
+                    StandardOpenOption.WRITE)) {
+                ByteBuffer bytes = StandardCharsets.UTF_8.encode(text);
+                while (bytes.hasRemaining()) {
+                    channel.write(bytes);
+                }
+                channel.force(true); // otherwise a power failure after the rename can leave an empty file
+            }
+            Files.move(temporary, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
+        } catch (IOException e) {
+            throw new RunStoreException("cannot write", file, e);
+        } finally {
+            if (interrupted) {
+                Thread.currentThread().interrupt();
+            }
+        }
+    }
+
+    /**
+     * Points {@code link} at {@code target}. Does nothing if symbolic links are unsupported or another file has that
+     * name.
+     */
+    static void link(Path link, Path target) {
+        if (Files.exists(link) && !Files.isSymbolicLink(link)) {
+            return;
+        }
+        Path temporary = link.resolveSibling(
+                "." + link.getFileName() + "-" + ProcessHandle.current().pid());
+        try {
+            Files.deleteIfExists(temporary);
+            Files.createSymbolicLink(temporary, target);
+            Files.move(temporary, link, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
+        } catch (UnsupportedOperationException | FileSystemException e) {
+            // Links are only a convenience.
+        } catch (IOException e) {
+            throw new RunStoreException("cannot link", link, e);
+        }
+    }
+}

@@ -1,0 +1,57 @@
+package io.schism.results.spi.store;
+
+import io.schism.checkers.replica.Observation;
+import io.schism.nemesis.control.Node;
+import io.schism.nemesis.internal.run.FaultEvent;
+import io.schism.results.FaultWindow;
+import io.schism.results.RoleChange;
+import io.schism.results.internal.store.FaultLog;
+import io.schism.results.internal.store.PolledRoles;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/** Remembers the faults, roles and progress of the nodes, so that a run never reads them from its files. Thread-safe. */
+public final class ClusterLog {
+    private final FaultLog faults = new FaultLog();
+    private final List<RoleChange> loggedRoles = new ArrayList<>();
+    private final PolledRoles polledRoles = new PolledRoles();
+    private final Map<String, Long> highestApplied = new HashMap<>();
+
+    /** Records a step in the life of a fault. */
+    public synchronized void add(FaultEvent event) {
+        faults.add(event);
+    }
+
+    /** Records a role change that a node logged. */
+    public synchronized void add(RoleChange change) {
+        loggedRoles.add(change);
+    }
+
+    /** Records a node's response to a poll. */
+    public synchronized void add(Observation observation) {
+        polledRoles.add(observation);
+        if (observation instanceof Observation.Status status) {
+            highestApplied.merge(status.node(), status.applied(), Math::max);
+        }
+    }
+
+    /** Returns the faults so far, ordered by id. */
+    public synchronized List<FaultWindow> faults() {
+        return faults.faults();
+    }
+
+    /** Returns the role changes in chronological order: those from the node logs or, if there are none, from polls. */
+    public synchronized List<RoleChange> roles() {
+        loggedRoles.sort(Comparator.comparingLong(RoleChange::time));
+        return loggedRoles.isEmpty() ? polledRoles.changes() : List.copyOf(loggedRoles);
+    }
+
+    /** Returns the highest index, because the last one hides the progress that a node made before a restart or a wipe. */
+    public synchronized Optional<Long> highestApplied(Node node) {
+        return Optional.ofNullable(highestApplied.get(node.name()));
+    }
+}

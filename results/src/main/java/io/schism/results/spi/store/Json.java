@@ -1,0 +1,171 @@
+package io.schism.results.spi.store;
+
+import com.fasterxml.jackson.annotation.JsonSetter;
+import com.fasterxml.jackson.annotation.Nulls;
+import com.fasterxml.jackson.core.JsonGenerator;
+import com.fasterxml.jackson.core.JsonParseException;
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.core.type.TypeReference;
+import com.fasterxml.jackson.databind.DeserializationContext;
+import com.fasterxml.jackson.databind.DeserializationFeature;
+import com.fasterxml.jackson.databind.JsonDeserializer;
+import com.fasterxml.jackson.databind.JsonSerializer;
+import com.fasterxml.jackson.databind.MapperFeature;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.SerializationFeature;
+import com.fasterxml.jackson.databind.SerializerProvider;
+import com.fasterxml.jackson.databind.annotation.JsonDeserialize;
+import com.fasterxml.jackson.databind.annotation.JsonSerialize;
+import com.fasterxml.jackson.databind.cfg.EnumFeature;
+import com.fasterxml.jackson.databind.json.JsonMapper;
+import com.fasterxml.jackson.databind.module.SimpleModule;
+import com.fasterxml.jackson.databind.ser.std.ToStringSerializer;
+import com.fasterxml.jackson.databind.util.StdConverter;
+import io.schism.checkers.Verdict;
+import io.schism.checkers.history.Operation;
+import io.schism.results.internal.store.VerdictFile;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Converts records, maps and lists to and from JSON. Durations are written in nanoseconds. Integers in maps are read as
+ * {@link Long}, as in operations and results. Missing properties become empty, null or zero; unknown ones, such as
+ * those from a later version, are ignored. Thread-safe.
+ */
+public final class Json {
+    private static final JsonSetter.Value EMPTY = JsonSetter.Value.forValueNulls(Nulls.AS_EMPTY);
+    private static final ObjectMapper MAPPER = JsonMapper.builder()
+            .enable(DeserializationFeature.USE_LONG_FOR_INTS)
+            .disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
+            .enable(MapperFeature.ACCEPT_CASE_INSENSITIVE_ENUMS)
+            .enable(EnumFeature.WRITE_ENUMS_TO_LOWERCASE)
+            .withConfigOverride(String.class, type -> type.setSetterInfo(EMPTY))
+            .withConfigOverride(List.class, type -> type.setSetterInfo(EMPTY))
+            .withConfigOverride(Map.class, type -> type.setSetterInfo(EMPTY))
+            .addModule(new SimpleModule()
+                    .addSerializer(Instant.class, ToStringSerializer.instance)
+                    .addSerializer(Duration.class, new Nanos())
+                    .addDeserializer(Instant.class, fromString(Instant::parse))
+                    .addDeserializer(Verdict.class, fromString(VerdictFile::verdict)))
+            .addMixIn(Operation.class, OperationMembers.class)
+            .build();
+    private static final ObjectMapper INDENTED = MAPPER.copy().enable(SerializationFeature.INDENT_OUTPUT);
+    private static final TypeReference<Map<String, @Nullable Object>> OBJECT = new TypeReference<>() {};
+
+    private Json() {}
+
+    /** Serializes a value on one line. */
+    public static String line(@Nullable Object value) {
+        return write(MAPPER, value);
+    }
+
+    /** Serializes a value with indentation. */
+    public static String indented(@Nullable Object value) {
+        return write(INDENTED, value);
+    }
+
+    /**
+     * Parses a JSON object.
+     *
+     * @throws JsonProcessingException if the text is not a single JSON object
+     */
+    public static Map<String, @Nullable Object> object(String text) throws JsonProcessingException {
+        Map<String, @Nullable Object> object = MAPPER.readValue(text, OBJECT);
+        return object == null ? Map.of() : object;
+    }
+
+    /** Parses a record; empty if the text is malformed, for example a line truncated by a crash. */
+    public static <T> Optional<T> read(String text, Class<T> type) {
+        try {
+            return Optional.ofNullable(MAPPER.readValue(text, type));
+        } catch (JsonProcessingException damaged) {
+            return Optional.empty();
+        }
+    }
+
+    /**
+     * Parses a record and requires all of its properties.
+     *
+     * @throws JsonProcessingException if the text is malformed or lacks a property
+     */
+    public static <T> T readStrict(String text, Class<T> type) throws JsonProcessingException {
+        T record = MAPPER.readerFor(type)
+                .with(
+                        DeserializationFeature.FAIL_ON_MISSING_CREATOR_PROPERTIES,
+                        DeserializationFeature.FAIL_ON_NULL_FOR_PRIMITIVES)
+                .readValue(text);
+        if (record == null) {
+            throw new JsonParseException(null, "expected a JSON object, found null");
+        }
+        return record;
+    }
+
+    private static String write(ObjectMapper mapper, @Nullable Object value) {
+        try {
+            return mapper.writeValueAsString(value);
+        } catch (JsonProcessingException e) {
+            throw new IllegalArgumentException("cannot serialize the value as JSON: " + e.getOriginalMessage(), e);
+        }
+    }
+
+    private static <T> JsonDeserializer<T> fromString(Function<String, T> reader) {
+        return new JsonDeserializer<>() {
+            @Override
+            public T deserialize(JsonParser parser, DeserializationContext context) throws IOException {
+                return reader.apply(parser.getText());
+            }
+        };
+    }
+
+    interface OperationMembers {
+        @JsonSerialize(converter = ProcessName.class)
+        @JsonDeserialize(converter = ProcessNumber.class)
+        int process();
+    }
+
+    private static final class Nanos extends JsonSerializer<Duration> {
+        @Override
+        public void serialize(Duration time, JsonGenerator generator, SerializerProvider provider) throws IOException {
+            generator.writeNumber(time.toNanos());
+        }
+    }
+
+    private static final class ProcessName extends StdConverter<Integer, Object> {
+        @Override
+        public Object convert(Integer process) {
+            return process == Operation.NEMESIS ? "nemesis" : process;
+        }
+    }
+
+    private static final class ProcessNumber extends StdConverter<Object, Integer> {
+        @Override
+        public Integer convert(Object process) {
+            return process instanceof Number number ? number.intValue() : Operation.NEMESIS;
+        }
+    }
+
+    /**
+     * Reads a file; empty if it is missing or corrupt.
+     *
+     * @throws RunStoreException if it cannot be read
+     */
+    public static <T> Optional<T> readFile(Path file, Class<T> type) {
+        if (!Files.isRegularFile(file)) {
+            return Optional.empty();
+        }
+        try {
+            return read(Files.readString(file), type);
+        } catch (IOException e) {
+            throw new RunStoreException("cannot read", file, e);
+        }
+    }
+}

@@ -1,0 +1,319 @@
+package io.schism.results.spi.store;
+
+import com.fasterxml.jackson.annotation.JsonUnwrapped;
+import io.schism.checkers.CheckResult;
+import io.schism.checkers.Verdict;
+import io.schism.checkers.history.History;
+import io.schism.checkers.history.MalformedHistoryException;
+import io.schism.checkers.replica.Observation;
+import io.schism.results.Activity;
+import io.schism.results.BugLabel;
+import io.schism.results.Classification;
+import io.schism.results.Failure;
+import io.schism.results.FaultWindow;
+import io.schism.results.NodeEvent;
+import io.schism.results.Resources;
+import io.schism.results.RoleChange;
+import io.schism.results.RunInfo;
+import io.schism.results.RunRecord;
+import io.schism.results.Traffic;
+import io.schism.results.internal.store.FaultLog;
+import io.schism.results.internal.store.MessageFile;
+import io.schism.results.internal.store.ObservationLog;
+import io.schism.results.internal.store.PolledRoles;
+import io.schism.results.internal.store.VerdictFile;
+import io.schism.results.logs.LogFormat;
+import io.schism.results.logs.NodeEvents;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The directory of one run. During the run, the harness appends to {@code history.jsonl}, {@code faults.jsonl},
+ * {@code replicas.jsonl} and {@code roles.jsonl}. All other files are replaced atomically. The directory of a crashed
+ * run is readable too; missing files are treated as empty.
+ */
+public final class RunDirectory {
+    /** The version of the file formats, stored in {@code run.json} and {@code verdict.json}. */
+    public static final int FORMAT_VERSION = 1;
+
+    private static final int MAX_NAME_LENGTH = 80;
+
+    private final Path path;
+
+    RunDirectory(Path path) {
+        this.path = Objects.requireNonNull(path, "path");
+    }
+
+    /** Returns the directory's path. */
+    public Path path() {
+        return path;
+    }
+
+    /** Returns the files of the history, whether or not it is split into segments. */
+    public HistoryFiles history() {
+        return new HistoryFiles(historyFile());
+    }
+
+    /** Returns {@code resources.jsonl}, the resource usage over time. */
+    public Path resourcesFile() {
+        return path.resolve("resources.jsonl");
+    }
+
+    /** Returns {@code history.jsonl}, the client and nemesis operations. A long run has {@linkplain #history() segments} instead. */
+    public Path historyFile() {
+        return path.resolve("history.jsonl");
+    }
+
+    /** Returns {@code faults.jsonl}, the fault events. */
+    public Path faultsFile() {
+        return path.resolve("faults.jsonl");
+    }
+
+    /** Returns {@code replicas.jsonl}, the nodes' status responses. */
+    public Path replicasFile() {
+        return path.resolve("replicas.jsonl");
+    }
+
+    /** Returns {@code incidents.jsonl}, the crashes and stalls. The file exists only if there was one. */
+    public Path incidentsFile() {
+        return path.resolve("incidents.jsonl");
+    }
+
+    /** Returns {@code roles.jsonl}, the role changes. */
+    public Path rolesFile() {
+        return path.resolve("roles.jsonl");
+    }
+
+    /** Returns the path of {@code verdict.json}. */
+    public Path verdictFile() {
+        return path.resolve("verdict.json");
+    }
+
+    /** Returns the path of {@code report.html}. */
+    public Path reportFile() {
+        return path.resolve("report.html");
+    }
+
+    /** Returns {@code run.json}, the run's parameters. */
+    public Path infoFile() {
+        return path.resolve("run.json");
+    }
+
+    /** Returns the role changes from the node logs or, if there are none, from the status responses. */
+    public List<RoleChange> readRoles() {
+        List<RoleChange> logged = RoleLog.read(rolesFile());
+        if (!logged.isEmpty()) {
+            return logged;
+        }
+        PolledRoles polled = new PolledRoles();
+        JsonLines.read(replicasFile(), Observation.class).forEach(polled::add);
+        return polled.changes();
+    }
+
+    /** Returns the events in the node logs. They only serve to explain violations, so other results get none. */
+    public List<NodeEvent> readEvents(CheckResult result, LogFormat format) {
+        if (result.verdict() != Verdict.INVALID) {
+            return List.of();
+        }
+        return readInfo()
+                .map(RunInfo::origin)
+                .map(origin -> NodeEvents.read(path, origin, format))
+                .orElse(List.of());
+    }
+
+    /**
+     * Returns the nodes' status responses, without a last one that a crash has truncated.
+     *
+     * @throws MalformedHistoryException if any other line is malformed; the message names the file and line
+     */
+    public List<Observation> readObservations() throws IOException {
+        return ObservationLog.read(replicasFile());
+    }
+
+    /** Returns the resource usage; empty if it was not recorded. */
+    public Resources readResources() {
+        return new Resources(JsonLines.read(resourcesFile(), Resources.Sample.class));
+    }
+
+    /** Returns the number of installed snapshots, or null if the node logs do not report it. */
+    public @Nullable Long readSnapshots() {
+        return RoleLog.snapshots(rolesFile());
+    }
+
+    /**
+     * Returns the messages between nodes from around the time that the first violation originated or, without a
+     * violation, from around the first fault. There are none unless the harness routed the messages.
+     */
+    public Traffic readTraffic(CheckResult result) {
+        long moment = MessageFile.violationOrigin(result)
+                .orElseGet(() -> readFaults().stream()
+                        .map(FaultWindow::begun)
+                        .filter(Objects::nonNull)
+                        .findFirst()
+                        .orElse(0L));
+        return MessageFile.near(path.resolve("messages.jsonl"), moment);
+    }
+
+    /**
+     * Returns the record of a run that has ended.
+     *
+     * @param history the whole history, or an excerpt
+     * @param activity the aggregates of the whole history
+     */
+    public RunRecord readRecord(
+            RunInfo info,
+            History history,
+            Activity activity,
+            CheckResult result,
+            List<String> notes,
+            LogFormat format) {
+        return new RunRecord(
+                info,
+                history,
+                readFaults(),
+                result,
+                notes,
+                readRoles(),
+                readTraffic(result),
+                activity,
+                readResources(),
+                readEvents(result, format),
+                null);
+    }
+
+    /** Writes or replaces {@code run.json}. */
+    public void writeInfo(RunInfo info) {
+        AtomicFile.write(infoFile(), Json.indented(new InfoFile(FORMAT_VERSION, info)) + "\n");
+    }
+
+    /**
+     * Writes or replaces {@code verdict.json}.
+     *
+     * @param notes remarks that do not affect the verdict, one sentence each
+     */
+    public void writeVerdict(CheckResult result, List<String> notes) {
+        writeVerdict(result, notes, Classification.NONE, false);
+    }
+
+    /**
+     * Writes or replaces {@code verdict.json} with the classification of the run's failures.
+     *
+     * @param failedFast whether {@code --fail-fast} ended the run
+     */
+    public void writeVerdict(
+            CheckResult result, List<String> notes, Classification classification, boolean failedFast) {
+        AtomicFile.write(
+                verdictFile(), Json.indented(VerdictFile.of(result, notes, classification, failedFast)) + "\n");
+        try {
+            Files.deleteIfExists(interimFile());
+        } catch (IOException e) {
+            // Readers ignore the file once there is a verdict.
+        }
+    }
+
+    /** Returns {@code interim.json}, the violations that were reported so far. It lasts until the verdict is written. */
+    public Path interimFile() {
+        return path.resolve("interim.json");
+    }
+
+    /** Returns the known bug that the run shows or resembles; empty if there is none or the run has no verdict. */
+    public Optional<BugLabel> readBugLabel() {
+        return Json.readFile(verdictFile(), VerdictFile.class).map(VerdictFile::knownBug);
+    }
+
+    /** Returns the likely cause of the first violation; empty if it is unknown. */
+    public String readCause() {
+        return Json.readFile(verdictFile(), VerdictFile.class)
+                .map(VerdictFile::cause)
+                .orElse("");
+    }
+
+    /** Returns whether {@code --fail-fast} ended the run. */
+    public boolean failedFast() {
+        return Json.readFile(verdictFile(), VerdictFile.class)
+                .filter(VerdictFile::failedFast)
+                .isPresent();
+    }
+
+    /** Returns the violations and exceeded limits by kind; at least one if the run is invalid, and otherwise none. */
+    public List<Failure> readFailures() {
+        return Json.readFile(verdictFile(), VerdictFile.class)
+                .map(VerdictFile::allFailures)
+                .orElse(List.of());
+    }
+
+    /** Writes or replaces {@code report.html}. */
+    public void writeReport(String html) {
+        AtomicFile.write(reportFile(), html);
+    }
+
+    /** Writes or replaces {@code picture.svg}, a standalone diagram of the violation. */
+    public void writePicture(String svg) {
+        AtomicFile.write(path.resolve("picture.svg"), svg);
+    }
+
+    /**
+     * Returns the run's parameters; empty if {@code run.json} is missing or corrupt. Missing properties are empty or
+     * zero.
+     */
+    public Optional<RunInfo> readInfo() {
+        return Json.readFile(infoFile(), RunInfo.class);
+    }
+
+    /**
+     * Returns the checkers' result; empty if {@code verdict.json} is corrupt or missing, as in a crashed or unfinished
+     * run.
+     */
+    public Optional<CheckResult> readVerdict() {
+        return Json.readFile(verdictFile(), VerdictFile.class).map(VerdictFile::result);
+    }
+
+    /** Returns the notes stored with the verdict; empty if there is no verdict. */
+    public List<String> readNotes() {
+        return Json.readFile(verdictFile(), VerdictFile.class)
+                .map(VerdictFile::notes)
+                .orElse(List.of());
+    }
+
+    /** Returns the faults, ordered by id. */
+    public List<FaultWindow> readFaults() {
+        return FaultLog.read(faultsFile());
+    }
+
+    /**
+     * Converts any name to a portable path segment, replacing everything except letters, digits, {@code .}, {@code _}
+     * and {@code -} with {@code -}. The result never starts with a dot, so it is not hidden and cannot traverse
+     * directories.
+     */
+    static String fileName(String name) {
+        StringBuilder safe = new StringBuilder();
+        for (int i = 0; i < name.length() && safe.length() < MAX_NAME_LENGTH; i++) {
+            char c = name.charAt(i);
+            boolean plain = (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9');
+            boolean inner = c == '.' || c == '_' || c == '-';
+            safe.append(plain || (inner && !safe.isEmpty()) ? c : '-');
+        }
+        return safe.isEmpty() ? "unnamed" : safe.toString();
+    }
+
+    private record InfoFile(
+            int formatVersion, @JsonUnwrapped RunInfo run) {}
+
+    private record Header(long formatVersion) {}
+
+    /** Refuses a run in a newer format, whose files could be misread. */
+    void requireSupportedFormat() {
+        long version = Json.readFile(infoFile(), Header.class)
+                .map(Header::formatVersion)
+                .orElse(0L);
+        if (version > FORMAT_VERSION) {
+            throw new RunStoreException(path + " has format version " + version
+                    + ", but this Schism reads only up to version " + FORMAT_VERSION + "; upgrade Schism");
+        }
+    }
+}

@@ -1,0 +1,200 @@
+package io.schism.results.spi.store;
+
+import io.schism.results.RunInfo;
+import io.schism.results.internal.store.RunSummary;
+import io.schism.results.spi.file.DirectoryTree;
+import java.io.IOException;
+import java.nio.file.DirectoryNotEmptyException;
+import java.nio.file.FileAlreadyExistsException;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import java.time.ZoneOffset;
+import java.time.format.DateTimeFormatter;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Locale;
+import java.util.Objects;
+import java.util.Optional;
+
+/**
+ * A directory of runs, laid out as {@code <workload>/<timestamp>-<seed>/}, with a {@code latest} link per workload and
+ * one overall. Never writes outside this directory. Safe for concurrent threads and processes.
+ */
+public final class RunStore {
+    private static final DateTimeFormatter TIMESTAMP =
+            DateTimeFormatter.ofPattern("yyyyMMdd'T'HHmmss'Z'", Locale.ROOT).withZone(ZoneOffset.UTC);
+    private static final String LATEST = "latest";
+    private static final int MAX_RUNS_PER_SECOND = 1000;
+
+    private final Path root;
+
+    private RunStore(Path root) {
+        this.root = root;
+    }
+
+    /** Opens the store in this directory, which is created with the first run. */
+    public static RunStore at(Path root) {
+        return new RunStore(
+                Objects.requireNonNull(root, "root").toAbsolutePath().normalize());
+    }
+
+    /** Returns the store's directory. */
+    public Path root() {
+        return root;
+    }
+
+    /**
+     * Creates the directory of a new run, writes {@code run.json} and updates the links.
+     *
+     * @throws RunStoreException when the directory cannot be created
+     */
+    public RunDirectory create(RunInfo info) {
+        String workload = RunDirectory.fileName(info.workload());
+        if (workload.equals(LATEST)) {
+            throw new RunStoreException("a workload cannot be called \"latest\": that is the link to the newest run");
+        }
+        Path parent = root.resolve(workload);
+        createParent(parent);
+        String name = TIMESTAMP.format(info.started()) + "-" + info.seed();
+        RunDirectory run = new RunDirectory(createUnique(parent, name));
+        run.writeInfo(info);
+        Path runPath = run.path();
+        AtomicFile.link(parent.resolve(LATEST), runPath.getFileName());
+        AtomicFile.link(root.resolve(LATEST), root.relativize(runPath));
+        return run;
+    }
+
+    /**
+     * Deletes a run that never started, and any parent directories left empty. Points the links back to the previous
+     * run.
+     *
+     * @throws RunStoreException if a file cannot be deleted
+     */
+    public void discard(RunDirectory run) {
+        Path parent = run.path().getParent();
+        try {
+            DirectoryTree.remove(run.path());
+            for (Path directory : List.of(Objects.requireNonNull(parent), root)) {
+                Files.deleteIfExists(directory.resolve(LATEST));
+                Optional<Path> newest = list().stream()
+                        .map(summary -> root.resolve(summary.id()))
+                        .filter(path -> path.startsWith(directory))
+                        .findFirst();
+                newest.ifPresent(path -> AtomicFile.link(directory.resolve(LATEST), directory.relativize(path)));
+                deleteWhenEmpty(directory);
+            }
+        } catch (IOException e) {
+            throw new RunStoreException("cannot remove the run", run.path(), e);
+        }
+    }
+
+    private static void deleteWhenEmpty(Path directory) throws IOException {
+        try {
+            Files.delete(directory);
+        } catch (DirectoryNotEmptyException inUse) {
+            return; // it holds other runs
+        }
+    }
+
+    /**
+     * Opens a run directory at any path.
+     *
+     * @throws RunStoreException if the directory contains neither {@code run.json} nor {@code history.jsonl}, or has a
+     *     newer format
+     */
+    public static RunDirectory open(Path path) {
+        RunDirectory run = new RunDirectory(directoryOf(path));
+        if (!isRun(run)) {
+            throw new RunStoreException(path + " is not a run: it holds neither run.json nor history.jsonl");
+        }
+        run.requireSupportedFormat();
+        return run;
+    }
+
+    /** Returns all runs, newest first. Links are not followed, so each run is listed once. */
+    public List<RunSummary> list() {
+        List<RunSummary> runs = new ArrayList<>();
+        for (Path workload : directories(root)) {
+            for (Path path : directories(workload)) {
+                RunDirectory run = new RunDirectory(path);
+                if (isRun(run)) {
+                    runs.add(RunSummary.of(root, run));
+                }
+            }
+        }
+        runs.sort(Comparator.comparing(RunSummary::started)
+                .thenComparing(RunSummary::id)
+                .reversed());
+        return runs;
+    }
+
+    /** Returns the directories of all runs, in the order of {@link #list}. */
+    public List<RunDirectory> runs() {
+        return list().stream().map(RunSummary::directory).toList();
+    }
+
+    /** Returns the run that the {@code latest} link names; empty if there is none or it is outside this store. */
+    public Optional<RunDirectory> latest() {
+        try {
+            Path real = root.resolve(LATEST).toRealPath();
+            RunDirectory run = new RunDirectory(real);
+            return real.startsWith(root.toRealPath()) && isRun(run) ? Optional.of(run) : Optional.empty();
+        } catch (IOException e) {
+            return Optional.empty(); // never created, or deleted
+        }
+    }
+
+    private void createParent(Path parent) {
+        if (Files.exists(root) && !Files.isDirectory(root)) {
+            throw new RunStoreException("the runs directory " + root + " is a file; give a directory with --runs");
+        }
+        try {
+            Files.createDirectories(root);
+            Files.createDirectories(parent);
+            if (!parent.toRealPath().startsWith(root.toRealPath())) {
+                throw new RunStoreException(
+                        parent + " is a link that leads out of the runs directory; remove the link");
+            }
+        } catch (IOException e) {
+            throw new RunStoreException("cannot create the runs directory", parent, e);
+        }
+    }
+
+    private static Path createUnique(Path parent, String name) {
+        for (int i = 1; i <= MAX_RUNS_PER_SECOND; i++) {
+            Path path = parent.resolve(i == 1 ? name : name + "-" + i);
+            try {
+                return Files.createDirectory(path);
+            } catch (FileAlreadyExistsException e) {
+                // The same seed twice in one second: try the next name.
+            } catch (IOException e) {
+                throw new RunStoreException("cannot create the run directory", path, e);
+            }
+        }
+        throw new RunStoreException(
+                parent + " holds " + MAX_RUNS_PER_SECOND + " runs called " + name + "; wait a second");
+    }
+
+    private static boolean isRun(RunDirectory run) {
+        return Files.isRegularFile(run.infoFile()) || run.history().exists();
+    }
+
+    private static List<Path> directories(Path parent) {
+        try {
+            return DirectoryTree.entries(parent).stream()
+                    .filter(entry -> Files.isDirectory(entry, LinkOption.NOFOLLOW_LINKS))
+                    .toList();
+        } catch (IOException e) {
+            throw new RunStoreException("cannot read the runs directory", parent, e);
+        }
+    }
+
+    /** Returns the run directory if the path is its {@code report.html}, and otherwise the path itself. */
+    public static Path directoryOf(Path path) {
+        Path parent = Objects.requireNonNullElse(path.getParent(), Path.of("."));
+        RunDirectory run = new RunDirectory(parent);
+        return path.endsWith(run.reportFile().getFileName()) && isRun(run) ? parent : path;
+    }
+}
