@@ -106,6 +106,28 @@ public enum Coverage {
         return count <= goalPerSecond * elapsed.toSeconds();
     }
 
+    /**
+     * Returns the value of {@code --faults} that reliably provokes this condition. Empty if it takes a combination of
+     * faults, as in {@code --faults targeted}, or depends on the workload.
+     */
+    public Optional<String> provokedBy() {
+        return Optional.ofNullable(
+                switch (this) {
+                    case STALE_LEADER, STALE_LEADER_READ, RESPONSE_AFTER_PAUSE -> "pause@leader";
+                    case LEADER_CHANGE, WRITE_IN_FLIGHT, ISOLATED_NODE_READ -> "partition@leader";
+                    case FULL_CLUSTER_STOP, WRITE_WITHOUT_QUORUM -> "kill@all";
+                    case WRITE_BEFORE_POWER_FAILURE -> "power@all";
+                    case MEMBERSHIP_CHANGE -> "membership";
+                    case CLOCK_FAULT -> "clock";
+                    case DISK_FAULT -> "disk";
+                    case PACKET_FAULT -> "packet";
+                    case NODE_WIPED -> "wipe";
+                    case VERSION_CHANGE -> "upgrade";
+                    case SNAPSHOT_RESTORE -> "restore";
+                    default -> null;
+                });
+    }
+
     /** Returns the condition with this id, or empty if there is none. */
     public static Optional<Coverage> fromKey(String key) {
         return Arrays.stream(values()).filter(item -> item.id.equals(key)).findFirst();

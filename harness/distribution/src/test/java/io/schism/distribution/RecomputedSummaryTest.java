@@ -87,10 +87,10 @@ class RecomputedSummaryTest {
                 naive.verified(),
                 naive.events("healed").size());
         naive.families().values().forEach(count -> add(expected, count));
-        List<Long> covered =
-                naive.coverage().values().stream().filter(count -> count > 0).toList();
-        int items = naive.coverage().size();
-        add(expected, covered.size(), items);
+        // The summary names two of the conditions that did not occur, and counts the others.
+        add(
+                expected,
+                naive.coverage().values().stream().filter(count -> count == 0).count() - 2);
 
         // A number with an optional unit; durations are converted to seconds.
         Matcher printed = Pattern.compile("(?<![\\w.])(\\d[\\d,]*(?:\\.(\\d+))?)( ms| µs)?")

@@ -6,7 +6,6 @@ import io.schism.checkers.availability.AvailabilityMetrics;
 import io.schism.checkers.spi.Formats;
 import io.schism.checkers.spi.raft.ProtocolReport;
 import io.schism.checkers.stats.UnexpectedErrors;
-import io.schism.nemesis.Coverage;
 import io.schism.results.Failure;
 import io.schism.results.RunInfo;
 import io.schism.results.RunRecord;
@@ -14,26 +13,23 @@ import io.schism.results.internal.cluster.RunDiagram;
 import io.schism.results.internal.metrics.Aggregates;
 import io.schism.results.internal.metrics.OperationMetrics;
 import io.schism.results.internal.metrics.RunMetrics;
-import io.schism.results.internal.report.GuaranteeSummary;
 import io.schism.results.internal.report.Headline;
 import io.schism.results.internal.report.RunDescription;
 import io.schism.results.internal.report.SummaryLayout;
 import io.schism.results.internal.report.SummaryLayout.Priority;
 import io.schism.results.internal.report.Tables;
-import io.schism.results.spi.CoverageSummary;
+import io.schism.results.spi.Thoroughness;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The console summary of a run: the verdict, its reason, key metrics and the commands to run next. The HTML report has
- * the rest. The summary of a valid run is cut to {@value #MAX_LINES_IF_VALID} lines, but always names the guarantees
- * that were not tested, and a new violation of a Raft rule.
+ * the rest. The summary of a valid run is cut to {@value #MAX_LINES_IF_VALID} lines, but always says what the
+ * run missed, and names a new violation of a Raft rule.
  */
 public final class ConsoleSummary {
     /** The number of anomalies that are described in addition to the headline's. */
@@ -66,7 +62,7 @@ public final class ConsoleSummary {
     public static String of(RunRecord run, String status, String directory, boolean colours) {
         ConsoleSummary summary = new ConsoleSummary(colours);
         summary.verdict(run, status);
-        summary.events(run);
+        summary.events(run, status);
         summary.nextSteps(run.info(), directory);
         if (run.result() != null && run.result().verdict() == Verdict.VALID) {
             summary.layout.fit(MAX_LINES_IF_VALID);
@@ -154,7 +150,7 @@ public final class ConsoleSummary {
         }
     }
 
-    private void events(RunRecord run) {
+    private void events(RunRecord run, String status) {
         if (run.result() != null) {
             List<Failure> failures = Failure.in(run.result());
             anomalies(
@@ -175,12 +171,12 @@ public final class ConsoleSummary {
         }
         line("faults", RunDescription.faultCounts(run.faults()), "");
         list(Priority.DETAIL, RunDescription.faultFamilies(run.faults()));
-        guarantees(run.result());
+
         Headline.checkers(run.result()).stream()
                 .filter(checker -> checker.checker().equals(ProtocolReport.NAME) && checker.verdict() == Verdict.VALID)
                 .forEach(this::protocol);
-        if (run.result() != null && run.result().verdict() == Verdict.VALID) {
-            coverage(CoverageSummary.counts(run.result()));
+        if (run.result() != null && !status.equals(Verdict.INVALID.id())) {
+            Thoroughness.of(run.result()).missedWithHint().ifPresent(missed -> paragraph("missed", missed, ""));
         }
         RunDescription.caveats(run).forEach(concern -> paragraph(Priority.NOTE, "note", concern));
         blankLine();
@@ -194,15 +190,6 @@ public final class ConsoleSummary {
                         .allMatch(finding -> finding.deviation().isPresent()))
                 .isPresent();
         paragraph(routine ? Priority.NOTE : Priority.ESSENTIAL, "raft", result.reason());
-    }
-
-    private void guarantees(@Nullable CheckResult result) {
-        GuaranteeSummary summary = GuaranteeSummary.of(result);
-        boolean valid = result != null && result.verdict() == Verdict.VALID;
-        if (summary.notTested().isPresent() || (valid && summary.any())) {
-            line("tested", summary.totals(), "");
-            summary.notTested().ifPresent(names -> paragraph("", "not tested: " + names, ""));
-        }
     }
 
     private void load(RunRecord run) {
@@ -271,19 +258,6 @@ public final class ConsoleSummary {
                 lines.add(pad("") + "and " + Formats.count(hidden) + " more in " + history);
             }
             layout.add(Priority.NOTE, lines);
-        }
-    }
-
-    private void coverage(Map<Coverage, @Nullable Long> counts) {
-        if (!counts.isEmpty()) {
-            long covered = counts.values().stream()
-                    .filter(count -> count != null && count > 0)
-                    .count();
-            line(
-                    "covered",
-                    covered + " of " + counts.size() + " failure conditions"
-                            + (covered < counts.size() ? "; the report names the rest" : ""),
-                    "");
         }
     }
 

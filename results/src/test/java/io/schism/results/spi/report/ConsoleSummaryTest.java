@@ -14,9 +14,12 @@ import io.schism.checkers.spi.raft.ProtocolMode;
 import io.schism.checkers.spi.raft.ProtocolReport;
 import io.schism.checkers.spi.raft.ProtocolReport.Finding;
 import io.schism.checkers.stats.Statistics;
+import io.schism.nemesis.Coverage;
 import io.schism.results.FaultWindow;
 import io.schism.results.RunRecord;
 import io.schism.results.SampleRuns;
+import io.schism.results.spi.CoverageSummary;
+import io.schism.results.spi.Thoroughness;
 import io.schism.results.spi.store.Json;
 import java.util.ArrayList;
 import java.util.List;
@@ -100,9 +103,26 @@ class ConsoleSummaryTest {
     @Test
     void saysWhenNoWritesRaced() {
         assertThat(summaryWithRacingWrites(0)).contains("note    No two writes to the same key overlapped");
-        assertThat(summaryWithRacingWrites(7))
-                .contains("covered 1 of 1 failure conditions")
-                .doesNotContain("No two writes");
+        assertThat(summaryWithRacingWrites(7)).doesNotContain("No two writes", "missed");
+    }
+
+    @Test
+    void namesTheMissedConditionsAndTheFaultsThatProvokeThem() {
+        CheckResult coverage = CoverageSummary.result(Map.of(
+                Coverage.STALE_LEADER_READ,
+                0L,
+                Coverage.WRITE_BEFORE_POWER_FAILURE,
+                0L,
+                Coverage.CLOCK_FAULT,
+                0L,
+                Coverage.LEADER_CHANGE,
+                2L));
+
+        assertThat(Thoroughness.of(CheckResult.compose("run", List.of(coverage)))
+                        .missedWithHint())
+                .contains(
+                        "reads at a stale leader, writes acknowledged just before a power failure and 1 more condition."
+                                + " Run for longer, or with --faults pause@leader,power@all");
     }
 
     private static String summaryWithRacingWrites(long count) {
@@ -136,8 +156,7 @@ class ConsoleSummaryTest {
                 new RunRecord(SampleRuns.info(), History.of(List.of()), List.of(), result, List.of(), List.of());
 
         assertThat(ConsoleSummary.of(run, "r", false).lines())
-                .containsSequence(
-                        "tested  1 of 2 guarantees: 3 cases checked, 8 excused", "        not tested: expiry (skew)");
+                .contains("missed  guarantee expiry (skew). Run for longer.");
         assertThat(Report.html(run, "r"))
                 .contains("<b>Not tested:</b> expiry (skew)", "a &lt;clock&gt; jumped", "n2 from 1.000 s to 2.000 s");
     }
@@ -157,7 +176,7 @@ class ConsoleSummaryTest {
             String text = ConsoleSummary.of(run, "r", false);
 
             assertThat(text.lines()).hasSizeLessThanOrEqualTo(15).allMatch(line -> line.length() <= 80);
-            assertThat(text).contains("VALID", "not tested: expiry", "Remark 1 ", "\nreport", "\nrepeat");
+            assertThat(text).contains("VALID", "missed  guarantee expiry", "Remark 1 ", "\nreport", "\nrepeat");
             long hidden =
                     count - text.lines().filter(line -> line.contains("Remark")).count();
             if (hidden > 0) {

@@ -4,7 +4,6 @@ import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonGenerator;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Evidence;
-import io.schism.checkers.Guarantee;
 import io.schism.checkers.Verdict;
 import io.schism.checkers.history.History;
 import io.schism.checkers.history.Operation;
@@ -14,7 +13,7 @@ import io.schism.checkers.txn.IsolationDetails;
 import io.schism.core.spi.verdict.Baseline;
 import io.schism.core.spi.verdict.RunVerdict;
 import io.schism.results.BugLabel;
-import io.schism.results.spi.CoverageSummary;
+import io.schism.results.spi.Thoroughness;
 import io.schism.results.spi.store.Json;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -101,8 +100,9 @@ interface CheckOutput {
                     detail(checked.verdict().reason());
                 }
             }
-            Guarantee.notTested(checked.result().allGuarantees()).ifPresent(names -> detail("Not tested: " + names));
-            CoverageSummary.in(checked.result()).ifPresent(coverage -> detail("Coverage: " + coverage));
+            if (checked.verdict().verdict() != Verdict.INVALID) {
+                Thoroughness.of(checked.result()).missed().ifPresent(missed -> detail("Missed: " + missed));
+            }
             out.flush();
         }
 

@@ -38,7 +38,7 @@ record ProtocolChecker(List<Violation> violations, long messages, long lost, Lis
 
     @Override
     public String name() {
-        return "protocol";
+        return "message-format";
     }
 
     @Override
@@ -99,7 +99,7 @@ record ProtocolChecker(List<Violation> violations, long messages, long lost, Lis
         return CheckResult.of(
                 name(),
                 Verdict.VALID,
-                violations.isEmpty() ? "every node followed the protocol" : describe(violations.get(0)),
+                violations.isEmpty() ? "every node sent well-formed messages" : describe(violations.get(0)),
                 details);
     }
 

@@ -119,6 +119,15 @@ record CampaignTarget(
                 && unselected(CrashPointSweep.FAULTS).isEmpty();
     }
 
+    /** Returns why the target lacks a family of faults that the matrix selects; empty if it does not select it. */
+    Optional<String> unavailableReason(String family) {
+        return leftOut.entrySet().stream()
+                .filter(fault -> Matrix.selectsAny(family, List.of(fault.getKey())))
+                .map(Map.Entry::getValue)
+                .filter(reason -> !reason.equals(NOT_SELECTED))
+                .findFirst();
+    }
+
     /** Returns whether a run can use this value of {@code --faults}. */
     boolean offers(List<String> labels) {
         if (labels.equals(List.of(ScenarioScheduler.ID))) {

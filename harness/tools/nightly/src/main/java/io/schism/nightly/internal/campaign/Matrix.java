@@ -49,6 +49,7 @@ import org.jspecify.annotations.Nullable;
  * @param limits the service limits that every run must meet
  * @param maxUnknown the percentage of the runs that may still be inconclusive after their retry
  * @param accept known bugs from the {@link BugCatalog} to accept in addition to the baseline
+ * @param requirements what the runs of each target must exercise
  * @param file the source file, for error messages
  * @param plugins the registry in which the names are looked up
  */
@@ -59,13 +60,14 @@ record Matrix(
         Limits limits,
         double maxUnknown,
         List<String> accept,
+        Requirements requirements,
         MatrixFile file,
         Plugins plugins) {
     private static final double DEFAULT_MAX_UNKNOWN = 5;
 
     /** Returns the matrix that selects everything. */
     static Matrix all(Plugins plugins) {
-        return of(plugins, null, null, null, null, null, null);
+        return of(plugins, null, null, null, null, null, null, null);
     }
 
     @JsonCreator
@@ -76,7 +78,8 @@ record Matrix(
             @JsonProperty("faults") @Nullable List<String> faults,
             @JsonProperty("limits") @Nullable LimitsSection limits,
             @JsonProperty("max-unknown") @Nullable String maxUnknown,
-            @JsonProperty("accept") @Nullable List<String> accept) {
+            @JsonProperty("accept") @Nullable List<String> accept,
+            @JsonProperty("waive") @Nullable List<String> waive) {
         Matrix matrix = new Matrix(
                 copy("targets", targets),
                 copy("workloads", workloads),
@@ -86,11 +89,13 @@ record Matrix(
                 limits == null ? Limits.NONE : limits.limits(),
                 maxUnknown == null ? DEFAULT_MAX_UNKNOWN : percentage("/max-unknown", "max-unknown", maxUnknown),
                 accept == null ? List.of() : List.copyOf(accept),
+                new Requirements(waive == null ? List.of() : waive),
                 MatrixFile.NONE,
                 plugins);
         check("workloads", matrix.workloads, plugins::workload);
         check("faults", matrix.faults, fault -> requireKnown(plugins.faults(), fault));
         check("accept", matrix.accept, BugCatalog.of(plugins)::requireKnown);
+        check("waive", matrix.requirements.waived(), Requirements::requireKnown);
         return matrix;
     }
 
@@ -293,11 +298,12 @@ record Matrix(
     }
 
     Matrix in(MatrixFile from) {
-        return new Matrix(targets, workloads, faults, limits, maxUnknown, accept, from, plugins);
+        return new Matrix(targets, workloads, faults, limits, maxUnknown, accept, requirements, from, plugins);
     }
 
     /**
-     * Describes the targets, workloads and faults that the matrix lists but no run has tested; empty if there are none.
+     * Describes the targets, workloads and faults that the matrix lists but no run has tested, or else the unmet
+     * {@link Requirements}; empty if there are none.
      */
     String untested(List<CampaignTarget> all, List<CampaignRun> runs) {
         List<String> missing = new ArrayList<>();
@@ -327,7 +333,9 @@ record Matrix(
             parts.add(String.join("; ", unavailable)
                     + " (not available on any target; see the start of the output for the reason)");
         }
-        return parts.isEmpty() ? "" : "listed in the matrix but not tested: " + String.join("; ", parts);
+        return parts.isEmpty()
+                ? requirements.unmet(all, runs).orElse("")
+                : "listed in the matrix but not tested: " + String.join("; ", parts);
     }
 
     /** Returns whether {@code name}, a fault family or variant, selects one of the {@code family:variant} names. */

@@ -138,7 +138,7 @@ record MatrixFile(Path path, String text, Map<String, Integer> lines) {
         String name = pointer.replaceAll("(/\\d+)?$", "").replaceAll(".*/", "");
         return switch (name) {
             case "targets" -> "targets must be a list such as [{system: ratis}, {system: etcd, version: \"3.5\"}]";
-            case "workloads", "faults", "accept" -> name + " must be a list of names, such as [a, b]";
+            case "workloads", "faults", "accept", "waive" -> name + " must be a list of names, such as [a, b]";
             case "set" -> "set must be a map of settings, such as {read: default}";
             case "limits" -> "limits must be a map such as {p99: 2s, outage: 15s, errors: 1%}";
             case "weight", "nodes" -> name + " must be a whole number";

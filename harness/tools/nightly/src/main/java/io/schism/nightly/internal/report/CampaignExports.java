@@ -51,7 +51,7 @@ final class CampaignExports {
                     .forEach(line -> text.append("| %s on %s | %s |\n"
                             .formatted(line.workload(), escapeMarkdown(line.target()), line.passed())));
         }
-        campaign.notTested().forEach(line -> text.append("\n" + escapeMarkdown(line) + ".\n"));
+        campaign.missed().forEach(line -> text.append("\n" + escapeMarkdown(line) + ".\n"));
         return text.toString();
     }
 
@@ -74,7 +74,7 @@ final class CampaignExports {
                 .forEach(kind -> lines.add("accepted  " + kind.id() + "  " + kind.heading() + ", "
                         + Formats.count(kind.violations(), "violation") + " in " + Formats.count(kind.times(), "run")));
         campaign.staleEntries().forEach(entry -> lines.add("baseline  " + entry.id() + " " + entry.note()));
-        lines.addAll(campaign.notTested());
+        lines.addAll(campaign.missed());
         campaign.completeness().groups().forEach(group -> lines.add("inconclusive  " + group.describe()));
         if (lines.size() > notesFrom) {
             lines.add("");

@@ -1,6 +1,5 @@
 package io.schism.nightly.internal.report;
 
-import io.schism.checkers.Guarantee;
 import io.schism.checkers.Verdict;
 import io.schism.checkers.spi.Formats;
 import io.schism.core.spi.verdict.Baseline;
@@ -258,20 +257,14 @@ public final class CampaignReport {
         }
     }
 
-    /** Names the guarantees that no run of a target tested, one line per target. */
-    List<String> notTested() {
-        Map<String, List<Guarantee>> byTarget = runs.stream()
-                .filter(run -> !run.canary())
-                .collect(Collectors.groupingBy(
-                        CampaignRun::target,
-                        TreeMap::new,
-                        Collectors.flatMapping(CampaignRun::guarantees, Collectors.toCollection(ArrayList::new))));
+    /** Names what no run of a target exercised, one line per target. */
+    List<String> missed() {
+        Map<String, List<CampaignRun>> byTarget =
+                runs.stream().collect(Collectors.groupingBy(CampaignRun::target, TreeMap::new, Collectors.toList()));
         List<String> lines = new ArrayList<>();
-        byTarget.forEach((target, guarantees) -> {
-            guarantees.sort(Comparator.comparing(Guarantee::id));
-            Guarantee.notTested(Guarantee.merge(guarantees))
-                    .ifPresent(names -> lines.add("Not tested in any run on " + target + ": " + names));
-        });
+        byTarget.forEach((target, own) -> CampaignRun.thoroughness(own)
+                .missed()
+                .ifPresent(missed -> lines.add("Missed on " + target + ": " + missed)));
         return lines;
     }
 

@@ -16,12 +16,15 @@ import io.schism.core.spi.verdict.Fingerprint;
 import io.schism.nemesis.Coverage;
 import io.schism.results.Failure;
 import io.schism.results.spi.CoverageSummary;
+import io.schism.results.spi.Thoroughness;
 import io.schism.results.spi.store.RunDirectory;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
@@ -101,6 +104,9 @@ public record CampaignRun(
 
     /** The value stored in {@code campaign.jsonl} in place of the verdict if the run ended without one. */
     private static final String FAILED = "failed";
+
+    /** The number of successful operations. */
+    public static final String OK = "ok";
 
     /** Successful operations per second. */
     static final String RATE = "okPerSecond";
@@ -238,6 +244,7 @@ public record CampaignRun(
     public static Map<String, Double> metrics(@Nullable CheckResult result) {
         Map<String, Double> metrics = new HashMap<>();
         StatisticsMetrics.in(result).ifPresent(counted -> {
+            put(metrics, OK, (double) counted.all().ok());
             put(metrics, RATE, counted.okPerSecond());
             put(metrics, P50, counted.p50());
             put(metrics, P99, counted.p99());
@@ -256,8 +263,25 @@ public record CampaignRun(
         return metrics;
     }
 
+    /** Returns what none of some runs exercised. */
+    public static Thoroughness thoroughness(List<CampaignRun> runs) {
+        Map<Coverage, Double> totals = new EnumMap<>(Coverage.class);
+        runs.forEach(run -> run.metrics.forEach(
+                (metric, count) -> coverage(metric).ifPresent(item -> totals.merge(item, count, Double::sum))));
+        return new Thoroughness(
+                Guarantee.merge(runs.stream()
+                        .flatMap(CampaignRun::guarantees)
+                        .sorted(Comparator.comparing(Guarantee::id))
+                        .toList()),
+                totals.entrySet().stream()
+                        .filter(total -> total.getValue() == 0)
+                        .map(Map.Entry::getKey)
+                        .toList(),
+                0);
+    }
+
     /** Returns the guarantees of this run with their checked cases. */
-    Stream<Guarantee> guarantees() {
+    private Stream<Guarantee> guarantees() {
         return metrics.entrySet().stream()
                 .filter(metric -> metric.getKey().startsWith(CHECKED))
                 .map(metric -> Guarantee.of(

@@ -53,7 +53,7 @@ class CampaignReportTest {
 
     @Test
     void namesGuaranteeUntilARunOtherThanTheCanaryTestsIt() {
-        String line = "Not tested in any run on etcd, local: expiry";
+        String line = "Missed on etcd, local: guarantee expiry; compactions";
         add("store", Verdict.VALID, "", "kill@one");
 
         assertThat(CampaignExports.console(report())).contains(line);
@@ -61,7 +61,7 @@ class CampaignReportTest {
         assertThat(report().html()).contains(line);
 
         add("lease", Verdict.VALID, "", "kill@one");
-        assertThat(report().notTested()).isEmpty();
+        assertThat(report().missed()).containsExactly("Missed on etcd, local: compactions");
     }
 
     @Test

@@ -1,0 +1,84 @@
+package io.schism.nightly.internal.campaign;
+
+import io.schism.checkers.spi.Formats;
+import io.schism.nemesis.Coverage;
+import io.schism.nightly.internal.report.CampaignRun;
+import java.util.ArrayList;
+import java.util.DoubleSummaryStatistics;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * What a campaign must exercise on each target to be valid: the failure conditions that the target's faults provoke, disk
+ * faults even if the machine cannot inject them, and a minimum of work. Immutable.
+ *
+ * @param waived the requirements that {@code nightly.yaml} lists under {@code waive}
+ */
+record Requirements(List<String> waived) {
+    private static final String WORK = "work";
+
+    /** The successful operations that the runs of a target must add up to. */
+    private static final long MIN_OPERATIONS = 10_000;
+
+    Requirements {
+        waived = List.copyOf(waived);
+    }
+
+    /**
+     * Returns the name if it is that of a requirement.
+     *
+     * @throws IllegalArgumentException if it is not
+     */
+    static String requireKnown(String name) {
+        List<String> names = Stream.concat(
+                        Stream.of(WORK),
+                        Stream.of(Coverage.values())
+                                .filter(condition -> condition.provokedBy().isPresent())
+                                .map(Coverage::id))
+                .toList();
+        if (!names.contains(name)) {
+            throw new IllegalArgumentException("waive (" + name + ") must be one of " + String.join(", ", names));
+        }
+        return name;
+    }
+
+    /** Describes the requirements that the runs of a campaign have not met; empty if there are none. */
+    Optional<String> unmet(List<CampaignTarget> targets, List<CampaignRun> runs) {
+        String unmet = targets.stream()
+                .filter(CampaignTarget::usable)
+                .flatMap(target -> unmet(target, runs).stream())
+                .collect(Collectors.joining("; "));
+        return unmet.isEmpty()
+                ? Optional.empty()
+                : Optional.of("required but not exercised: " + unmet
+                        + "; increase --budget, or list them under waive in nightly.yaml");
+    }
+
+    private Optional<String> unmet(CampaignTarget target, List<CampaignRun> all) {
+        List<CampaignRun> runs = all.stream()
+                .filter(run -> !run.canary() && run.target().equals(target.name()))
+                .toList();
+        List<String> unmet = new ArrayList<>();
+        for (Coverage condition : CampaignRun.thoroughness(runs).conditions()) {
+            String fault = condition.provokedBy().orElse(null);
+            if (fault == null || waived.contains(condition.id())) {
+                continue;
+            }
+            if (Matrix.selectsAny(fault, target.faults())) {
+                unmet.add(condition.id());
+            } else if (condition == Coverage.DISK_FAULT) {
+                target.unavailableReason(fault).ifPresent(reason -> unmet.add(condition.id() + " (" + reason + ")"));
+            }
+        }
+        DoubleSummaryStatistics work = runs.stream()
+                .flatMap(run -> Stream.ofNullable(run.metrics().get(CampaignRun.OK)))
+                .collect(Collectors.summarizingDouble(Double::doubleValue));
+        if (!waived.contains(WORK) && (runs.isEmpty() || (work.getCount() > 0 && work.getSum() < MIN_OPERATIONS))) {
+            unmet.add(WORK + " (" + Formats.count((long) work.getSum()) + " of "
+                    + Formats.count(MIN_OPERATIONS, "successful operation") + ")");
+        }
+        return unmet.isEmpty() ? Optional.empty() : Optional.of(String.join(", ", unmet) + " on " + target.name());
+    }
+}

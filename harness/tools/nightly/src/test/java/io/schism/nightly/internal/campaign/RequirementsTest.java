@@ -1,0 +1,102 @@
+package io.schism.nightly.internal.campaign;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.schism.checkers.Verdict;
+import io.schism.core.spi.plugin.Plugins;
+import io.schism.nemesis.Coverage;
+import io.schism.nemesis.schedule.FaultLabel;
+import io.schism.nightly.internal.report.CampaignRun;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class RequirementsTest {
+    private static final String TARGET = "ratis, local";
+
+    @TempDir
+    Path directory;
+
+    @Test
+    void requiresTheConditionsThatTheFaultsOfATargetProvoke() throws IOException {
+        CampaignRun missing = run(Map.of("ok", 2e4, "coverage.stale-leader-read", 0.0, "coverage.clock-fault", 0.0));
+
+        assertThat(unmet("", Map.of(), missing))
+                .startsWith("required but not exercised: stale-leader-read on " + TARGET + ";");
+        assertThat(unmet("", Map.of(), missing, run(Map.of("coverage.stale-leader-read", 1.0))))
+                .isEmpty();
+        assertThat(unmet("waive: [stale-leader-read]", Map.of(), missing)).isEmpty();
+    }
+
+    @Test
+    void requiresDiskFaultsThatTheMachineLacksUnlessTheMatrixLeavesThemOut() throws IOException {
+        CampaignRun run = run(Map.of("ok", 2e4, "coverage.disk-fault", 0.0));
+        Map<String, String> noFuse = Map.of("disk:full", "no FUSE");
+
+        assertThat(unmet("", noFuse, run)).contains("disk-fault (no FUSE)");
+        assertThat(unmet("waive: [disk-fault]", noFuse, run)).isEmpty();
+        assertThat(unmet("", Map.of("disk:full", CampaignTarget.NOT_SELECTED), run))
+                .isEmpty();
+    }
+
+    @Test
+    void requiresAMinimumOfWorkOnEachTarget() throws IOException {
+        CampaignRun slow = run(Map.of("ok", 5e3));
+
+        assertThat(unmet("", Map.of())).contains("work (0 of");
+        assertThat(unmet("", Map.of(), slow)).contains("work (5,000 of 10,000 successful operations)");
+        assertThat(unmet("", Map.of(), slow, slow)).isEmpty();
+        assertThat(unmet("waive: [work]", Map.of(), slow)).isEmpty();
+    }
+
+    @Test
+    void rejectsAnUnknownWaiver() {
+        assertThatThrownBy(() -> unmet("waive: [disks]", Map.of()))
+                .hasMessageContaining("line 2: waive (disks) must be one of work, ");
+    }
+
+    @Test
+    void everyProvokingFaultExists() {
+        List<String> labels = Plugins.installed().faults().families().stream()
+                .flatMap(family ->
+                        family.variants().stream().map(variant -> FaultLabel.of(family.name(), variant.name())))
+                .toList();
+
+        assertThat(Stream.of(Coverage.values()).flatMap(condition -> condition.provokedBy().stream()))
+                .allMatch(fault -> Matrix.selectsAny(fault, labels));
+    }
+
+    private String unmet(String yaml, Map<String, String> leftOut, CampaignRun... runs) throws IOException {
+        Path file = Files.writeString(directory.resolve("nightly.yaml"), "max-unknown: 5%\n" + yaml);
+        CampaignTarget target =
+                new CampaignTarget(TARGET, List.of(), List.of("store"), List.of("pause@leader"), 1, leftOut);
+        return MatrixFile.read(Plugins.installed(), file).untested(List.of(target), List.of(runs));
+    }
+
+    private static CampaignRun run(Map<String, Double> metrics) {
+        return new CampaignRun(
+                1,
+                TARGET,
+                "store",
+                List.of(),
+                List.of(),
+                Instant.EPOCH,
+                1,
+                Verdict.VALID,
+                "",
+                List.of(),
+                "",
+                false,
+                "",
+                metrics,
+                List.of(),
+                CampaignRun.Explanation.NONE);
+    }
+}
