@@ -5,6 +5,7 @@ import io.schism.checkers.Evidence;
 import io.schism.checkers.Verdict;
 import io.schism.checkers.internal.raft.SequenceDiagram;
 import io.schism.checkers.raft.RaftMessage;
+import io.schism.checkers.raft.RaftRule;
 import io.schism.checkers.spi.Formats;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -122,11 +123,16 @@ public record ProtocolReport(
                 : result;
     }
 
-    /** Returns what was not checked. Syncs are missing only in the modes that ask for them. */
+    /** Returns what was not checked. Syncs and commits are missing only in the modes that ask for them. */
     private List<String> gaps(ProtocolMode mode) {
         List<String> gaps = new ArrayList<>(notChecked);
         if (mode.requiresCheck() && !syncsNotSeen.isEmpty()) {
             gaps.add("the syncs of " + String.join(", ", syncsNotSeen) + " were not seen");
+        }
+        if (mode.requiresCheck()
+                && notChecked.isEmpty()
+                && cases.getOrDefault(RaftRule.COMMIT_BY_QUORUM.id(), 0L) == 0) {
+            gaps.add("the rules of replication, because no leader was seen to commit an entry");
         }
         return gaps;
     }

@@ -325,6 +325,14 @@ final class RaftCheckerTest {
     }
 
     @Test
+    void enforcedCheckIsUnknownIfNothingWasCommitted() {
+        RaftScript election = withDisks(new RaftScript().elect("a", "b", 1, 0, 0));
+
+        assertThat(verdicts(election)).containsExactly(Verdict.VALID, Verdict.VALID, Verdict.UNKNOWN, Verdict.UNKNOWN);
+        assertThat(election.report().result(ProtocolMode.ENFORCE).reason()).contains("no leader was seen to commit");
+    }
+
+    @Test
     void enforcedCheckIsUnknownIfTheSyncsOfAMemberWereNotSeen() {
         assertThat(verdicts(script)).containsExactly(Verdict.VALID, Verdict.VALID, Verdict.UNKNOWN, Verdict.UNKNOWN);
         assertThat(script.report().result(ProtocolMode.STRICT).reason()).contains("the syncs of a, b were not seen");

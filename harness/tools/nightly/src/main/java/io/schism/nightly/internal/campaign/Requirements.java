@@ -14,7 +14,7 @@ import java.util.stream.Stream;
  * What a campaign must exercise on each target to be valid: the failure conditions that the target's faults provoke, disk
  * faults even if the machine cannot inject them, and a minimum of work. Immutable.
  *
- * @param waived the requirements that {@code nightly.yaml} lists under {@code waive}
+ * @param waived the requirements that {@code nightly.yaml} waives
  */
 record Requirements(List<String> waived) {
     private static final String WORK = "work";
