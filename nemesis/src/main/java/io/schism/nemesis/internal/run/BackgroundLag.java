@@ -34,6 +34,9 @@ public final class BackgroundLag implements FaultSource {
     /** Linearizable reads stall at a node that lags, so the cluster is free of lag most of the time. */
     private static final Duration PAUSE = Duration.ofSeconds(1);
 
+    /** If this many turns at the start delay nothing, the nodes do not talk to each other, as with a shared database. */
+    private static final int TRIAL_TURNS = 3;
+
     private final FaultCatalog catalog;
     private @Nullable Context context;
 
@@ -66,7 +69,8 @@ public final class BackgroundLag implements FaultSource {
     private static void run(Nemesis nemesis, Context context) {
         Random random = new Random(context.seed());
         Duration lastStart = context.timeLimit().minus(PAUSE);
-        for (int turn = 0; !nemesis.stoppedBefore(nemesis.now().plus(PAUSE)); turn++) {
+        int turn = 0;
+        while (!nemesis.stoppedBefore(nemesis.now().plus(PAUSE))) {
             List<Node> followers = undisturbedFollowers(nemesis, context.controls());
             Duration now = Duration.ofMillis(nemesis.now().toMillis());
             if (now.compareTo(lastStart) > 0) {
@@ -75,12 +79,23 @@ public final class BackgroundLag implements FaultSource {
             if (!followers.isEmpty()) {
                 Node node = followers.get(random.nextInt(followers.size()));
                 Map<String, String> parameters =
-                        Map.of(PlannedFault.NODES.name(), node.name(), "share", SHARES.get(turn % SHARES.size()));
+                        Map.of(PlannedFault.NODES.name(), node.name(), "share", SHARES.get(turn++ % SHARES.size()));
                 PlannedFault lag = new PlannedFault(
                         nemesis.nextId(), now, HOLD, FAULT.fault(), FAULT.variant(), context.seed(), parameters);
                 nemesis.execute(lag, Duration.ZERO).ifPresent(run -> nemesis.awaitUnlessStopped(run::ended));
+                if (turn == TRIAL_TURNS && hadNoEffect(nemesis.summary())) {
+                    return;
+                }
             }
         }
+    }
+
+    private static boolean hadNoEffect(NemesisSummary summary) {
+        return summary.missed().stream()
+                        .filter(missed ->
+                                missed.injected() && missed.fault().fault().equals(FAULT.fault()))
+                        .count()
+                >= TRIAL_TURNS;
     }
 
     private static List<Node> undisturbedFollowers(Nemesis nemesis, Controls controls) {

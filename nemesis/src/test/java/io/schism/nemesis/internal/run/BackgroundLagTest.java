@@ -23,6 +23,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -36,7 +37,8 @@ class BackgroundLagTest {
     @ParameterizedTest
     @CsvSource({"120, 30, 90", "5000, 250, 750"})
     void recordsLagOfFollowersWithinTheElectionTimeout(long timeout, long longestStep, long longestLag) {
-        Controls controls = Controls.builder(view(Duration.ofMillis(timeout)), cluster.processes(), recordingSteps())
+        Controls controls = Controls.builder(
+                        view(Duration.ofMillis(timeout)), cluster.processes(), recordingSteps(true))
                 .build();
         FaultCatalog catalog = FaultCatalog.standard();
         long start = System.nanoTime();
@@ -70,6 +72,24 @@ class BackgroundLagTest {
         assertThat(cluster.healthy()).isTrue();
     }
 
+    @Test
+    void givesUpIfTheNodesDoNotTalkToEachOther() {
+        Controls controls = Controls.builder(cluster, cluster.processes(), recordingSteps(false))
+                .build();
+        FaultCatalog catalog = FaultCatalog.standard();
+        long start = System.nanoTime();
+        try (Nemesis nemesis = new Nemesis(
+                catalog, controls, NemesisOptions.ofDefaults(), () -> System.nanoTime() - start, events::add)) {
+            BackgroundLag lag = new BackgroundLag(catalog);
+            lag.prepare(new FaultSource.Context(
+                    controls, Duration.ofHours(1), Duration.ZERO, 1, Path.of("unused"), line -> {}, line -> {}));
+            lag.start(nemesis, new NoFeedback());
+
+            assertThat(nemesis.await(Duration.ofMinutes(1))).isTrue();
+            assertThat(nemesis.summary().unverified()).isEqualTo(3);
+        }
+    }
+
     private ClusterView view(Duration electionTimeout) {
         return new ClusterView() {
             @Override
@@ -89,7 +109,7 @@ class BackgroundLagTest {
         };
     }
 
-    private NetworkControl recordingSteps() {
+    private NetworkControl recordingSteps(boolean traffic) {
         return new NetworkControl() {
             @Override
             public Optional<String> unsupportedReason(LinkImpairment impairment) {
@@ -99,7 +119,7 @@ class BackgroundLagTest {
             @Override
             public ActiveLinkImpairment impair(LinkImpairment impairment, Collection<Link> links) {
                 steps.add(((LinkImpairment.Delay) impairment).delay());
-                return cluster.network().impair(impairment, links);
+                return cluster.network().impair(impairment, traffic ? links : List.of());
             }
         };
     }

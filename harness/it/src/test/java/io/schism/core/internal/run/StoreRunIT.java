@@ -104,6 +104,7 @@ class StoreRunIT {
         assertThat(CoverageSummary.counts(outcome.result()).keySet())
                 .containsAll(Scenarios.forCluster(FaultCatalog.standard()).all().stream()
                         .flatMap(scenario -> scenario.coverage().stream())
+                        .filter(condition -> condition != Coverage.LEASE_ACROSS_LEADERS) // Ratis has no leases
                         .toList());
     }
 
