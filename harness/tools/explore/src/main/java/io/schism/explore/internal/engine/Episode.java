@@ -3,10 +3,9 @@ package io.schism.explore.internal.engine;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Checker;
 import io.schism.checkers.history.History;
-import io.schism.checkers.linear.Linearizable;
-import io.schism.checkers.model.Models;
 import io.schism.checkers.raft.RaftEvent;
 import io.schism.checkers.spi.raft.ProtocolReport;
+import io.schism.checkers.txn.ListAppend;
 import io.schism.explore.internal.schedule.ClusterShape;
 import io.schism.explore.internal.schedule.Reproducer.Line;
 import io.schism.explore.internal.schedule.ScheduleStep;
@@ -43,10 +42,10 @@ public record Episode(
         ProtocolReport protocol,
         CheckResult result) {
     /** The model of the history. */
-    public static final String MODEL = "kv";
+    public static final String MODEL = "list-append";
 
-    /** Checks the history of an episode. */
-    public static final Checker HISTORY_CHECKER = Linearizable.of(Models.named(MODEL));
+    /** Checks the history of an episode. A search for a linearization would not cope with its many indeterminate writes. */
+    public static final Checker HISTORY_CHECKER = ListAppend.ofDefaults();
 
     /** The name of the result that reports crashes and stalls. */
     public static final String SYSTEM_CHECKER = "supervisor";

@@ -15,7 +15,7 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * The step {@code heal}. In each round, every node gets one tick, and all messages are delivered. The cluster has
+ * The step {@code heal}. In each round, every node gets one tick, and all messages are delivered; without a leader, the nodes take turns to time out. The cluster has
  * recovered when it has acknowledged a new write, and every member has returned that write. Not thread-safe.
  */
 final class FinalHeal {
@@ -66,6 +66,14 @@ final class FinalHeal {
             stepper.perform(ScheduleStep.of(StepKind.JOIN, node));
         }
         List<SteppedNode> running = stepper.running();
+        if (acknowledgedWrite().isEmpty()
+                && !running.isEmpty()
+                && running.stream().noneMatch(SteppedNode::leads)) {
+            // With equal timeouts, a node that cannot win could be the first to campaign forever.
+            stepper.perform(ScheduleStep.of(
+                    StepKind.TIMEOUT, running.get(number % running.size()).name()));
+            stepper.drain();
+        }
         if (acknowledgedWrite().isEmpty() && !running.isEmpty()) {
             // A node may take itself for the leader without being one, so every other attempt goes round.
             SteppedNode target = running.stream()

@@ -11,15 +11,15 @@ import io.schism.checkers.raft.RaftMessage;
 import io.schism.checkers.raft.RaftMessage.MessageType;
 import io.schism.nemesis.control.Node;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The requests of an episode. Writes and linearizable reads form a history of the model {@code kv}, in which a write
- * appends its number to one string. Each has a process of its own. Not thread-safe.
+ * The requests of an episode. Writes and linearizable reads form a {@code list-append} history on one key, in which
+ * each has a process of its own. Not thread-safe.
  */
 final class SteppedClients {
     static final String REPLICAS = "replica-consistency";
@@ -149,23 +149,24 @@ final class SteppedClients {
     }
 
     private void record(Invocation call, Operation.Type type, @Nullable String error) {
-        String function;
-        String value;
+        List<@Nullable Object> access;
         if (call.request instanceof Request.Append append) {
-            function = "append";
-            value = text(List.of(append.element()));
+            access = Arrays.asList("append", KEY, append.element());
         } else if (call.isLinearizableRead()) {
-            function = "get";
-            value = call.elements().isEmpty() ? null : text(call.elements());
+            access = Arrays.asList("r", KEY, call.succeeded() ? call.elements() : null);
         } else {
             return;
         }
         operations.add(new Operation(
-                operations.size(), log.now(), call.process, type, function, KEY, value, error, call.node.name()));
-    }
-
-    private static String text(List<Long> list) {
-        return list.stream().map(element -> element + ";").collect(Collectors.joining());
+                operations.size(),
+                log.now(),
+                call.process,
+                type,
+                "txn",
+                null,
+                List.of(access),
+                error,
+                call.node.name()));
     }
 
     /** However stale a node is, its list must be a prefix of every longer one. */
