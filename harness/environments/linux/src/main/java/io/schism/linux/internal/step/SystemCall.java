@@ -12,9 +12,7 @@ enum SystemCall {
     FSYNC(74, 82),
     FDATASYNC(75, 83),
     FALLOCATE(285, 47),
-    TGKILL(234, 131),
-    PTRACE(101, 117),
-    PRCTL(157, 167);
+    TGKILL(234, 131);
 
     private final int number;
 

@@ -40,7 +40,11 @@ public final class Tracer {
     /** The functions of the C library. Public only because jnr-ffi implements it. */
     @SuppressWarnings({"IdentifierName", "MemberName"})
     public interface Libc {
-        long syscall(long number, long first, long second, long third, long fourth, long fifth);
+        long ptrace(long request, long pid, long address, long data);
+
+        int prctl(int option, long second, long third, long fourth, long fifth);
+
+        long syscall(long number, long first, long second, long third);
 
         int waitpid(int pid, @Out int[] status, int options);
 
@@ -71,7 +75,7 @@ public final class Tracer {
      */
     public Tracer(int pid) throws IOException {
         this.pid = pid;
-        if (call(SystemCall.PTRACE, PTRACE_SEIZE, pid, 0, PTRACE_O_TRACEEXEC | PTRACE_O_EXITKILL) != 0) {
+        if (LIBC.ptrace(PTRACE_SEIZE, pid, 0, PTRACE_O_TRACEEXEC | PTRACE_O_EXITKILL) != 0) {
             throw new IOException("cannot trace a child process (errno " + NATIVE.getLastError()
                     + "); set kernel.yama.ptrace_scope to 0 or 1, or start the container with --cap-add SYS_PTRACE");
         }
@@ -79,7 +83,7 @@ public final class Tracer {
 
     /** Sets how late the kernel may end the sleeps of this thread and of its future children; zero is the default. */
     public static void setTimerSlack(Duration slack) {
-        var unused = call(SystemCall.PRCTL, PR_SET_TIMERSLACK, slack.toNanos(), 0, 0);
+        var unused = LIBC.prctl(PR_SET_TIMERSLACK, slack.toNanos(), 0, 0, 0);
     }
 
     /**
@@ -98,8 +102,8 @@ public final class Tracer {
         program.putLong(Long.BYTES, program.address() + header);
         program.put(header, filter.array(), 0, filter.capacity());
         try {
-            if (call(SystemCall.PRCTL, PR_SET_NO_NEW_PRIVS, 1, 0, 0) == 0) {
-                var unused = call(SystemCall.PRCTL, PR_SET_SECCOMP, SECCOMP_MODE_FILTER, program.address(), 0);
+            if (LIBC.prctl(PR_SET_NO_NEW_PRIVS, 1, 0, 0, 0) == 0) {
+                var unused = LIBC.prctl(PR_SET_SECCOMP, SECCOMP_MODE_FILTER, program.address(), 0, 0);
             }
         } finally {
             Reference.reachabilityFence(program);
@@ -108,10 +112,6 @@ public final class Tracer {
 
     private static void addInstruction(ByteBuffer filter, int code, int skipIfFalse, int operand) {
         filter.putShort((short) code).put((byte) 0).put((byte) skipIfFalse).putInt(operand);
-    }
-
-    private static long call(SystemCall call, long first, long second, long third, long fourth) {
-        return LIBC.syscall(call.number(), first, second, third, fourth, 0);
     }
 
     /** Returns the next event, optionally waiting for one. Must not be called after an exit. */
@@ -132,13 +132,13 @@ public final class Tracer {
         } else if (ptraceEvent == PTRACE_EVENT_EXEC) {
             return new Event.Exec();
         }
-        var unused = call(SystemCall.PTRACE, PTRACE_CONT, pid, 0, ptraceEvent == 0 ? codeOrSignal : 0);
+        var unused = LIBC.ptrace(PTRACE_CONT, pid, 0, ptraceEvent == 0 ? codeOrSignal : 0);
         return new Event.Signaled();
     }
 
     /** Continues after {@link Event.Exec}. */
     public void resume() {
-        var unused = call(SystemCall.PTRACE, PTRACE_CONT, pid, 0, 0);
+        var unused = LIBC.ptrace(PTRACE_CONT, pid, 0, 0);
     }
 
     /** Sends {@code SIGKILL}. */
@@ -148,7 +148,7 @@ public final class Tracer {
 
     /** Ends a thread's blocking system call with {@code SIGURG}, which programs ignore or use for that purpose. */
     void interrupt(int thread) {
-        var unused = call(SystemCall.TGKILL, pid, thread, SIGURG, 0);
+        var unused = LIBC.syscall(SystemCall.TGKILL.number(), pid, thread, SIGURG);
     }
 
     /** Returns the CPU time of all threads in nanoseconds, or -1 if the process is gone. */

@@ -1,5 +1,7 @@
 package io.schism.explore.internal.run;
 
+import io.schism.checkers.history.History;
+import io.schism.checkers.history.Operation;
 import io.schism.checkers.raft.RaftRule;
 import io.schism.checkers.spi.Formats;
 import io.schism.explore.internal.engine.Episode;
@@ -7,6 +9,7 @@ import io.schism.explore.internal.schedule.ClusterShape;
 import io.schism.results.Failure;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -39,12 +42,57 @@ public record FailureStory(String violation, Optional<String> rule, List<String>
         before.subList(Math.max(0, before.size() - MAX_EVENTS), before.size())
                 .forEach(milestone -> events.add("In step " + milestone.step() + ", " + milestone.clause() + "."));
         return new FailureStory(
-                inSteps(failure.message()),
+                staleRead(episode, failure).orElseGet(() -> inSteps(failure.message())),
                 Stream.of(RaftRule.values())
                         .filter(rule -> rule.id().equals(failure.anomaly()))
                         .map(RaftRule::describe)
                         .findFirst(),
                 events);
+    }
+
+    /** Describes a cycle in the history as the stale read that it usually is, if there is one. */
+    private static Optional<String> staleRead(Episode episode, Failure failure) {
+        if (!failure.checker().equals(Episode.HISTORY_CHECKER.name())) {
+            return Optional.empty();
+        }
+        History history = episode.history();
+        List<Operation> completed = history.operations().stream()
+                .filter(operation -> operation.type() == Operation.Type.OK)
+                .toList();
+        for (Operation read : completed) {
+            for (Operation earlier : completed) {
+                if (isRead(read)
+                        && earlier.index() < history.pairOf((int) read.index())
+                        && !elements(read).containsAll(elements(earlier))) {
+                    return Optional.of("Stale read: %s returned the writes %s in step %s, but %s had %s in step %s."
+                            .formatted(
+                                    read.node(),
+                                    elements(read),
+                                    Episode.stepAt(read.time()),
+                                    earlier.node(),
+                                    isRead(earlier)
+                                            ? "returned " + elements(earlier)
+                                            : "acknowledged write "
+                                                    + elements(earlier).get(0),
+                                    Episode.stepAt(earlier.time())));
+                }
+            }
+        }
+        return Optional.empty();
+    }
+
+    private static boolean isRead(Operation operation) {
+        return access(operation).get(0).equals("r");
+    }
+
+    /** Returns the list that a read returned, or the one element of a write. */
+    private static List<?> elements(Operation operation) {
+        Object value = access(operation).get(2);
+        return value instanceof List<?> list ? list : List.of(value);
+    }
+
+    private static List<?> access(Operation operation) {
+        return (List<?>) ((List<?>) Objects.requireNonNull(operation.value())).get(0);
     }
 
     /** Replaces the times in a checker's message with the numbers of their steps. */
