@@ -9,8 +9,12 @@ import static io.schism.checkers.internal.raft.RaftScript.heartbeat;
 import static io.schism.checkers.internal.raft.RaftScript.vote;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.schism.checkers.raft.RaftMessage;
 import io.schism.checkers.raft.RaftMessage.LogEntry;
+import io.schism.checkers.raft.RaftMessage.MessageType;
 import io.schism.checkers.raft.RaftRule;
+import java.util.function.Supplier;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
@@ -95,6 +99,28 @@ final class RaftRulesTest {
             case READ_INDEX_IN_OWN_TERM ->
                 s.elect("b", "a", 2, 1, 1).replicate("b", "a", 2, entry(2, 2)).read("b", "a", 2, bug ? 1 : 2, true);
         };
+    }
+
+    @Test
+    void checksAReadThatTheLeaderServesItself() {
+        RaftMessage request =
+                RaftMessage.of(MessageType.READ_INDEX, "b", "b", 0).withRequest(1);
+        RaftMessage response =
+                RaftMessage.of(MessageType.READ_INDEX_RESPONSE, "b", "b", 0).withRequest(1);
+        RaftMessage confirmation = RaftMessage.of(MessageType.HEARTBEAT_RESPONSE, "a", "b", 2);
+        Supplier<RaftScript> elected = () -> new RaftScript().firstTerm().elect("b", "a", 2, 1, 1);
+        Supplier<RaftScript> committed = () -> elected.get().replicate("b", "a", 2, entry(2, 2));
+
+        committed.get().send(request).pass(confirmation).send(response).assertClean();
+        assertThat(committed
+                        .get()
+                        .pass(confirmation)
+                        .send(request)
+                        .send(response)
+                        .broken())
+                .containsExactly("read-index-confirmed");
+        assertThat(elected.get().send(request).pass(confirmation).send(response).broken())
+                .containsExactly("read-index-in-own-term");
     }
 
     @ParameterizedTest

@@ -131,9 +131,18 @@ record RecordedRun(Plugins plugins, Path path, RunDirectory run, HistoryOptions 
         StoredRun stored = stored().orElseThrow(() -> new UsageException(run.infoFile()
                 + " is missing or corrupt, so the run's workload is unknown; specify --model or --workload"));
         RunInfo info = stored.info();
-        List<Checker> checkers = workload(info)
-                .map(workload -> checkers(workload, info, checkerOptions))
-                .orElseGet(() -> CheckerChoice.parts(CheckerChoice.workload(plugins, info.workload(), checkerOptions)));
+        List<Checker> checkers;
+        // A run without a workload, such as one in lock-step, names its models.
+        if (info.configuration().get("models") instanceof List<?> models) {
+            checkers = models.stream()
+                    .map(name -> CheckerChoice.model(plugins, String.valueOf(name), checkerOptions))
+                    .toList();
+        } else {
+            checkers = workload(info)
+                    .map(workload -> checkers(workload, info, checkerOptions))
+                    .orElseGet(() ->
+                            CheckerChoice.parts(CheckerChoice.workload(plugins, info.workload(), checkerOptions)));
+        }
         return Optional.of(compared(
                 wholeRun(stored, checkers, part -> false),
                 checkerOptions.overrides().isEmpty()));

@@ -17,6 +17,7 @@ import io.schism.nemesis.control.Node;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -123,6 +124,8 @@ public final class EtcdDriver implements LockStep.Driver {
         if (!initial && !joined.containsKey(node) && !prepareJoin(node, running)) {
             return Optional.empty();
         }
+        // etcd 3.4 does not replace the socket of a killed process.
+        Files.deleteIfExists(socket("client", node));
         Collection<Node> cluster = joined.containsKey(node) ? joined.get(node) : voters;
         List<String> arguments = new ArrayList<>(command);
         arguments.addAll(List.of(

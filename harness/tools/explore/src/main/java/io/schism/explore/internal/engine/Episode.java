@@ -58,6 +58,11 @@ public record Episode(
         return (int) (time / EpisodeLog.STEP_NANOS);
     }
 
+    /** Returns whether the history has a read and a write to compare. A schedule need not have them. */
+    public boolean hasHistoryToCheck() {
+        return SteppedClients.isCheckable(history);
+    }
+
     /** Returns the steps that applied. */
     public List<ScheduleStep> steps() {
         return lines.stream().map(Line::step).toList();

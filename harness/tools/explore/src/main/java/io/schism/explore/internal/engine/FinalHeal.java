@@ -91,12 +91,12 @@ final class FinalHeal {
         if (acknowledged.isEmpty()) {
             acknowledged = write;
             behind.addAll(cluster.members(writer));
-            reads.add(cluster.invoke(writer, new Request.Read(false)));
-            stepper.drain();
         }
         for (SteppedNode node : stepper.running()) {
             if (behind.contains(node.name())) {
-                reads.add(cluster.invoke(node, new Request.Read(true)));
+                // Learners serve only local reads. One linearizable read shows whether a write was lost.
+                reads.add(cluster.invoke(node, new Request.Read(!node.equals(writer) || node.removalRequested)));
+                stepper.drain();
             }
         }
     }

@@ -2,7 +2,9 @@ package io.schism.explore.internal.engine;
 
 import io.schism.api.system.LockStep.Request;
 import io.schism.api.system.LockStep.Response;
+import io.schism.checkers.Budget;
 import io.schism.checkers.CheckResult;
+import io.schism.checkers.CombinedChecker;
 import io.schism.checkers.Evidence;
 import io.schism.checkers.history.History;
 import io.schism.checkers.history.Operation;
@@ -191,6 +193,25 @@ final class SteppedClients {
 
     History history() {
         return History.of(operations);
+    }
+
+    /** Returns whether a linearizable read has succeeded, and a write is known to have taken effect. */
+    static boolean isCheckable(History history) {
+        List<Operation> succeeded = history.operations().stream()
+                .filter(operation -> operation.type() == Operation.Type.OK)
+                .toList();
+        return succeeded.stream().anyMatch(ListAccess::isRead)
+                && succeeded.stream()
+                        .anyMatch(operation -> !ListAccess.elements(operation).isEmpty());
+    }
+
+    /** Returns the result of checking the history. */
+    CheckResult consistency() {
+        if (!isCheckable(history())) {
+            return CheckResult.valid(Episode.HISTORY_CHECKER.name(), "there is no read and write to compare");
+        }
+        return CombinedChecker.checkSafely(
+                Episode.HISTORY_CHECKER, history(), Budget.ofDefaults().withThreads(1));
     }
 
     /** Returns the result of comparing all reads, including the local ones. */

@@ -2,9 +2,7 @@ package io.schism.explore.internal.engine;
 
 import io.schism.api.system.LockStep;
 import io.schism.api.system.LockStep.Request;
-import io.schism.checkers.Budget;
 import io.schism.checkers.CheckResult;
-import io.schism.checkers.CombinedChecker;
 import io.schism.checkers.Evidence;
 import io.schism.checkers.history.History;
 import io.schism.checkers.spi.raft.ProtocolMode;
@@ -309,10 +307,7 @@ public final class Stepper {
                 "explore",
                 List.of(
                         protocol.result(ProtocolMode.AUTO),
-                        CombinedChecker.checkSafely(
-                                Episode.HISTORY_CHECKER,
-                                history,
-                                Budget.ofDefaults().withThreads(1)),
+                        cluster.clients.consistency(),
                         cluster.clients.replicas(),
                         systemHealth()));
         Map<Node, String> output = new LinkedHashMap<>();

@@ -1,5 +1,8 @@
 package io.schism.explore.internal.run;
 
+import static io.schism.explore.internal.engine.ListAccess.elements;
+import static io.schism.explore.internal.engine.ListAccess.isRead;
+
 import io.schism.checkers.history.History;
 import io.schism.checkers.history.Operation;
 import io.schism.checkers.raft.RaftRule;
@@ -9,7 +12,6 @@ import io.schism.explore.internal.schedule.ClusterShape;
 import io.schism.results.Failure;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -79,20 +81,6 @@ public record FailureStory(String violation, Optional<String> rule, List<String>
             }
         }
         return Optional.empty();
-    }
-
-    private static boolean isRead(Operation operation) {
-        return access(operation).get(0).equals("r");
-    }
-
-    /** Returns the list that a read returned, or the one element of a write. */
-    private static List<?> elements(Operation operation) {
-        Object value = access(operation).get(2);
-        return value instanceof List<?> list ? list : List.of(value);
-    }
-
-    private static List<?> access(Operation operation) {
-        return (List<?>) ((List<?>) Objects.requireNonNull(operation.value())).get(0);
     }
 
     /** Replaces the times in a checker's message with the numbers of their steps. */

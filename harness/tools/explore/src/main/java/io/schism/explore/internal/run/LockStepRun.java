@@ -52,7 +52,7 @@ final class LockStepRun {
         Map<String, @Nullable Object> configuration = new LinkedHashMap<>();
         configuration.put("binary", target.program().orElse(null));
         configuration.put("set", target.settings());
-        configuration.put("model", Episode.MODEL);
+        configuration.put("models", List.of());
         Map<String, String> versions = new LinkedHashMap<>(software);
         versions.put("schism", Doctor.version());
         info = new RunInfo(
@@ -87,6 +87,10 @@ final class LockStepRun {
 
     /** Stores an episode, if there is one, with the result of the whole run, and reaches the verdict. */
     RunOutcome conclude(Optional<Episode> episode, CheckResult result, List<String> notes) throws IOException {
+        Map<String, @Nullable Object> configuration = new LinkedHashMap<>(info.configuration());
+        if (episode.filter(Episode::hasHistoryToCheck).isPresent()) {
+            configuration.put("models", List.of(Episode.MODEL));
+        }
         RunInfo ended = new RunInfo(
                 info.workload(),
                 info.system(),
@@ -100,7 +104,7 @@ final class LockStepRun {
                 info.started(),
                 Instant.now(),
                 info.commandLine(),
-                info.configuration(),
+                configuration,
                 info.versions());
         directory.writeInfo(ended);
         if (episode.isPresent()) {

@@ -140,6 +140,8 @@ public final class Replaying {
         CheckResult result = CheckResult.compose("replay", parts);
         if (result.verdict() == Verdict.VALID) {
             result = result.withReason("no violation; " + recording.reason());
+        } else if (result.verdict() == recording.verdict()) {
+            result = result.withReason(recording.reason());
         }
         RunOutcome outcome = run.conclude(episode, result, List.of(TIME_NOTE));
         return new Result(

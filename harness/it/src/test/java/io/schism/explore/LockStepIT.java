@@ -1,0 +1,246 @@
+package io.schism.explore;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import io.schism.cli.CommandRun;
+import io.schism.cli.Main;
+import io.schism.etcd.internal.NeedsEtcd;
+import io.schism.linux.Requires;
+import io.schism.nemesis.Polling;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Runs {@code explore} and {@code replay} on the etcd on the PATH. Its unsafe settings are the seeded bugs. */
+@Timeout(600)
+class LockStepIT {
+    private static final String WRITE_AT_A_QUORUM = """
+            write n1
+            deliver append n1>n2
+            deliver append-response n2>n1
+            """;
+
+    @TempDir
+    Path directory;
+
+    @BeforeEach
+    void requireEtcd() {
+        Requires.etcd();
+    }
+
+    @Test
+    @Tag("smoke")
+    void shrinksAFailureToAScheduleThatFailsOnlyWithTheBug() throws IOException {
+        JsonNode found = run(1, "explore --system etcd --nodes 3 --seed 2 --set read=serializable --shrink-limit 20s");
+        Path reproducer = Path.of(found.get("reproducer").asText());
+
+        assertThat(found.get("confirmedReplays").asInt()).isEqualTo(3);
+        assertThat(run(1, "replay " + reproducer).get("diverged").asInt()).isZero();
+        assertThat(CommandRun.of("check", found.get("directory").asText()).exit())
+                .isEqualTo(1);
+
+        JsonNode fixed = run(2, "replay " + reproducer + " --set read=linearizable");
+        assertThat(fixed.get("reason").asText()).startsWith("the replay diverged: step ");
+    }
+
+    @Test
+    @Tag("smoke")
+    void findsNoViolationInARelease() throws IOException {
+        NeedsEtcd.version("3.7");
+        JsonNode result = run(0, "explore --system etcd --binary 3.7 --seed 1 --time-limit 10");
+
+        assertThat(result.get("steps").asInt()).isPositive();
+        assertThat(result.has("reproducer")).isFalse();
+        assertThat(CommandRun.of("check", result.get("directory").asText()).exit())
+                .isZero();
+    }
+
+    @Test
+    void continuesPastWhatTheBaselineAccepts() throws IOException {
+        String search = "explore --system etcd --nodes 3 --seed 2 --set read=serializable --shrink-limit 0s";
+        String id = run(1, search).get("rejected").get(0).get("id").asText();
+        Path baseline =
+                Files.writeString(directory.resolve("baseline.yaml"), "- id: \"" + id + "\"\n  reason: a test\n");
+
+        JsonNode next = run(1, search + " --baseline " + baseline);
+
+        assertThat(next.get("accepted").has(id)).isTrue();
+        assertThat(next.get("rejected").findValuesAsText("id")).isNotEmpty().doesNotContain(id);
+    }
+
+    @Test
+    void describesAStaleReadInSteps() throws IOException {
+        Path schedule = schedule("voters=3", WRITE_AT_A_QUORUM + "read n3");
+
+        assertThat(run(1, "replay " + schedule + " --set read=serializable")
+                        .get("reason")
+                        .asText())
+                .isEqualTo(
+                        "Stale read: n3 returned the writes [] in step 4, but n1 had acknowledged write 1 in step 3.");
+        String control = run(0, "replay " + schedule).get("directory").asText();
+        assertThat(CommandRun.of("check", control).exit()).isZero();
+    }
+
+    @Test
+    void losesAnUnsyncedWriteInAPowerFailure() throws IOException {
+        Requires.fuse();
+        NeedsEtcd.version("3.7");
+        Path schedule = schedule("voters=1 disks=on", "write n1\npower n1\nheal");
+
+        run(1, "replay " + schedule + " --binary 3.7 --set unsafe-no-fsync=on");
+        run(0, "replay " + schedule + " --binary 3.7");
+    }
+
+    @Test
+    void keepsAFollowerFromAcknowledgingWhileItsSyncIsHeld() throws IOException {
+        Requires.fuse();
+        Path schedule = schedule("voters=3 disks=on", """
+                hold-sync n2
+                write n1
+                deliver append n1>n2 -> nothing
+                sync n2
+                deliver append-response n2>n1
+                hold-sync n3
+                deliver append n1>n3 newer=1 -> nothing
+                power n3
+                heal
+                """);
+
+        run(0, "replay " + schedule);
+    }
+
+    @Test
+    void changesTheMembershipAndTheLeader() throws IOException {
+        NeedsEtcd.version("3.7");
+        Path schedule = schedule("voters=3 learners=1", """
+                set snapshot-threshold=3
+                set catch-up-entries=1
+                promote n1 n4
+                deliver append n1>n2
+                deliver append-response n2>n1
+                add-voter n1 n5
+                heal
+                remove n1 n3
+                heal
+                transfer n1 n5
+                deliver timeout-now n1>n5
+                deliver vote n5>n2
+                deliver vote n5>n4
+                deliver vote-response n2>n5
+                deliver vote-response n4>n5
+                heal
+                """);
+
+        JsonNode result = run(0, "replay " + schedule + " --binary 3.7");
+
+        assertThat(result.get("elections").asInt()).isEqualTo(1);
+        assertThat(Path.of(result.get("directory").asText(), "nodes/n5/output.log"))
+                .content()
+                .contains("applied incoming Raft snapshot");
+    }
+
+    @Test
+    void isUnknownIfAStepDoesNotApply() throws IOException {
+        JsonNode result = run(2, "replay " + schedule("voters=3", "write n1\ndeliver vote n1>n2"));
+
+        assertThat(result.get("divergedAt").asInt()).isEqualTo(2);
+        assertThat(CommandRun.of("check", result.get("directory").asText()).exit())
+                .isEqualTo(2);
+    }
+
+    @Test
+    void isUnknownIfTheServersDoNotStart() throws IOException {
+        JsonNode result = run(2, "explore --system etcd --set flag=--no-such-flag");
+
+        assertThat(result.get("reason").asText()).startsWith("the cluster did not start: n1 exited");
+    }
+
+    @Test
+    void rejectsWhatItCannotHonor() throws IOException {
+        assertUsageError("explore --system etcd --set tls=mutual", "--set tls is not supported in lock-step");
+        assertUsageError("explore --system etcd --nodes 6", "must be from 1 to 5");
+        assertUsageError("replay " + schedule("voters=3", "explode n1"), "line 4: unknown step");
+        assertUsageError("replay " + schedule("voters=3", "set flag=--name=x\nheal"), "repeat it with --set flag");
+        assertThat(directory.resolve("runs")).doesNotExist();
+    }
+
+    @Test
+    void leavesNoFrozenProcessWhenItIsKilled() throws Exception {
+        Process schism = new ProcessBuilder(
+                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                        "-cp",
+                        System.getProperty("java.class.path"),
+                        Main.class.getName(),
+                        "explore",
+                        "--system=etcd",
+                        "--time-limit=5m",
+                        "--runs=" + directory)
+                .redirectErrorStream(true)
+                .redirectOutput(ProcessBuilder.Redirect.DISCARD)
+                .start();
+        List<ProcessHandle> started = new ArrayList<>();
+        try {
+            long servers = Polling.until(
+                    count -> count >= 2,
+                    () -> {
+                        schism.descendants().forEach(started::add);
+                        return started.stream()
+                                .filter(LockStepIT::isEtcd)
+                                .distinct()
+                                .count();
+                    },
+                    Duration.ofMillis(10),
+                    Duration.ofMinutes(2));
+            assertThat(servers).isGreaterThanOrEqualTo(2);
+        } finally {
+            schism.destroyForcibly().waitFor();
+        }
+
+        // A zombie has no command.
+        List<ProcessHandle> left = Polling.until(
+                List::isEmpty,
+                () -> started.stream()
+                        .filter(process ->
+                                process.isAlive() && process.info().command().isPresent())
+                        .toList(),
+                Duration.ofMillis(10),
+                Duration.ofMinutes(1));
+        assertThat(left).isEmpty();
+    }
+
+    private static boolean isEtcd(ProcessHandle process) {
+        return process.info().commandLine().orElse("").matches("\\S*etcd .*--name=.*");
+    }
+
+    private Path schedule(String cluster, String steps) throws IOException {
+        return Files.writeString(
+                directory.resolve("test.schedule"),
+                "system etcd\ncluster " + cluster + "\nset election-timeout=500ms\n" + steps);
+    }
+
+    private CommandRun execute(String command) {
+        return CommandRun.of((command + " --json --runs " + directory.resolve("runs")).split(" "));
+    }
+
+    private JsonNode run(int exit, String command) throws IOException {
+        CommandRun run = execute(command);
+        assertThat(run.exit()).as(run.out() + run.err()).isEqualTo(exit);
+        return new ObjectMapper().readTree(run.out());
+    }
+
+    private void assertUsageError(String command, String message) {
+        CommandRun run = execute(command);
+        assertThat(run.exit()).as(run.err()).isEqualTo(64);
+        assertThat(run.err()).contains(message).hasLineCount(1);
+    }
+}
