@@ -7,7 +7,7 @@ import io.schism.cli.spi.console.ExitCode;
 import io.schism.cli.spi.console.HelpPosition;
 import io.schism.cli.spi.console.Subcommand;
 import io.schism.cli.spi.console.UsageException;
-import io.schism.core.internal.run.RunConfiguration;
+import io.schism.core.spi.options.RunConfiguration;
 import io.schism.results.spi.file.DirectoryTree;
 import io.schism.results.spi.store.RunDirectory;
 import io.schism.results.spi.store.RunStore;

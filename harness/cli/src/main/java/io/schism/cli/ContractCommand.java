@@ -6,9 +6,9 @@ import io.schism.cli.spi.console.Interrupts;
 import io.schism.cli.spi.console.Subcommand;
 import io.schism.cli.spi.console.UsageException;
 import io.schism.contract.ContractReport;
-import io.schism.core.internal.run.ContractRun;
-import io.schism.core.internal.run.RunConfiguration;
-import io.schism.core.internal.run.RunOptions;
+import io.schism.core.spi.doctor.Doctor;
+import io.schism.core.spi.options.RunConfiguration;
+import io.schism.core.spi.options.RunOptions;
 import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -92,7 +92,7 @@ final class ContractCommand extends Subcommand {
             if (readyTimeout != null) {
                 options.readyTimeout(readyTimeout);
             }
-            ContractReport report = ContractRun.execute(
+            ContractReport report = Doctor.checkContract(
                     options.build(), line -> print(err, line), result -> print(out, result.toString()));
             print(out, report.summary());
             return (report.passed() ? ExitCode.VALID : ExitCode.INVALID).number();

@@ -6,7 +6,7 @@ import io.schism.cli.internal.console.SafeWriter;
 import io.schism.cli.spi.console.ExitCode;
 import io.schism.cli.spi.console.Subcommand;
 import io.schism.cli.spi.console.UsageException;
-import io.schism.core.internal.run.Doctor;
+import io.schism.core.spi.doctor.Doctor;
 import io.schism.core.spi.jvm.Heap;
 import io.schism.core.spi.plugin.Plugins;
 import io.schism.nemesis.schedule.Durations;

@@ -15,10 +15,10 @@ import io.schism.checkers.Verdict;
 import io.schism.contract.ContractReport;
 import io.schism.core.internal.plugin.ClusterProvider;
 import io.schism.core.internal.plugin.PlainProvider;
-import io.schism.core.internal.run.ContractRun;
-import io.schism.core.internal.run.RunConfiguration;
-import io.schism.core.internal.run.RunOptions;
-import io.schism.core.internal.run.TestRun;
+import io.schism.core.spi.doctor.Doctor;
+import io.schism.core.spi.options.RunConfiguration;
+import io.schism.core.spi.options.RunOptions;
+import io.schism.core.spi.run.TestRun;
 import io.schism.core.spi.verdict.RunOutcome;
 import io.schism.results.RunRecord;
 import io.schism.results.spi.report.ConsoleSummary;
@@ -227,7 +227,7 @@ public final class ClusterTest {
      */
     public ContractReport verifyContract() {
         List<String> progress = new ArrayList<>();
-        ContractReport report = ContractRun.execute(
+        ContractReport report = Doctor.checkContract(
                 options.system(system)
                         .settings(settings)
                         .workload(specification.apply("contract-"))

@@ -3,11 +3,11 @@ package io.schism.distribution.commands;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.schism.cli.Main;
-import io.schism.core.internal.run.RunConfiguration;
-import io.schism.core.internal.run.RunOptions;
+import io.schism.core.spi.options.RunConfiguration;
+import io.schism.core.spi.options.RunOptions;
 import io.schism.core.spi.plugin.Plugins;
-import io.schism.nemesis.internal.crash.CrashPointSweep;
-import io.schism.nemesis.internal.run.ScenarioScheduler;
+import io.schism.nemesis.spi.crash.CrashPointSweep;
+import io.schism.nemesis.spi.run.Scenarios;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -130,7 +130,7 @@ class DocumentedCommandsTest {
             if (mixin.userObject() instanceof RunOptions options) {
                 options.compose(null).composeNodes(List.of()); // reading the file needs Compose and an engine
                 RunConfiguration run = options.build();
-                if (!List.of(ScenarioScheduler.ID, CrashPointSweep.ID).contains(run.faults())) {
+                if (!List.of(Scenarios.ID, CrashPointSweep.ID).contains(run.faults())) {
                     Plugins.installed().faults().parse(run.faults());
                 }
             }

@@ -10,7 +10,7 @@ import io.schism.api.bugs.KnownBug;
 import io.schism.api.bugs.KnownBugs;
 import io.schism.api.system.Settings;
 import io.schism.cli.Main;
-import io.schism.core.internal.run.BugPlans;
+import io.schism.core.internal.faults.BugPlans;
 import io.schism.core.spi.plugin.Plugins;
 import io.schism.nemesis.catalog.FaultCatalog;
 import io.schism.nemesis.schedule.Plan;

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.schism.cli.CommandRun;
 import io.schism.cli.Main;
-import io.schism.core.internal.run.RunConfiguration;
+import io.schism.core.spi.options.RunConfiguration;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -12,10 +12,10 @@ public enum CrashMode {
     IO_ERROR_BEFORE(Effect.IO_ERROR, Phase.BEFORE),
     IO_ERROR_AFTER(Effect.IO_ERROR, Phase.AFTER);
 
-    final Effect effect;
-    final Phase phase;
+    public final Effect effect;
+    public final Phase phase;
 
-    enum Effect {
+    public enum Effect {
         KILL("kill"),
         POWER("power"),
         IO_ERROR("EIO");

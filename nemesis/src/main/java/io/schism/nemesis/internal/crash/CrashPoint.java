@@ -57,12 +57,12 @@ public record CrashPoint(Situation situation, Step step) {
             Objects.requireNonNull(pattern, "pattern");
         }
 
-        static Step of(FileOperation operation) {
+        public static Step of(FileOperation operation) {
             return new Step(operation.kind(), PathPattern.of(operation.path()));
         }
 
         /** Identifies a log message by its first phrase, which skips the time, level and logger of common formats. */
-        static Optional<Step> ofLogLine(String line) {
+        public static Optional<Step> ofLogLine(String line) {
             Matcher words = WORDS.matcher(line);
             return words.find() ? Optional.of(new Step(null, words.group())) : Optional.empty();
         }

@@ -3,7 +3,8 @@ package io.schism.nemesis.internal.crash;
 import io.schism.nemesis.control.DiskControl.FileOperation.Kind;
 import io.schism.nemesis.internal.crash.CrashPoint.Situation;
 import io.schism.nemesis.internal.crash.CrashPoint.Step;
-import io.schism.nemesis.internal.crash.CrashPointEntry.Outcome;
+import io.schism.nemesis.spi.crash.CrashPointEntry;
+import io.schism.nemesis.spi.crash.CrashPointEntry.Outcome;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
@@ -20,7 +21,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Collects the crash points that nodes pass, and chooses the least-tried one. Thread-safe. */
-final class CrashPointChooser {
+public final class CrashPointChooser {
     /** Bounds the points of a system whose file names or messages vary in ways that {@link Step} does not mask. */
     private static final int MAX_POINTS_PER_SITUATION = 100;
 
@@ -40,14 +41,14 @@ final class CrashPointChooser {
     private int choices;
 
     /** A way to fail at a point. */
-    record Crash(CrashPoint point, CrashMode mode) {}
+    public record Crash(CrashPoint point, CrashMode mode) {}
 
-    CrashPointChooser(Random random) {
+    public CrashPointChooser(Random random) {
         this.random = random;
     }
 
     /** Records that a node took a step in a situation. */
-    synchronized void passed(Situation situation, Step step) {
+    public synchronized void passed(Situation situation, Step step) {
         CrashPoint afterCrash = new CrashPoint(Situation.RECOVERY, step);
         if (precursors.remove(afterCrash) != null) {
             points.remove(afterCrash);
@@ -64,7 +65,7 @@ final class CrashPointChooser {
     }
 
     /** Records a step in the recovery from a crash. If it is new, it takes that crash to provoke it. */
-    synchronized void passedAfter(Crash crash, Step step) {
+    public synchronized void passedAfter(Crash crash, Step step) {
         if (!steps.contains(step)) {
             passed(Situation.RECOVERY, step);
             precursors.put(new CrashPoint(Situation.RECOVERY, step), crash);
@@ -72,12 +73,12 @@ final class CrashPointChooser {
     }
 
     /** Returns the crash in whose recovery the point lies, or null if any will do. */
-    synchronized @Nullable Crash precursor(CrashPoint point) {
+    public synchronized @Nullable Crash precursor(CrashPoint point) {
         return precursors.get(point);
     }
 
     /** Counts an attempt of this or an earlier run. */
-    synchronized void count(CrashPointEntry entry) {
+    public synchronized void count(CrashPointEntry entry) {
         CrashPointEntry.Attempt attempt = entry.attempt();
         if (attempt != null) {
             boolean hit = attempt.outcome() != Outcome.MISSED;
@@ -95,7 +96,7 @@ final class CrashPointChooser {
      * Returns the points that are worth trying. What a node does under load anyway says nothing about a situation,
      * except in recovery, and except for the syncs that make a compaction or a catch-up durable in parts.
      */
-    synchronized List<CrashPoint> points() {
+    public synchronized List<CrashPoint> points() {
         return points.stream()
                 .filter(point -> !occursUnderLoad(point.step())
                         || switch (point.situation()) {
@@ -107,7 +108,7 @@ final class CrashPointChooser {
     }
 
     /** Returns the least-tried mode of the least-tried point. */
-    synchronized Optional<Crash> next() {
+    public synchronized Optional<Crash> next() {
         List<CrashPoint> candidates = new ArrayList<>(points());
         if (++choices % LOAD_PERIOD == 0 && candidates.stream().anyMatch(CrashPointChooser::servesRequests)) {
             candidates.removeIf(point -> !servesRequests(point));
@@ -117,7 +118,7 @@ final class CrashPointChooser {
     }
 
     /** Like {@link #next()}, but for one situation, whose earliest steps are the most certain to belong to it. */
-    synchronized Optional<Crash> next(Situation situation) {
+    public synchronized Optional<Crash> next(Situation situation) {
         return leastTried(points().stream()
                 .filter(point -> point.situation() == situation)
                 .toList());
@@ -130,7 +131,7 @@ final class CrashPointChooser {
      * @param last the crash from which the node recovers
      * @param uncounted the attempts that {@link #count} has not seen yet
      */
-    synchronized Optional<Crash> nextAfter(Crash last, Step step, Collection<Crash> uncounted) {
+    public synchronized Optional<Crash> nextAfter(Crash last, Step step, Collection<Crash> uncounted) {
         if (!steps.contains(step)
                 || hitSteps.contains(step)
                 || occursUnderLoad(step)

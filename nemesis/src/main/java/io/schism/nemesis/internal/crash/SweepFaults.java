@@ -3,14 +3,14 @@ package io.schism.nemesis.internal.crash;
 import io.schism.nemesis.Polling;
 import io.schism.nemesis.control.DiskControl.FileOperation.Phase;
 import io.schism.nemesis.control.Node;
+import io.schism.nemesis.event.FaultEvent;
 import io.schism.nemesis.internal.crash.CrashPoint.Situation;
 import io.schism.nemesis.internal.crash.CrashPoint.Step;
 import io.schism.nemesis.internal.crash.CrashPointChooser.Crash;
-import io.schism.nemesis.internal.run.FaultEvent;
-import io.schism.nemesis.internal.run.Nemesis;
 import io.schism.nemesis.schedule.FaultLabel;
 import io.schism.nemesis.schedule.PlannedFault;
 import io.schism.nemesis.schedule.PlannedFault.Trigger;
+import io.schism.nemesis.spi.run.Nemesis;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Objects;
@@ -25,9 +25,9 @@ import org.jspecify.annotations.Nullable;
  * Injects the faults of a sweep, and waits for their progress. Once the nemesis stops, every method returns at once.
  * Thread-safe.
  */
-final class SweepFaults {
+public final class SweepFaults {
     /** The ID of a fault that never begins. */
-    static final int NONE = 0;
+    public static final int NONE = 0;
 
     private static final Duration POLL_INTERVAL = Duration.ofMillis(40);
     private static final Duration VERIFY_TIMEOUT = Duration.ofMillis(400);
@@ -43,11 +43,11 @@ final class SweepFaults {
     /** The fault that blocks fsync ahead of a power failure, by the ID of the latter. */
     private final Map<Integer, Integer> stalls = new ConcurrentHashMap<>();
 
-    SweepFaults(Nemesis nemesis) {
+    public SweepFaults(Nemesis nemesis) {
         this.nemesis = nemesis;
     }
 
-    void changed(FaultEvent event) {
+    public void changed(FaultEvent event) {
         if (event.what() instanceof FaultEvent.Triggered) {
             fired.add(event.id());
         } else if (event.what() instanceof FaultEvent.Begun) {
@@ -57,19 +57,19 @@ final class SweepFaults {
         }
     }
 
-    boolean fired(int fault) {
+    public boolean fired(int fault) {
         return fired.contains(fault);
     }
 
-    boolean begun(int fault) {
+    public boolean begun(int fault) {
         return begun.contains(fault);
     }
 
-    boolean verified(int fault) {
+    public boolean verified(int fault) {
         return verified.contains(fault);
     }
 
-    boolean stopped() {
+    public boolean stopped() {
         return nemesis.stopped();
     }
 
@@ -78,7 +78,7 @@ final class SweepFaults {
      *
      * @param watched how long the caller has already watched for the step
      */
-    int arm(Crash crash, Node node, Duration watched) {
+    public int arm(Crash crash, Node node, Duration watched) {
         Step step = crash.point().step();
         Trigger trigger = trigger(crash, node);
         return switch (crash.mode().effect) {
@@ -129,16 +129,16 @@ final class SweepFaults {
     }
 
     /** Injects a fault that lasts until it is healed, and returns it when it has begun or was skipped. */
-    int inject(String label, Node node) {
+    public int inject(String label, Node node) {
         return awaitBegun(request(label, node, Map.of(), null, Duration.ZERO));
     }
 
-    int cutPower(Node node) {
+    public int cutPower(Node node) {
         return awaitBegun(request("power@one", node, POWER, null, Duration.ZERO));
     }
 
     /** Injects an instantaneous fault, and returns it when it is over. */
-    int perform(String label, Node node) {
+    public int perform(String label, Node node) {
         int fault = inject(label, node);
         awaitVerified(fault);
         heal(fault);
@@ -146,13 +146,13 @@ final class SweepFaults {
     }
 
     /** Waits for a fault to begin, and briefly for its verification, which never comes for a request whose node has crashed. */
-    void awaitVerified(int fault) {
+    public void awaitVerified(int fault) {
         awaitBegun(fault);
         await(() -> verified(fault) || !nemesis.active(fault), VERIFY_TIMEOUT);
     }
 
     /** Heals or disarms a fault, and waits for that. */
-    void heal(int fault) {
+    public void heal(int fault) {
         Optional.ofNullable(stalls.remove(fault)).ifPresent(this::heal);
         nemesis.heal(fault);
         await(() -> !nemesis.active(fault));
@@ -179,12 +179,12 @@ final class SweepFaults {
     }
 
     /** Waits for a condition, and returns false if the nemesis stopped. */
-    boolean await(BooleanSupplier condition) {
+    public boolean await(BooleanSupplier condition) {
         await(condition, UNTIL_STOPPED);
         return !stopped();
     }
 
-    void await(BooleanSupplier condition, Duration timeout) {
+    public void await(BooleanSupplier condition, Duration timeout) {
         Polling.until(Boolean::booleanValue, () -> stopped() || condition.getAsBoolean(), POLL_INTERVAL, timeout);
     }
 }

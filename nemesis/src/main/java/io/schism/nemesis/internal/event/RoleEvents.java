@@ -4,6 +4,7 @@ import io.schism.nemesis.family.Controls;
 import io.schism.nemesis.family.EventSource;
 import io.schism.nemesis.schedule.Parameter;
 import io.schism.nemesis.schedule.PlannedFault.Trigger;
+import io.schism.nemesis.spi.event.NodeReports;
 import java.util.List;
 import java.util.Optional;
 

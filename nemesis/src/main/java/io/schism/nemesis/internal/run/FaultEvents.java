@@ -1,13 +1,16 @@
 package io.schism.nemesis.internal.run;
 
 import io.schism.nemesis.control.Node;
-import io.schism.nemesis.internal.run.FaultEvent.Begun;
-import io.schism.nemesis.internal.run.FaultEvent.Details;
-import io.schism.nemesis.internal.run.FaultEvent.Healed;
-import io.schism.nemesis.internal.run.FaultEvent.Planned;
-import io.schism.nemesis.internal.run.FaultEvent.Skipped;
-import io.schism.nemesis.internal.run.NemesisSummary.Missed;
+import io.schism.nemesis.event.FaultEvent;
+import io.schism.nemesis.event.FaultEvent.Begun;
+import io.schism.nemesis.event.FaultEvent.Details;
+import io.schism.nemesis.event.FaultEvent.Healed;
+import io.schism.nemesis.event.FaultEvent.Planned;
+import io.schism.nemesis.event.FaultEvent.Skipped;
+import io.schism.nemesis.event.Problem;
 import io.schism.nemesis.schedule.PlannedFault;
+import io.schism.nemesis.spi.run.NemesisSummary;
+import io.schism.nemesis.spi.run.NemesisSummary.Missed;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -18,7 +21,7 @@ import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 
 /** Timestamps fault events, delivers them to the listener one at a time, and builds the summary. Thread-safe. */
-final class FaultEvents {
+public final class FaultEvents {
     private final LongSupplier clock;
     private final Consumer<FaultEvent> listener;
     private final Map<Class<?>, Integer> counts = new HashMap<>();
@@ -28,18 +31,18 @@ final class FaultEvents {
     private final List<PlannedFault> exercised = new ArrayList<>();
     private int verified;
 
-    FaultEvents(LongSupplier clock, Consumer<FaultEvent> listener) {
+    public FaultEvents(LongSupplier clock, Consumer<FaultEvent> listener) {
         this.clock = clock;
         this.listener = listener;
     }
 
     /** Returns the nanoseconds since the start of the run. */
-    long now() {
+    public long now() {
         return clock.getAsLong();
     }
 
     /** Records an event at the current time. */
-    synchronized void event(PlannedFault fault, String name, List<Node> targets, Details details) {
+    public synchronized void event(PlannedFault fault, String name, List<Node> targets, Details details) {
         emit(new FaultEvent(fault, now(), name, targets, details));
     }
 
@@ -59,7 +62,7 @@ final class FaultEvents {
         missed.add(new Missed(fault, name, true, reason));
     }
 
-    synchronized void skipped(PlannedFault fault, String name, List<Node> targets, String reason) {
+    public synchronized void skipped(PlannedFault fault, String name, List<Node> targets, String reason) {
         missed.add(new Missed(fault, name, false, reason));
         event(fault, name, targets, new Skipped(reason));
     }
@@ -89,11 +92,11 @@ final class FaultEvents {
     }
 
     /** Records a failure of the nemesis itself. */
-    synchronized void nemesisFailed(String message) {
+    public synchronized void nemesisFailed(String message) {
         problems.add(new Problem(0, Problem.Kind.DIED, message));
     }
 
-    synchronized NemesisSummary summary() {
+    public synchronized NemesisSummary summary() {
         return new NemesisSummary(
                 count(Planned.class),
                 count(Begun.class),

@@ -10,17 +10,20 @@ import io.schism.nemesis.Verification;
 import io.schism.nemesis.catalog.FaultCatalog;
 import io.schism.nemesis.control.Node;
 import io.schism.nemesis.control.ProbeResults;
+import io.schism.nemesis.event.FaultEvent;
+import io.schism.nemesis.event.FaultEvent.Aborted;
+import io.schism.nemesis.event.FaultEvent.Before;
+import io.schism.nemesis.event.FaultEvent.Begun;
+import io.schism.nemesis.event.FaultEvent.Evidence;
+import io.schism.nemesis.event.FaultEvent.Healed;
+import io.schism.nemesis.event.Problem;
 import io.schism.nemesis.family.Controls;
 import io.schism.nemesis.family.EventSource.Occurrence;
 import io.schism.nemesis.family.FaultVariant;
 import io.schism.nemesis.internal.run.ActiveFaults.Admission;
-import io.schism.nemesis.internal.run.FaultEvent.Aborted;
-import io.schism.nemesis.internal.run.FaultEvent.Before;
-import io.schism.nemesis.internal.run.FaultEvent.Begun;
-import io.schism.nemesis.internal.run.FaultEvent.Evidence;
-import io.schism.nemesis.internal.run.FaultEvent.Healed;
 import io.schism.nemesis.schedule.PlannedFault;
 import io.schism.nemesis.schedule.PlannedFault.Trigger;
+import io.schism.nemesis.spi.run.Nemesis;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -36,7 +39,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Runs one planned fault on its own thread, from awaiting its trigger to healing. */
-final class FaultRun implements Runnable {
+public final class FaultRun implements Runnable {
     /** Maximum number of attempts to choose targets that are not already down and do not break the quorum. */
     private static final int MAX_TARGET_ATTEMPTS = 20;
 
@@ -82,7 +85,7 @@ final class FaultRun implements Runnable {
     private @Nullable ArmedTrigger starting;
     private @Nullable ArmedTrigger ending;
 
-    FaultRun(
+    public FaultRun(
             PlannedFault planned,
             FaultCatalog catalog,
             Controls controls,
@@ -142,12 +145,12 @@ final class FaultRun implements Runnable {
     }
 
     /** Returns how long the fault was active before healing began. Call this after {@link #run}, on its thread. */
-    Duration held() {
+    public Duration held() {
         return held;
     }
 
     /** Records the plan entry that repeats this fault, with the name and the targets that it had. */
-    void announceAs(PlannedFault entry) {
+    public void announceAs(PlannedFault entry) {
         events.event(entry, name, targets, new FaultEvent.Planned(entry));
     }
 
@@ -182,7 +185,7 @@ final class FaultRun implements Runnable {
     }
 
     /** Arms the trigger that starts the fault. Idempotent; may be called before the thread of this fault starts. */
-    void arm(Trigger trigger) {
+    public void arm(Trigger trigger) {
         if (starting == null) {
             starting = ArmedTrigger.starting(trigger, catalog.source(trigger), controls);
         }

@@ -2,6 +2,7 @@ package io.schism.nemesis.internal.run;
 
 import io.schism.nemesis.Coverage;
 import io.schism.nemesis.schedule.PlannedFault;
+import io.schism.nemesis.spi.run.Scenarios;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -51,7 +52,7 @@ public record FaultScenario(
      * @param background whether the next step starts without waiting for this one to take effect
      * @param ifMissing a condition; once it has occurred, the step is left out
      */
-    record Step(PlannedFault fault, boolean optional, boolean background, Optional<Coverage> ifMissing) {
+    public record Step(PlannedFault fault, boolean optional, boolean background, Optional<Coverage> ifMissing) {
         Step with(PlannedFault other) {
             return new Step(other, optional, background, ifMissing);
         }
@@ -61,7 +62,7 @@ public record FaultScenario(
         return new FaultScenario(name, coverage, repeatFor, fallbackFor, others);
     }
 
-    List<Step> samples() {
+    public List<Step> samples() {
         return templates.stream().map(Template::sample).toList();
     }
 }

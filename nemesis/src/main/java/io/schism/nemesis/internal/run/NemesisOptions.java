@@ -28,12 +28,12 @@ public record NemesisOptions(
                 Duration.ofSeconds(10));
     }
 
-    NemesisOptions withVerifyGracePeriod(Duration period) {
+    public NemesisOptions withVerifyGracePeriod(Duration period) {
         return new NemesisOptions(injectTimeout, verifyTimeout, healTimeout, healRetryTimeout, period);
     }
 
     /** Returns the maximum time from a stop request until an active fault is healed. */
-    Duration stopTimeout() {
+    public Duration stopTimeout() {
         return injectTimeout
                 .plus(verifyTimeout.multipliedBy(2))
                 .plus(healRetryTimeout)

@@ -2,8 +2,9 @@ package io.schism.nemesis.internal.run;
 
 import io.schism.nemesis.control.Node;
 import io.schism.nemesis.family.Controls;
-import io.schism.nemesis.internal.run.FaultSource.Feedback;
 import io.schism.nemesis.internal.run.ScenarioChooser.Timing;
+import io.schism.nemesis.spi.run.FaultSource.Feedback;
+import io.schism.nemesis.spi.run.Nemesis;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;

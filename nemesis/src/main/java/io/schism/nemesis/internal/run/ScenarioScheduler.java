@@ -8,6 +8,10 @@ import io.schism.nemesis.internal.run.ScenarioChooser.Attempt;
 import io.schism.nemesis.internal.run.ScenarioChooser.Timing;
 import io.schism.nemesis.schedule.Durations;
 import io.schism.nemesis.schedule.PlannedFault;
+import io.schism.nemesis.spi.run.FaultSource;
+import io.schism.nemesis.spi.run.Nemesis;
+import io.schism.nemesis.spi.run.NemesisSummary;
+import io.schism.nemesis.spi.run.Scenarios;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -30,8 +34,6 @@ import org.jspecify.annotations.Nullable;
  * scheduled, so the fault log is a replayable plan.
  */
 public final class ScenarioScheduler implements FaultSource {
-    /** The value of {@code --faults} that selects targeted faults. */
-    public static final String ID = "targeted";
 
     /** How long a step without a measurable effect may hold up the next scenario. */
     private static final Duration GRACE_PERIOD = Duration.ofMillis(1500);

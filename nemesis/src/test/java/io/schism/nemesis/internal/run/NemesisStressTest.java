@@ -4,12 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.schism.nemesis.Polling;
 import io.schism.nemesis.catalog.FaultCatalog;
+import io.schism.nemesis.event.FaultEvent;
 import io.schism.nemesis.family.Controls;
 import io.schism.nemesis.schedule.Intensity;
 import io.schism.nemesis.schedule.Plan;
 import io.schism.nemesis.schedule.Schedule;
 import io.schism.nemesis.schedule.ScheduleOptions;
 import io.schism.nemesis.simulated.SimulatedCluster;
+import io.schism.nemesis.spi.run.Nemesis;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;

@@ -11,6 +11,8 @@ import io.schism.nemesis.internal.run.ScenarioChooser.Timing;
 import io.schism.nemesis.schedule.Plan;
 import io.schism.nemesis.schedule.PlannedFault;
 import io.schism.nemesis.simulated.SimulatedCluster;
+import io.schism.nemesis.spi.run.FaultSource;
+import io.schism.nemesis.spi.run.Scenarios;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -3,7 +3,7 @@ package io.schism.results.internal.store;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import io.schism.checkers.history.FaultPeriod;
 import io.schism.nemesis.control.Link;
-import io.schism.nemesis.internal.run.FaultEvent;
+import io.schism.nemesis.event.FaultEvent;
 import io.schism.results.FaultWindow;
 import io.schism.results.spi.store.Json;
 import io.schism.results.spi.store.JsonLines;

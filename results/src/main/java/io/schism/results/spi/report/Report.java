@@ -5,7 +5,8 @@ import io.schism.checkers.Verdict;
 import io.schism.checkers.availability.AvailabilityMetrics;
 import io.schism.checkers.history.History;
 import io.schism.checkers.spi.Formats;
-import io.schism.nemesis.internal.crash.CrashPointEntry;
+import io.schism.nemesis.spi.crash.CrashPointEntry;
+import io.schism.nemesis.spi.crash.CrashPointTable;
 import io.schism.results.BugLabel;
 import io.schism.results.FaultWindow;
 import io.schism.results.RunInfo;
@@ -17,7 +18,6 @@ import io.schism.results.internal.metrics.NodeRecovery;
 import io.schism.results.internal.metrics.RunMetrics;
 import io.schism.results.internal.report.ChartData;
 import io.schism.results.internal.report.CheckerSection;
-import io.schism.results.internal.report.CrashPointTable;
 import io.schism.results.internal.report.EvidencePage;
 import io.schism.results.internal.report.EvidenceSection;
 import io.schism.results.internal.report.EvidenceSections;
@@ -51,6 +51,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -78,10 +79,14 @@ public final class Report {
         String path = directory.path().toString();
         Optional<BugLabel> bug = directory.readBugLabel();
         MergedLog logs = logs(run, directory, logFormat, MAX_LOG_BYTES);
+        long violation =
+                run.result() == null ? -1 : run.result().firstViolationTime().orElse(-1);
         CrashPointTable points = CrashPointTable.of(
                 JsonLines.read(directory.path().resolve(CrashPointEntry.FILE), CrashPointEntry.class),
-                run.faults(),
-                run.result() == null ? OptionalLong.empty() : run.result().firstViolationTime());
+                run.faults().stream()
+                        .filter(fault -> fault.begun() != null && fault.begun() <= violation)
+                        .map(FaultWindow::id)
+                        .collect(Collectors.toSet()));
         Optional<RaftReplay> replay = ViolationReplay.of(run, directory.path());
         String html = html(run, path, bug, points, replay, logs, EvidenceSections.MAX_SECTIONS);
         if (bytes(html) <= MAX_BYTES) {

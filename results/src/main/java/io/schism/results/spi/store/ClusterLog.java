@@ -2,7 +2,7 @@ package io.schism.results.spi.store;
 
 import io.schism.checkers.replica.Observation;
 import io.schism.nemesis.control.Node;
-import io.schism.nemesis.internal.run.FaultEvent;
+import io.schism.nemesis.event.FaultEvent;
 import io.schism.results.FaultWindow;
 import io.schism.results.RoleChange;
 import io.schism.results.internal.store.FaultLog;

@@ -6,6 +6,7 @@ import io.schism.checkers.Verdict;
 import io.schism.checkers.history.History;
 import io.schism.checkers.history.MalformedHistoryException;
 import io.schism.checkers.replica.Observation;
+import io.schism.nemesis.schedule.Plan;
 import io.schism.results.Activity;
 import io.schism.results.BugLabel;
 import io.schism.results.Classification;
@@ -27,7 +28,9 @@ import io.schism.results.logs.NodeEvents;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -278,6 +281,23 @@ public final class RunDirectory {
         return Json.readFile(verdictFile(), VerdictFile.class)
                 .map(VerdictFile::notes)
                 .orElse(List.of());
+    }
+
+    /**
+     * Returns the plan that replays the run's faults.
+     *
+     * @throws IllegalArgumentException if {@code faults.jsonl} is unreadable or is not a valid plan
+     */
+    public Plan readPlan() {
+        try {
+            List<Map<String, Object>> lines = new ArrayList<>();
+            for (String line : Files.readAllLines(faultsFile())) {
+                lines.add(Json.object(line));
+            }
+            return Plan.fromMaps(lines);
+        } catch (IOException e) {
+            throw new IllegalArgumentException(faultsFile() + " is missing or damaged; choose another run", e);
+        }
     }
 
     /** Returns the faults, ordered by id. */

@@ -2,7 +2,6 @@ package io.schism.results.internal.page;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.schism.results.spi.page.Page;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
@@ -57,7 +56,7 @@ class PaletteTest {
 
     /** Returns a color in linear RGB. */
     private static double[] color(String name, int scheme) throws IOException {
-        try (InputStream css = Page.class.getResourceAsStream("page.css")) {
+        try (InputStream css = PaletteTest.class.getResourceAsStream("page.css")) {
             String hex = Pattern.compile("--" + name + ": #(\\w{6});")
                     .matcher(new String(css.readAllBytes(), StandardCharsets.UTF_8))
                     .results()

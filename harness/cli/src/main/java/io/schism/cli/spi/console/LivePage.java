@@ -1,6 +1,6 @@
 package io.schism.cli.spi.console;
 
-import io.schism.core.internal.run.TestRun;
+import io.schism.core.spi.run.TestRun;
 import io.schism.core.spi.verdict.RunOutcome;
 import java.net.URI;
 

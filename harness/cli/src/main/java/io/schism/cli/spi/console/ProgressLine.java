@@ -1,9 +1,9 @@
 package io.schism.cli.spi.console;
 
 import io.schism.cli.internal.console.SafeWriter;
-import io.schism.core.internal.run.RunProgress;
-import io.schism.core.internal.run.RunProgress.Phase;
 import io.schism.core.spi.engine.OperationCounts;
+import io.schism.core.spi.run.RunProgress;
+import io.schism.core.spi.run.RunProgress.Phase;
 import java.io.PrintWriter;
 import java.time.Duration;
 import java.util.LinkedHashMap;

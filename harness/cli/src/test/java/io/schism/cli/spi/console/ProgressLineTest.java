@@ -3,7 +3,7 @@ package io.schism.cli.spi.console;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.schism.core.internal.event.EventBus;
-import io.schism.core.internal.run.RunProgress;
+import io.schism.core.spi.run.RunProgress;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.time.Duration;

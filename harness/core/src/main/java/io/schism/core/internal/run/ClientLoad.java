@@ -11,7 +11,13 @@ import io.schism.core.internal.engine.Engine;
 import io.schism.core.internal.engine.EngineOptions;
 import io.schism.core.internal.engine.PhaseEnd;
 import io.schism.core.internal.engine.Recorder;
-import io.schism.core.internal.run.RunProgress.Phase;
+import io.schism.core.internal.load.FinalPhaseFeed;
+import io.schism.core.internal.load.Preload;
+import io.schism.core.internal.options.RunFacts;
+import io.schism.core.internal.recording.OnlineChecking;
+import io.schism.core.internal.recording.RunRecording;
+import io.schism.core.spi.options.RunConfiguration;
+import io.schism.core.spi.run.RunProgress.Phase;
 import io.schism.workloads.Workload;
 import io.schism.workloads.WorkloadOptions;
 import io.schism.workloads.client.SessionFactory;
@@ -23,7 +29,7 @@ import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /** Drives the workload of a run through its phases. Only {@link #stop} is thread-safe. */
-final class ClientLoad {
+public final class ClientLoad {
     /**
      * The margin by which the engine's call timeout exceeds the client's. The client should time out first, because its
      * error is more informative.
@@ -41,7 +47,7 @@ final class ClientLoad {
     private volatile @Nullable Engine engine;
     private volatile boolean stopped;
 
-    ClientLoad(RunContext run) {
+    public ClientLoad(RunContext run) {
         this.run = run;
         this.configuration = run.configuration();
         this.workload = configuration.selectedWorkload();
@@ -51,12 +57,12 @@ final class ClientLoad {
         var unused = workload.generator(options).next(Context.of(options.concurrency(), options.seed()));
     }
 
-    int concurrency() {
+    public int concurrency() {
         return options.concurrency();
     }
 
     /** Preloads a cluster that is ready, and narrows the workload to what its server implements. */
-    void prepare(Environment environment) {
+    public void prepare(Environment environment) {
         long bytes = configuration.soak().preload();
         if (bytes > 0) {
             run.progress().enter(Phase.PRELOADING);
@@ -76,7 +82,7 @@ final class ClientLoad {
     }
 
     /** Returns how the prepared workload is checked. */
-    OnlineChecking.Options checking() {
+    public OnlineChecking.Options checking() {
         return new OnlineChecking.Options(
                 workload.runCheckers(
                         options, SystemWorkloads.of(configuration.system()).guarantees(configuration.settings())),
@@ -86,7 +92,7 @@ final class ClientLoad {
     }
 
     /** Creates the engine for the main phase and the final reads. The caller closes it. */
-    Engine connect(Environment environment, RunRecording recording) {
+    public Engine connect(Environment environment, RunRecording recording) {
         Engine created = newEngine(environment, recording.recorder);
         engine = created;
         if (stopped) {
@@ -104,11 +110,11 @@ final class ClientLoad {
     }
 
     /** Runs the main phase until the workload ends or {@code done} holds. */
-    void runMainPhase(Engine clients, BooleanSupplier done) {
+    public void runMainPhase(Engine clients, BooleanSupplier done) {
         ended(clients.run(workload.pacedGenerator(options), run.events()::behind, done));
     }
 
-    void runFinalReads(Engine clients) {
+    public void runFinalReads(Engine clients) {
         run.progress().enter(Phase.FINAL_READS);
         run.events().catchUp();
         Generator finalReads = finalPhase.generator();
@@ -120,7 +126,7 @@ final class ClientLoad {
         }
     }
 
-    RunRecovery.Probe probe(Environment environment) {
+    public RunRecovery.Probe probe(Environment environment) {
         return (recorder, done) -> {
             try (Engine probe = newEngine(environment, recorder)) {
                 return probe.run(workload.pacedGenerator(options), () -> false, done);
@@ -129,7 +135,7 @@ final class ClientLoad {
     }
 
     /** Ends the current phase, or the first one as soon as it starts. Returns whether the clients exist yet. */
-    boolean stop() {
+    public boolean stop() {
         stopped = true;
         Engine current = engine;
         if (current != null) {

@@ -15,13 +15,19 @@ import io.schism.checkers.Checker;
 import io.schism.checkers.raft.RaftEvent;
 import io.schism.checkers.spi.Formats;
 import io.schism.core.internal.event.EventBus;
+import io.schism.core.internal.faults.FaultPlanning;
+import io.schism.core.internal.options.Environments;
 import io.schism.core.internal.protocol.ProtocolExtension;
+import io.schism.core.internal.recording.HarnessFailed;
 import io.schism.core.internal.replica.ReplicaWatch;
 import io.schism.core.internal.replica.RoleWatch;
-import io.schism.core.internal.run.RunProgress.Phase;
 import io.schism.core.internal.supervisor.IncidentLog;
+import io.schism.core.internal.supervisor.ResourceWatch;
 import io.schism.core.internal.supervisor.Supervisor;
+import io.schism.core.spi.options.RunConfiguration;
 import io.schism.core.spi.protocol.MessageGate;
+import io.schism.core.spi.run.RunProgress.Phase;
+import io.schism.core.spi.run.TestRun;
 import io.schism.nemesis.control.Control;
 import io.schism.nemesis.control.Node;
 import io.schism.nemesis.family.Controls;
@@ -37,7 +43,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The nodes of a run and the sources that observe them, from setup to teardown. Not thread-safe. */
-final class Deployment implements AutoCloseable {
+public final class Deployment implements AutoCloseable {
     private final RunContext run;
     private final RunConfiguration configuration;
     private final Database system;
@@ -52,7 +58,7 @@ final class Deployment implements AutoCloseable {
     private List<Checker> systemCheckers = List.of();
     private boolean prepared;
 
-    Deployment(RunContext run, RunDirectory directory) {
+    public Deployment(RunContext run, RunDirectory directory) {
         this.run = run;
         this.configuration = run.configuration();
         this.system = run.system();
@@ -65,7 +71,7 @@ final class Deployment implements AutoCloseable {
      *
      * @param raftObserver see {@link TestRun#observeRaft}
      */
-    String prepare(Consumer<RaftEvent> raftObserver) {
+    public String prepare(Consumer<RaftEvent> raftObserver) {
         FaultPlanning planning = run.planning();
         boolean disks = planning.needs().contains(Control.DISKS)
                 || (configuration.placement() == Placement.PROCESSES
@@ -101,7 +107,7 @@ final class Deployment implements AutoCloseable {
     }
 
     /** Starts the nodes and waits until they are ready. */
-    void start() {
+    public void start() {
         Environment environment = environment();
         Consumer<String> progressLog = run.progressLog();
         String verb = configuration.endpoints().isEmpty() ? "starting " : "connecting to ";
@@ -116,42 +122,42 @@ final class Deployment implements AutoCloseable {
         Lifecycle.of(system).warmUp(environment);
     }
 
-    Environment environment() {
+    public Environment environment() {
         return Objects.requireNonNull(environment);
     }
 
-    Controls controls() {
+    public Controls controls() {
         return Objects.requireNonNull(controls);
     }
 
-    MessageGate messages() {
+    public MessageGate messages() {
         return Objects.requireNonNull(messages);
     }
 
     /** Publishes log lines and role changes until the nodes have stopped. */
-    void watchLogs() {
+    public void watchLogs() {
         sources.push(RoleWatch.start(system, environment(), events)::close);
     }
 
-    ResourceWatch watchResources() {
+    public ResourceWatch watchResources() {
         return ResourceWatch.start(environment(), events, configuration.soak().trackHeap());
     }
 
     /** Starts polling the status of the nodes. Returns null if the system does not support {@link Replica}. */
     @Nullable
-    ReplicaWatch watchReplicas() {
+    public ReplicaWatch watchReplicas() {
         return system.capabilities().contains(Replica.class)
                 ? ReplicaWatch.start(
                         system, environment(), events, configuration.soak().preload(), configuration.sweeps())
                 : null;
     }
 
-    Supervisor supervise(IncidentLog incidents) {
+    public Supervisor supervise(IncidentLog incidents) {
         return Supervisor.start(environment(), system, controls(), incidents, events);
     }
 
     /** Returns the checkers that the system added when this was closed. */
-    List<Checker> systemCheckers() {
+    public List<Checker> systemCheckers() {
         return systemCheckers;
     }
 
@@ -161,7 +167,7 @@ final class Deployment implements AutoCloseable {
      *
      * @throws EnvironmentException after a stop request, whose interrupt most likely caused the failure
      */
-    void abandon(Throwable failure) {
+    public void abandon(Throwable failure) {
         try (EventBus stream = run.events()) {
             close();
         }

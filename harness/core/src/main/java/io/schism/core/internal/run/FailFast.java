@@ -5,7 +5,10 @@ import io.schism.api.event.EventStream;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Verdict;
 import io.schism.checkers.spi.Formats;
-import io.schism.core.internal.run.RunProgress.Phase;
+import io.schism.core.internal.options.SoakOptions;
+import io.schism.core.spi.recording.InterimVerdict;
+import io.schism.core.spi.run.RunProgress;
+import io.schism.core.spi.run.RunProgress.Phase;
 import io.schism.core.spi.verdict.Baseline.Decision;
 import io.schism.nemesis.Polling;
 import io.schism.nemesis.spi.thread.DaemonThread;
@@ -21,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  * and does the final reads as usual, which shows whether the damage is permanent. With a baseline, only a violation
  * that it does not accept ends the workload. Thread-safe.
  */
-final class FailFast {
+public final class FailFast {
     /** The shortest pause between two reviews. */
     private static final Duration REVIEW_PAUSE = Duration.ofSeconds(5);
 
@@ -29,7 +32,7 @@ final class FailFast {
     private static final int PAUSE_FACTOR = 4;
 
     /** Compares the violations so far with a baseline. */
-    interface Review {
+    public interface Review {
         /** Returns the decisions on the failures of the named checkers. May be slow, and ends on an interrupt. */
         List<Decision> decide(List<String> violated);
     }
@@ -47,7 +50,7 @@ final class FailFast {
     /** The latest decisions. Only the reviewing thread uses them. */
     private List<Decision> reviewed = List.of();
 
-    FailFast(RunContext run) {
+    public FailFast(RunContext run) {
         this.interactive = run.planning().interactive();
         this.options = run.configuration().soak();
         this.timeLimit = run.configuration().timeLimit();
@@ -57,7 +60,7 @@ final class FailFast {
     }
 
     /** Acts on a violation that preceded the workload, such as one in the first election. Call this once it runs. */
-    void workloadStarted() {
+    public void workloadStarted() {
         progress.verdictSoFar().ifPresent(this::onVerdict);
     }
 
@@ -83,7 +86,7 @@ final class FailFast {
     }
 
     /** Lets the run continue past the violations that a review accepts. Call this before the workload starts. */
-    void reviewWith(Review review) {
+    public void reviewWith(Review review) {
         reviewer = DaemonThread.of("schism-baseline", () -> reviewWhileRunning(review));
     }
 
@@ -136,7 +139,7 @@ final class FailFast {
     }
 
     /** Returns whether the workload must end, or has ended, because of a violation. */
-    boolean triggered() {
+    public boolean triggered() {
         return stoppedAfter != null;
     }
 
@@ -148,7 +151,7 @@ final class FailFast {
     }
 
     /** Ends the reviews. If the run was stopped, keeps the nodes' data beyond the teardown and adds a note. */
-    void conclude(Environment environment, EventStream events) {
+    public void conclude(Environment environment, EventStream events) {
         Optional.ofNullable(reviewer).ifPresent(Thread::interrupt);
         describe().ifPresent(stopped -> {
             String data = "";
@@ -166,7 +169,7 @@ final class FailFast {
      * Returns the result of the run. If the run was stopped for a violation that the final check retracted, a valid
      * result becomes unknown, because the run did not last as long as requested.
      */
-    CheckResult confirm(CheckResult result) {
+    public CheckResult confirm(CheckResult result) {
         Optional<String> stopped = describe();
         if (stopped.isEmpty() || result.verdict() != Verdict.VALID) {
             return result;

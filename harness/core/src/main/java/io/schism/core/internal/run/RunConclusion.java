@@ -7,9 +7,14 @@ import io.schism.checkers.history.History;
 import io.schism.checkers.spi.Formats;
 import io.schism.checkers.stats.Statistics;
 import io.schism.core.internal.engine.Recorder;
+import io.schism.core.internal.logs.NodeLogScan;
+import io.schism.core.internal.options.RunFacts;
 import io.schism.core.internal.recognition.Excerpt;
-import io.schism.core.internal.run.RunProgress.Phase;
+import io.schism.core.internal.recording.OnlineChecking;
+import io.schism.core.internal.recording.ReplicaCheck;
+import io.schism.core.internal.recording.RunRecording;
 import io.schism.core.spi.jvm.Heap;
+import io.schism.core.spi.run.RunProgress.Phase;
 import io.schism.core.spi.verdict.Baseline;
 import io.schism.core.spi.verdict.CheckedRun;
 import io.schism.core.spi.verdict.RunOutcome;
@@ -27,7 +32,7 @@ import java.util.Optional;
 import java.util.function.Supplier;
 
 /** Finishes checking a run, and writes its verdict and report. Not thread-safe. */
-final class RunConclusion {
+public final class RunConclusion {
     private final RunContext run;
     private final RunRecording recording;
     private final RunDirectory directory;
@@ -42,7 +47,7 @@ final class RunConclusion {
      *
      * @param systemCheckers supplies the checkers that the system adds at teardown, which read the whole history again
      */
-    RunConclusion(RunContext run, RunRecording recording, Supplier<List<Checker>> systemCheckers) {
+    public RunConclusion(RunContext run, RunRecording recording, Supplier<List<Checker>> systemCheckers) {
         this.run = run;
         this.recording = recording;
         this.directory = recording.directory;
@@ -67,18 +72,18 @@ final class RunConclusion {
     }
 
     /** Stores an interactive run, whose workload has just ended, as the run that replays it. */
-    void storeAsReplay() {
+    public void storeAsReplay() {
         info = RunFacts.asReplay(
                 info, directory.faultsFile(), Duration.ofNanos(run.events().nanos()));
     }
 
     /** Makes {@link #check} compare the replicas, whose final states have been recorded. */
-    void compareReplicas() {
+    public void compareReplicas() {
         replicas.settled();
     }
 
     /** Returns the combined result of all checkers and sources. Call this once, after the recording has closed. */
-    CheckResult check() {
+    public CheckResult check() {
         run.progress().enter(Phase.CHECKING);
         run.progressLog().accept("checking " + Formats.count(recording.activity.invocations(), "operation"));
         return recording.checking.finish();
@@ -98,7 +103,7 @@ final class RunConclusion {
     }
 
     /** Stores the result at once, so that it remains whatever follows, and then reaches the verdict. */
-    RunOutcome write(CheckResult result, Baseline baseline, boolean failedFast) {
+    public RunOutcome write(CheckResult result, Baseline baseline, boolean failedFast) {
         run.progress().enter(Phase.REPORTING);
         info = info.endedAt(Instant.now());
         directory.writeInfo(info);

@@ -2,6 +2,10 @@ package io.schism.core.internal.run;
 
 import io.schism.api.system.Database;
 import io.schism.core.internal.event.EventBus;
+import io.schism.core.internal.faults.FaultPlanning;
+import io.schism.core.internal.options.RunFacts;
+import io.schism.core.spi.options.RunConfiguration;
+import io.schism.core.spi.run.RunProgress;
 import io.schism.nemesis.control.Control;
 import java.util.function.Consumer;
 
@@ -10,7 +14,7 @@ import java.util.function.Consumer;
  *
  * @param progressLog receives one-line progress messages
  */
-record RunContext(
+public record RunContext(
         RunConfiguration configuration,
         Database system,
         FaultPlanning planning,
@@ -18,7 +22,7 @@ record RunContext(
         RunProgress progress,
         RunProblems problems,
         Consumer<String> progressLog) {
-    static RunContext of(RunConfiguration configuration, Consumer<String> progressLog, boolean interactive) {
+    public static RunContext of(RunConfiguration configuration, Consumer<String> progressLog, boolean interactive) {
         EventBus events = new EventBus(configuration.checkBudget());
         FaultPlanning planning = new FaultPlanning(configuration, events, interactive);
         boolean versions = planning.needs().contains(Control.VERSIONS);
@@ -28,7 +32,7 @@ record RunContext(
     }
 
     /** Records a harness failure. The history so far is still checked, but the verdict cannot be valid. */
-    void abort(Throwable failure) {
+    public void abort(Throwable failure) {
         String reason = problems.aborted(failure);
         progressLog.accept(reason);
         events.note(reason + "; the history up to that point was checked");

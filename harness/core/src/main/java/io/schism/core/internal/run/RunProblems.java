@@ -9,10 +9,12 @@ import io.schism.checkers.Verdict;
 import io.schism.checkers.spi.Formats;
 import io.schism.core.internal.engine.PhaseEnd;
 import io.schism.core.internal.event.ResultSource;
-import io.schism.core.internal.run.RunProgress.Phase;
+import io.schism.core.internal.recording.HarnessFailed;
 import io.schism.core.spi.jvm.Heap;
-import io.schism.nemesis.internal.run.NemesisSummary;
-import io.schism.nemesis.internal.run.Problem;
+import io.schism.core.spi.run.RunProgress;
+import io.schism.core.spi.run.RunProgress.Phase;
+import io.schism.nemesis.event.Problem;
+import io.schism.nemesis.spi.run.NemesisSummary;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -25,11 +27,11 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 /**
  * Collects the problems of a run that the history does not show, such as a failed recovery. Not thread-safe.
  */
-final class RunProblems implements ResultSource {
+public final class RunProblems implements ResultSource {
     private final List<CheckResult> findings = new ArrayList<>();
     private final Queue<String> notes = new ConcurrentLinkedQueue<>();
 
-    RunProblems(EventStream events) {
+    public RunProblems(EventStream events) {
         events.subscribeDirect(Noted.class, note -> notes.add(note.message()));
         events.subscribeDirect(
                 HarnessFailed.class,
@@ -71,7 +73,7 @@ final class RunProblems implements ResultSource {
      * Records that the harness could not finish the run. This finding is listed first, because it explains other
      * unknown results.
      */
-    void harnessFailed(String reason) {
+    public void harnessFailed(String reason) {
         findings.add(0, CheckResult.unknown("harness", reason));
     }
 
@@ -108,7 +110,7 @@ final class RunProblems implements ResultSource {
      *
      * @param missing describes a requested fault that was not injected, which also makes the verdict unknown
      */
-    void faults(NemesisSummary summary, Optional<String> missing) {
+    public void faults(NemesisSummary summary, Optional<String> missing) {
         Map<String, Double> medians = new LinkedHashMap<>();
         Map<String, Double> maxima = new LinkedHashMap<>();
         for (String family : summary.latencies().keySet()) {

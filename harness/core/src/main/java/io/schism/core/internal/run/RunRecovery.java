@@ -8,12 +8,16 @@ import io.schism.checkers.spi.liveness.Outages.Requests;
 import io.schism.core.internal.engine.PhaseEnd;
 import io.schism.core.internal.engine.Recorder;
 import io.schism.core.internal.event.EventBus;
+import io.schism.core.internal.recording.RunRecording;
+import io.schism.core.internal.recording.UnsavedWrites;
 import io.schism.core.internal.replica.ReplicaWatch;
 import io.schism.core.internal.supervisor.RecoveryCheck;
 import io.schism.core.internal.supervisor.Supervisor;
+import io.schism.core.spi.options.RunConfiguration;
+import io.schism.core.spi.run.RunProgress;
 import io.schism.nemesis.control.Node;
-import io.schism.nemesis.internal.run.NemesisSummary;
-import io.schism.nemesis.internal.run.Problem;
+import io.schism.nemesis.event.Problem;
+import io.schism.nemesis.spi.run.NemesisSummary;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
@@ -27,7 +31,7 @@ import java.util.stream.Stream;
  * Applies the {@link RecoveryCheck} to a run: after healing, all nodes must become ready, every replica must catch up,
  * and both reads and writes must be served. Not thread-safe.
  */
-final class RunRecovery implements RecoveryCheck.Run {
+public final class RunRecovery implements RecoveryCheck.Run {
     private static final Duration MIN_STALL = Duration.ofSeconds(30);
     private static final int MIN_STALL_ELECTIONS = 10;
 
@@ -54,7 +58,7 @@ final class RunRecovery implements RecoveryCheck.Run {
         PhaseEnd run(Recorder recorder, BooleanSupplier done);
     }
 
-    RunRecovery(RunContext run, RunRecording recording, Supervisor supervisor, NemesisSummary nemesis) {
+    public RunRecovery(RunContext run, RunRecording recording, Supervisor supervisor, NemesisSummary nemesis) {
         this.configuration = run.configuration();
         this.events = run.events();
         this.problems = run.problems();
@@ -72,7 +76,7 @@ final class RunRecovery implements RecoveryCheck.Run {
     }
 
     /** Waits for all nodes to become ready, and records it in the verdict if they do not. */
-    void awaitReady() {
+    public void awaitReady() {
         Optional<String> problem = check.awaitReady(configuration.readyTimeout());
         ready = problem.isEmpty();
         problem.ifPresent(reason -> {
@@ -84,7 +88,7 @@ final class RunRecovery implements RecoveryCheck.Run {
     }
 
     /** Waits for the replicas to catch up, and has their final states recorded. */
-    void awaitReplicas(ReplicaWatch replicas) {
+    public void awaitReplicas(ReplicaWatch replicas) {
         List<Node> stuck = replicas.conclude(demandsProgress() ? stallLimit : Duration.ZERO);
         if (!stuck.isEmpty() && demandsProgress()) {
             var unused = check.stalled(
@@ -99,7 +103,7 @@ final class RunRecovery implements RecoveryCheck.Run {
      * If the history ends in an outage, sends more requests to find out whether it has ended. They are not part of the
      * history, so call this only after the final reads and {@link #awaitReplicas}.
      */
-    void probeOutages(Probe probe) {
+    public void probeOutages(Probe probe) {
         events.catchUp();
         Outages recorded = recording.outages;
         List<Requests> suspects = Stream.of(Requests.values())

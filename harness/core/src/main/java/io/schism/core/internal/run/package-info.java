@@ -1,7 +1,4 @@
-/**
- * Executes test runs. {@link io.schism.core.internal.run.TestRun} performs the steps of a run in order, as configured by a
- * {@link io.schism.core.internal.run.RunConfiguration}.
- */
+/** The steps of a {@link io.schism.core.spi.run.TestRun}. */
 @NullMarked
 package io.schism.core.internal.run;
 

@@ -7,7 +7,7 @@ import io.schism.checkers.history.FaultPeriod;
 import io.schism.checkers.history.FaultTimeline;
 import io.schism.checkers.history.History;
 import io.schism.nemesis.control.Node;
-import io.schism.nemesis.internal.run.FaultEvent;
+import io.schism.nemesis.event.FaultEvent;
 import io.schism.nemesis.schedule.PlannedFault;
 import io.schism.results.spi.store.RunStore;
 import java.nio.file.Path;

@@ -8,13 +8,13 @@ import io.schism.nemesis.Impact;
 import io.schism.nemesis.Verification;
 import io.schism.nemesis.control.Node;
 import io.schism.nemesis.control.ProbeResults;
-import io.schism.nemesis.internal.run.FaultEvent;
-import io.schism.nemesis.internal.run.FaultEvent.Before;
-import io.schism.nemesis.internal.run.FaultEvent.Begun;
-import io.schism.nemesis.internal.run.FaultEvent.Healed;
-import io.schism.nemesis.internal.run.FaultEvent.Planned;
-import io.schism.nemesis.internal.run.FaultEvent.Skipped;
-import io.schism.nemesis.internal.run.Problem;
+import io.schism.nemesis.event.FaultEvent;
+import io.schism.nemesis.event.FaultEvent.Before;
+import io.schism.nemesis.event.FaultEvent.Begun;
+import io.schism.nemesis.event.FaultEvent.Healed;
+import io.schism.nemesis.event.FaultEvent.Planned;
+import io.schism.nemesis.event.FaultEvent.Skipped;
+import io.schism.nemesis.event.Problem;
 import io.schism.nemesis.schedule.Plan;
 import io.schism.nemesis.schedule.PlannedFault;
 import io.schism.results.FaultWindow;
@@ -69,7 +69,7 @@ class FaultRecorderTest {
             history = run.recorder().history();
         }
 
-        assertThat(PlanFile.read(directory.faultsFile())).isEqualTo(new Plan(List.of(KILL, PAUSE)));
+        assertThat(directory.readPlan()).isEqualTo(new Plan(List.of(KILL, PAUSE)));
         assertThat(directory.readFaults())
                 .containsExactly(
                         new FaultWindow(

@@ -9,7 +9,7 @@ import io.schism.checkers.history.Operation.Type;
 import io.schism.checkers.linear.Linearizable;
 import io.schism.checkers.model.Models;
 import io.schism.core.internal.engine.Recorder;
-import io.schism.core.internal.recording.Announcement;
+import io.schism.core.internal.verdict.Announcement;
 import io.schism.core.spi.verdict.RunOutcome;
 import io.schism.nemesis.Polling;
 import io.schism.results.spi.store.HistoryFiles.Segment;

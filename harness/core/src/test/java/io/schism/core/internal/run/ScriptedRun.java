@@ -9,9 +9,14 @@ import io.schism.checkers.Checker;
 import io.schism.core.internal.engine.Clock;
 import io.schism.core.internal.engine.Recorder;
 import io.schism.core.internal.event.EventBus;
+import io.schism.core.internal.recording.OnlineChecking;
+import io.schism.core.internal.recording.RunRecording;
+import io.schism.core.internal.recording.StallDetector;
+import io.schism.core.spi.options.RunConfiguration;
+import io.schism.core.spi.options.RunOptions;
 import io.schism.core.spi.verdict.Baseline;
 import io.schism.core.spi.verdict.RunOutcome;
-import io.schism.nemesis.internal.run.FaultEvent;
+import io.schism.nemesis.event.FaultEvent;
 import io.schism.results.RunInfo;
 import io.schism.results.spi.store.RunDirectory;
 import java.time.Duration;
@@ -20,7 +25,7 @@ import java.util.List;
 import java.util.Map;
 
 /** The subscribers of a run without a cluster. The test is the source of its events. */
-final class ScriptedRun implements AutoCloseable {
+public final class ScriptedRun implements AutoCloseable {
     static final RunInfo INFO = new RunInfo(
             "register",
             "fake",
@@ -53,7 +58,7 @@ final class ScriptedRun implements AutoCloseable {
         events.start();
     }
 
-    static RunOptions options() {
+    public static RunOptions options() {
         return RunConfiguration.builder().system(new NeverStarted()).workload("register");
     }
 

@@ -7,6 +7,7 @@ import io.schism.checkers.Verdict;
 import io.schism.checkers.history.History;
 import io.schism.checkers.history.Operation.Type;
 import io.schism.core.internal.event.EventBus;
+import io.schism.core.internal.recording.StallDetector;
 import io.schism.core.spi.verdict.RunOutcome;
 import io.schism.results.FaultWindow;
 import io.schism.results.spi.store.RunDirectory;
@@ -71,7 +72,7 @@ class StallTest {
                 .containsExactly(tuple(0L, 20 * SECOND));
         assertThat(outcome.record().notes()).singleElement().asString().startsWith("the harness stalled for 20");
         assertThat(directory.path().resolve("report.html")).content().contains("harness stall of 20");
-        assertThat(PlanFile.read(directory.faultsFile()).faults()).isEmpty();
+        assertThat(directory.readPlan().faults()).isEmpty();
         assertThat(directory.readFaults()).isEmpty();
     }
 

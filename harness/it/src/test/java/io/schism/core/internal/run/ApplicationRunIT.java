@@ -5,6 +5,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Verdict;
+import io.schism.core.spi.options.RunConfiguration;
+import io.schism.core.spi.options.RunOptions;
+import io.schism.core.spi.run.TestRun;
 import io.schism.core.spi.verdict.RunOutcome;
 import io.schism.linux.Requires;
 import java.nio.file.Path;

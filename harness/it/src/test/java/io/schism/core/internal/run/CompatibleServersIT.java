@@ -6,6 +6,7 @@ import io.schism.checkers.CheckResult;
 import io.schism.checkers.Verdict;
 import io.schism.checkers.history.Operation;
 import io.schism.cli.PublishedSchemas;
+import io.schism.core.spi.options.RunOptions;
 import io.schism.core.spi.verdict.RunOutcome;
 import io.schism.etcd.internal.EtcdReleases;
 import io.schism.etcd.internal.NeedsEtcd;

@@ -2,6 +2,9 @@ package io.schism.core.internal.run;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.schism.core.spi.options.RunConfiguration;
+import io.schism.core.spi.options.RunOptions;
+import io.schism.core.spi.run.TestRun;
 import io.schism.core.spi.verdict.RunOutcome;
 import io.schism.linux.Requires;
 import io.schism.results.Failure;

@@ -6,6 +6,8 @@ import io.schism.checkers.CheckResult;
 import io.schism.checkers.Verdict;
 import io.schism.checkers.raft.RaftRule;
 import io.schism.checkers.spi.raft.ProtocolReport;
+import io.schism.core.spi.options.RunConfiguration;
+import io.schism.core.spi.options.RunOptions;
 import io.schism.core.spi.verdict.RunOutcome;
 import io.schism.docker.internal.RequiresDocker;
 import io.schism.etcd.internal.NeedsEtcd;

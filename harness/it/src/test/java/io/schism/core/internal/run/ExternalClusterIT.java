@@ -13,6 +13,8 @@ import io.schism.api.Await;
 import io.schism.api.environment.Endpoint;
 import io.schism.checkers.Verdict;
 import io.schism.cli.ForkedJvm;
+import io.schism.core.spi.options.RunConfiguration;
+import io.schism.core.spi.options.RunOptions;
 import io.schism.core.spi.verdict.RunOutcome;
 import io.schism.etcd.internal.CertificateAuthority;
 import io.schism.grpc.spi.PinnedChannel;

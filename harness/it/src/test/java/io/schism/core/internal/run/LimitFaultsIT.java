@@ -3,6 +3,7 @@ package io.schism.core.internal.run;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.schism.checkers.Verdict;
+import io.schism.core.spi.options.RunConfiguration;
 import io.schism.core.spi.verdict.RunOutcome;
 import io.schism.docker.internal.RequiresDocker;
 import io.schism.linux.Requires;

@@ -6,6 +6,9 @@ import io.schism.api.Await;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Verdict;
 import io.schism.cli.Main;
+import io.schism.core.internal.faults.PlanFile;
+import io.schism.core.spi.options.RunConfiguration;
+import io.schism.core.spi.options.RunOptions;
 import io.schism.core.spi.plugin.Plugins;
 import io.schism.core.spi.verdict.RunOutcome;
 import io.schism.learn.internal.lessons.Experiment.ClusterRun;
@@ -283,7 +286,7 @@ class LivePageIT {
 
     private static void assertReplayable(RunOutcome outcome) {
         Path file = outcome.directory().resolve("faults.jsonl");
-        List<PlannedFault> plan = PlanFile.read(file).faults();
+        List<PlannedFault> plan = PlanFile.read(Plugins.installed(), file).faults();
         Object timeLimit = outcome.record().info().configuration().get("time-limit");
 
         assertThat(outcome.record().faults()).singleElement().matches(FaultWindow::verified);

@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.schism.checkers.Verdict;
 import io.schism.checkers.history.Operation;
 import io.schism.checkers.spi.raft.ProtocolMode;
+import io.schism.core.spi.options.RunConfiguration;
+import io.schism.core.spi.options.RunOptions;
 import io.schism.core.spi.verdict.RunOutcome;
 import io.schism.linux.Requires;
 import io.schism.results.FaultWindow;

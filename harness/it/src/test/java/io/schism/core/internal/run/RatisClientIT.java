@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.schism.checkers.Verdict;
 import io.schism.checkers.history.ErrorKind;
 import io.schism.checkers.history.Operation;
+import io.schism.core.spi.options.RunConfiguration;
 import io.schism.core.spi.verdict.RunOutcome;
 import java.io.IOException;
 import java.nio.file.Files;

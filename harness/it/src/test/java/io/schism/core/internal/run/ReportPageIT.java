@@ -11,6 +11,7 @@ import io.schism.checkers.history.History;
 import io.schism.checkers.history.Operation;
 import io.schism.checkers.history.Operation.Type;
 import io.schism.checkers.model.NullRead;
+import io.schism.core.spi.options.RunConfiguration;
 import io.schism.core.spi.verdict.RunOutcome;
 import io.schism.linux.Requires;
 import io.schism.results.FaultWindow;

@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Verdict;
+import io.schism.core.spi.options.RunConfiguration;
+import io.schism.core.spi.options.RunOptions;
 import io.schism.core.spi.verdict.RunOutcome;
 import io.schism.linux.Requires;
 import java.nio.file.Files;

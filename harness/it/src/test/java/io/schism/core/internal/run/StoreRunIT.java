@@ -9,11 +9,16 @@ import io.schism.checkers.history.Operation;
 import io.schism.checkers.replay.StoreRequest.Put;
 import io.schism.checkers.replay.StoreResponse;
 import io.schism.cli.PublishedSchemas;
+import io.schism.core.internal.faults.PlanFile;
+import io.schism.core.spi.options.RunConfiguration;
+import io.schism.core.spi.options.RunOptions;
+import io.schism.core.spi.plugin.Plugins;
+import io.schism.core.spi.run.TestRun;
 import io.schism.core.spi.verdict.RunOutcome;
 import io.schism.linux.Requires;
 import io.schism.nemesis.Coverage;
 import io.schism.nemesis.catalog.FaultCatalog;
-import io.schism.nemesis.internal.run.Scenarios;
+import io.schism.nemesis.spi.run.Scenarios;
 import io.schism.results.spi.CoverageSummary;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -95,7 +100,8 @@ class StoreRunIT {
         assertThat(outcome.result().verdict()).as(outcome.result().reason()).isEqualTo(Verdict.VALID);
         assertThat(outcome.record().info().configuration()).containsEntry("faults", "targeted");
         PublishedSchemas.assertValidVerdict(outcome.directory());
-        assertThat(PlanFile.read(outcome.directory().resolve("faults.jsonl")).faults())
+        assertThat(PlanFile.read(Plugins.installed(), outcome.directory().resolve("faults.jsonl"))
+                        .faults())
                 .hasSameSizeAs(outcome.record().faults())
                 .anyMatch(fault -> fault.fault().equals("lag"))
                 .filteredOn(fault -> !fault.fault().equals("lag"))

@@ -2,6 +2,8 @@ package io.schism.core.internal.run;
 
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Verdict;
+import io.schism.core.spi.options.RunOptions;
+import io.schism.core.spi.run.TestRun;
 import io.schism.core.spi.verdict.RunOutcome;
 import java.io.IOException;
 import java.io.UncheckedIOException;

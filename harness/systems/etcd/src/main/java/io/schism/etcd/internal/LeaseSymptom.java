@@ -11,7 +11,6 @@ import io.schism.results.NodeEvent;
 import io.schism.results.RecordedCall;
 import io.schism.results.RoleChange;
 import io.schism.results.RunRecord;
-import io.schism.results.internal.timeline.EvidenceCalls;
 import io.schism.results.spi.cluster.LeaseRenewal;
 import java.util.Comparator;
 import java.util.List;
@@ -85,7 +84,7 @@ enum LeaseSymptom implements Symptom {
         if (run.info().versions().values().stream().anyMatch(setting -> setting.contains("FastLeaseKeepAlive=false"))) {
             return Optional.of("FastLeaseKeepAlive is disabled");
         }
-        List<RecordedCall> shown = EvidenceCalls.of(violation.evidence().operations(), run.history());
+        List<RecordedCall> shown = RecordedCall.of(violation.evidence().operations(), run.history());
         RecordedCall revoke = last(shown, "revoke").orElse(null);
         RecordedCall renewal = last(shown, "renew").orElse(null);
         if (revoke == null || renewal == null) {

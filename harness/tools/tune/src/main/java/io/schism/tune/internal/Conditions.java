@@ -12,7 +12,7 @@ import io.schism.api.system.timeouts.TimeoutModel;
 import io.schism.api.system.timeouts.Timeouts;
 import io.schism.api.system.timeouts.Tunable;
 import io.schism.checkers.spi.raft.ProtocolMode;
-import io.schism.core.internal.run.RunOptions;
+import io.schism.core.spi.options.RunOptions;
 import io.schism.core.spi.plugin.Plugins;
 import io.schism.results.spi.file.DirectoryTree;
 import io.schism.simulation.ClusterModel;

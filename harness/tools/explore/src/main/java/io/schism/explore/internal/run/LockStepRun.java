@@ -11,7 +11,7 @@ import io.schism.checkers.history.OperationJson;
 import io.schism.checkers.raft.RaftEvent;
 import io.schism.checkers.spi.raft.RaftTraceReader;
 import io.schism.checkers.spi.raft.RaftTraceWriter;
-import io.schism.core.internal.run.Doctor;
+import io.schism.core.spi.doctor.Doctor;
 import io.schism.core.spi.verdict.CheckedRun;
 import io.schism.core.spi.verdict.RunOutcome;
 import io.schism.core.spi.verdict.RunVerdict;

@@ -1,7 +1,7 @@
 package io.schism.learn.internal.command;
 
 import io.schism.cli.spi.console.LivePage;
-import io.schism.core.internal.run.TestRun;
+import io.schism.core.spi.run.TestRun;
 import io.schism.core.spi.verdict.RunOutcome;
 import io.schism.learn.internal.play.Stage;
 import java.net.URI;

@@ -1,7 +1,7 @@
 package io.schism.learn.internal.lessons;
 
 import io.schism.checkers.Verdict;
-import io.schism.core.internal.run.RunConfiguration;
+import io.schism.core.spi.options.RunConfiguration;
 import io.schism.core.spi.verdict.RunOutcome;
 import io.schism.learn.internal.lessons.Experiment.ClusterRun;
 import io.schism.learn.internal.lessons.Experiment.Outcome;

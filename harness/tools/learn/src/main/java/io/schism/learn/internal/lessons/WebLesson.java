@@ -1,8 +1,8 @@
 package io.schism.learn.internal.lessons;
 
 import io.schism.api.environment.EnvironmentException;
-import io.schism.core.internal.run.RunConfiguration;
-import io.schism.core.internal.run.TestRun;
+import io.schism.core.spi.options.RunConfiguration;
+import io.schism.core.spi.run.TestRun;
 import io.schism.learn.internal.lessons.Experiment.ClusterRun;
 import io.schism.learn.internal.lessons.Experiment.Outcome;
 import io.schism.learn.internal.lessons.Lesson.Scene;

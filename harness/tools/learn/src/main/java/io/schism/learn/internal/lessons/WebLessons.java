@@ -1,6 +1,6 @@
 package io.schism.learn.internal.lessons;
 
-import io.schism.core.internal.run.RunConfiguration;
+import io.schism.core.spi.options.RunConfiguration;
 import io.schism.learn.internal.lessons.Experiment.ClusterRun;
 import io.schism.learn.internal.play.PageRequest;
 import io.schism.learn.internal.play.Stage;

@@ -3,7 +3,7 @@ package io.schism.learn.internal.play;
 import io.schism.api.system.ClientContext;
 import io.schism.checkers.replay.StoreRequest.Get;
 import io.schism.checkers.replay.StoreRequest.Part;
-import io.schism.core.internal.run.LiveCluster;
+import io.schism.core.spi.run.LiveCluster;
 import io.schism.nemesis.Polling;
 import io.schism.nemesis.control.Link;
 import io.schism.nemesis.control.Node;

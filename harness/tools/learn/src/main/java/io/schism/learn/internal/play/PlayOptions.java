@@ -1,7 +1,7 @@
 package io.schism.learn.internal.play;
 
 import io.schism.api.system.DatabaseProvider;
-import io.schism.core.internal.run.RunConfiguration;
+import io.schism.core.spi.options.RunConfiguration;
 import io.schism.core.spi.plugin.Plugins;
 import io.schism.results.spi.report.CommandLine;
 import java.nio.file.Path;

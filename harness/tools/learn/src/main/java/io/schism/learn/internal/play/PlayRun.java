@@ -1,11 +1,11 @@
 package io.schism.learn.internal.play;
 
 import io.schism.api.system.SystemWorkloads;
-import io.schism.core.internal.run.LiveCluster;
-import io.schism.core.internal.run.RunConfiguration;
-import io.schism.core.internal.run.RunOptions;
-import io.schism.core.internal.run.RunProgress.Phase;
-import io.schism.core.internal.run.TestRun;
+import io.schism.core.spi.options.RunConfiguration;
+import io.schism.core.spi.options.RunOptions;
+import io.schism.core.spi.run.LiveCluster;
+import io.schism.core.spi.run.RunProgress.Phase;
+import io.schism.core.spi.run.TestRun;
 import io.schism.learn.internal.play.UserRequests.Load;
 import io.schism.nemesis.control.MessageControl.Fate;
 import io.schism.nemesis.control.Node;

@@ -1,6 +1,6 @@
 package io.schism.learn.internal.play;
 
-import io.schism.core.internal.run.RunConfiguration;
+import io.schism.core.spi.options.RunConfiguration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;

@@ -1,6 +1,6 @@
 package io.schism.learn.internal.play;
 
-import io.schism.core.internal.run.TestRun;
+import io.schism.core.spi.run.TestRun;
 import io.schism.core.spi.verdict.RunOutcome;
 import io.schism.nemesis.Polling;
 import io.schism.results.spi.file.ResourceText;

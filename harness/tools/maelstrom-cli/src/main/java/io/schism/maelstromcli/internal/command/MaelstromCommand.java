@@ -4,7 +4,7 @@ import io.schism.cli.RunSeries;
 import io.schism.cli.ServeCommand;
 import io.schism.cli.spi.console.HelpPosition;
 import io.schism.cli.spi.console.Subcommand;
-import io.schism.core.internal.run.RunOptions;
+import io.schism.core.spi.options.RunOptions;
 import io.schism.results.spi.report.CommandLine;
 import java.math.BigDecimal;
 import java.nio.file.Path;

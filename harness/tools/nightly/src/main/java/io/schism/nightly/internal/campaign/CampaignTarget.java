@@ -11,16 +11,15 @@ import io.schism.api.system.SystemOptions;
 import io.schism.api.system.SystemWorkloads;
 import io.schism.api.system.TestDefaults;
 import io.schism.checkers.spi.Formats;
-import io.schism.core.internal.run.Doctor;
-import io.schism.core.internal.run.RunOptions;
+import io.schism.core.spi.doctor.Doctor;
+import io.schism.core.spi.options.RunOptions;
 import io.schism.core.spi.plugin.Plugins;
 import io.schism.core.spi.verdict.Fingerprint;
 import io.schism.nemesis.catalog.FaultCatalog;
 import io.schism.nemesis.control.Control;
-import io.schism.nemesis.internal.crash.CrashPointSweep;
-import io.schism.nemesis.internal.run.ScenarioScheduler;
-import io.schism.nemesis.internal.run.Scenarios;
 import io.schism.nemesis.schedule.FaultLabel;
+import io.schism.nemesis.spi.crash.CrashPointSweep;
+import io.schism.nemesis.spi.run.Scenarios;
 import io.schism.nightly.internal.campaign.Matrix.Entry;
 import io.schism.nightly.internal.report.CampaignDirectory;
 import io.schism.nightly.internal.report.Scope;
@@ -130,7 +129,7 @@ record CampaignTarget(
 
     /** Returns whether a run can use this value of {@code --faults}. */
     boolean offers(List<String> labels) {
-        if (labels.equals(List.of(ScenarioScheduler.ID))) {
+        if (labels.equals(List.of(Scenarios.ID))) {
             return allowsTargetedFaults();
         }
         return labels.equals(List.of(CrashPointSweep.ID))
@@ -154,8 +153,7 @@ record CampaignTarget(
             byReason.forEach((reason, names) -> rows.add(
                     new Scope.LeftOut(target.name, names.stream().distinct().toList(), reason)));
             target.targetedLeftOutReason()
-                    .ifPresent(
-                            reason -> rows.add(new Scope.LeftOut(target.name, List.of(ScenarioScheduler.ID), reason)));
+                    .ifPresent(reason -> rows.add(new Scope.LeftOut(target.name, List.of(Scenarios.ID), reason)));
         }
         return rows;
     }

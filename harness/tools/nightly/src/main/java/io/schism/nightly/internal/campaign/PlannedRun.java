@@ -1,8 +1,8 @@
 package io.schism.nightly.internal.campaign;
 
 import io.schism.core.spi.plugin.Plugins;
-import io.schism.nemesis.internal.crash.CrashPointSweep;
-import io.schism.nemesis.internal.run.ScenarioScheduler;
+import io.schism.nemesis.spi.crash.CrashPointSweep;
+import io.schism.nemesis.spi.run.Scenarios;
 import io.schism.nightly.internal.report.CampaignRun;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -61,7 +61,7 @@ record PlannedRun(String target, String workload, List<String> faults, List<Stri
         List<String> arguments = new ArrayList<>(List.of("test"));
         arguments.addAll(target.options());
         arguments.addAll(List.of("--workload", workload, "--faults", String.join(",", faults)));
-        boolean targeted = faults.contains(ScenarioScheduler.ID);
+        boolean targeted = faults.contains(Scenarios.ID);
         boolean sweep = faults.contains(CrashPointSweep.ID);
         if (!targeted && !sweep) {
             arguments.addAll(RANDOM_FAULT_OPTIONS);

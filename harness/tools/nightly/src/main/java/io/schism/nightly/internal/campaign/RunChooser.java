@@ -1,9 +1,9 @@
 package io.schism.nightly.internal.campaign;
 
 import io.schism.core.spi.plugin.Plugins;
-import io.schism.nemesis.internal.crash.CrashPointSweep;
-import io.schism.nemesis.internal.run.ScenarioScheduler;
 import io.schism.nemesis.schedule.FaultLabel;
+import io.schism.nemesis.spi.crash.CrashPointSweep;
+import io.schism.nemesis.spi.run.Scenarios;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
@@ -123,7 +123,7 @@ final class RunChooser {
             return plan(
                     target,
                     general.get(previousRuns / TARGETED_PERIOD % general.size()),
-                    List.of(ScenarioScheduler.ID),
+                    List.of(Scenarios.ID),
                     random);
         }
         if (previousRuns % SWEEP_PERIOD == SWEEP_PERIOD - 2 && !general.isEmpty() && target.allowsCrashPoints()) {

@@ -2,10 +2,10 @@ package io.schism.nightly.internal.campaign;
 
 import io.schism.api.environment.provider.OwnEnvironment;
 import io.schism.checkers.history.FaultPeriod.Family;
-import io.schism.core.internal.run.TargetedSettings;
+import io.schism.core.spi.options.RunOptions;
 import io.schism.core.spi.plugin.Plugins;
-import io.schism.nemesis.internal.crash.CrashPointSweep;
 import io.schism.nemesis.schedule.PlannedFault;
+import io.schism.nemesis.spi.crash.CrashPointSweep;
 import io.schism.results.RunInfo;
 import io.schism.results.spi.store.Json;
 import java.nio.file.Path;
@@ -121,7 +121,7 @@ record Setup(List<PlannedFault> faults, Map<String, String> options, Map<String,
         plugins.systems().stream()
                 .filter(system -> system.name().equals(options.get("system")))
                 .forEach(system ->
-                        TargetedSettings.among(system, recorded.settings).forEach(all::putIfAbsent));
+                        RunOptions.targetedAmong(system, recorded.settings).forEach(all::putIfAbsent));
         return withSettings(all);
     }
 

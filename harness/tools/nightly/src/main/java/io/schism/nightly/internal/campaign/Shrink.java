@@ -6,7 +6,6 @@ import io.schism.checkers.Evidence;
 import io.schism.checkers.Verdict;
 import io.schism.checkers.history.Operation;
 import io.schism.checkers.spi.Formats;
-import io.schism.core.internal.run.PlanFile;
 import io.schism.core.spi.plugin.Plugins;
 import io.schism.nemesis.catalog.FaultCatalog;
 import io.schism.nemesis.schedule.PlannedFault;
@@ -139,7 +138,7 @@ public final class Shrink {
      * returns those that only began: a crash can cut short the operation that triggered it.
      */
     static List<PlannedFault> verifiedFaults(RunDirectory run) {
-        List<PlannedFault> planned = PlanFile.read(run.faultsFile()).faults();
+        List<PlannedFault> planned = run.readPlan().faults();
         boolean triggered = planned.stream().anyMatch(fault -> fault.on().isPresent());
         Set<Long> ids = run.readFaults().stream()
                 .filter(fault -> Boolean.TRUE.equals(fault.happened()) || (triggered && fault.begun() != null))

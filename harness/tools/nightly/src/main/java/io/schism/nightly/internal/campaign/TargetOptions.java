@@ -1,6 +1,6 @@
 package io.schism.nightly.internal.campaign;
 
-import io.schism.core.internal.run.RunOptions;
+import io.schism.core.spi.options.RunOptions;
 import io.schism.nemesis.schedule.Durations;
 import io.schism.nightly.internal.campaign.Matrix.InvalidValueException;
 import java.nio.file.Path;

@@ -1,7 +1,7 @@
 package io.schism.nightly.internal.kubernetes;
 
 import io.schism.api.environment.EnvironmentException;
-import io.schism.core.internal.run.Doctor;
+import io.schism.core.spi.doctor.Doctor;
 import io.schism.nemesis.Polling;
 import io.schism.nightly.internal.campaign.RemoteShards;
 import io.schism.nightly.internal.kubernetes.PodProtocol.Kind;

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.schism.core.spi.plugin.Plugins;
 import io.schism.nemesis.catalog.FaultCatalog;
-import io.schism.nemesis.internal.crash.CrashPointSweep;
-import io.schism.nemesis.internal.run.Scenarios;
+import io.schism.nemesis.spi.crash.CrashPointSweep;
+import io.schism.nemesis.spi.run.Scenarios;
 import io.schism.nightly.internal.report.Scope;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -2,8 +2,9 @@ package io.schism.nightly.internal.campaign;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.schism.core.internal.run.PlanFile;
 import io.schism.core.spi.plugin.Plugins;
+import io.schism.nemesis.schedule.Plan;
+import io.schism.results.spi.store.Json;
 import io.schism.results.spi.store.RunStore;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -11,6 +12,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -101,12 +103,9 @@ class ShrinkTest {
 
         assertThat(shrink(Duration.ofMinutes(10)).run().orElseThrow())
                 .contains("At 4.0 s or later, on the event log {count=2}, for 1.0 s or until the event role");
-        assertThat(PlanFile.read(run.resolve("shrunk/plan.jsonl"))
-                        .faults()
-                        .get(0)
-                        .triggers())
+        assertThat(plan(run.resolve("shrunk/plan.jsonl")).faults().get(0).triggers())
                 .hasSize(2)
-                .isEqualTo(PlanFile.read(faults).faults().get(3).triggers());
+                .isEqualTo(plan(faults).faults().get(3).triggers());
     }
 
     @Test
@@ -210,5 +209,13 @@ class ShrinkTest {
         assertThat(shrink.run()).isEmpty();
         assertThat(lines).contains("time budget exhausted; run the same command to resume");
         assertThat(run.resolve("shrunk/steps.md")).content().startsWith("The time budget ran out");
+    }
+
+    private static Plan plan(Path file) throws IOException {
+        List<Map<String, Object>> lines = new ArrayList<>();
+        for (String line : Files.readAllLines(file)) {
+            lines.add(Json.object(line));
+        }
+        return Plan.fromMaps(lines);
     }
 }

@@ -1,7 +1,7 @@
 package io.schism.tune.internal.command;
 
 import io.schism.cli.spi.console.UsageException;
-import io.schism.core.internal.run.RunConfiguration;
+import io.schism.core.spi.options.RunConfiguration;
 import io.schism.core.spi.plugin.Plugins;
 import io.schism.tune.internal.Conditions;
 import io.schism.tune.internal.command.simulate.SimulateCommand;

@@ -1,0 +1,5 @@
+/** Runs the contract against a cluster. */
+@NullMarked
+package io.schism.core.internal.doctor;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,72 @@
+package io.schism.core.internal.faults;
+
+import io.schism.api.event.EventStream;
+import io.schism.api.event.RunEvent.OperationRecorded;
+import io.schism.checkers.history.Operation;
+import io.schism.checkers.history.OperationKind;
+import io.schism.core.internal.coverage.CoverageCheck;
+import io.schism.core.internal.engine.Engine;
+import io.schism.core.internal.replica.RoleFile;
+import io.schism.nemesis.Coverage;
+import io.schism.nemesis.spi.run.FaultSource;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
+
+/** Tells the fault sources what the run has achieved so far. Thread-safe. */
+public final class CoverageFeedback implements FaultSource.Feedback {
+    private final CoverageCheck coverage;
+    private final RoleFile roles;
+    private final Engine clients;
+    /** When each process invoked its pending write. */
+    private final Map<Integer, Long> pendingWrites = new ConcurrentHashMap<>();
+    /** The latest time at which a write was invoked that has succeeded. */
+    private final AtomicLong latestWrite = new AtomicLong(-1);
+
+    public CoverageFeedback(EventStream events, CoverageCheck coverage, RoleFile roles, Engine clients) {
+        this.coverage = coverage;
+        this.roles = roles;
+        this.clients = clients;
+        events.subscribeDirect(OperationRecorded.class, event -> trackWrite(event.operation()));
+    }
+
+    private void trackWrite(Operation operation) {
+        if (operation.type() != Operation.Type.INVOKE) {
+            Long invoked = pendingWrites.remove(operation.process());
+            if (invoked != null && operation.type() == Operation.Type.OK) {
+                latestWrite.accumulateAndGet(invoked, Math::max);
+            }
+        } else if (operation.ofClient() && OperationKind.of(operation) == OperationKind.WRITE) {
+            pendingWrites.put(operation.process(), operation.time());
+        }
+    }
+
+    @Override
+    public boolean wroteSince(Duration time) {
+        return latestWrite.get() >= time.toNanos();
+    }
+
+    @Override
+    public Set<Coverage> missing() {
+        return coverage.uncovered();
+    }
+
+    @Override
+    public boolean lacks(Coverage condition) {
+        return condition == Coverage.SNAPSHOT_INSTALLED
+                ? Long.valueOf(0).equals(roles.installedSnapshots())
+                : missing().contains(condition);
+    }
+
+    @Override
+    public long successes() {
+        return clients.progress().ok();
+    }
+
+    @Override
+    public boolean nearMissSince(Duration time) {
+        return coverage.nearMissSince(time.toNanos());
+    }
+}

@@ -1,0 +1,250 @@
+package io.schism.core.internal.faults;
+
+import io.schism.api.environment.Environment;
+import io.schism.api.environment.provider.Placement;
+import io.schism.api.event.EventStream;
+import io.schism.api.event.RunEvent.FaultChanged;
+import io.schism.api.system.Administration;
+import io.schism.api.system.ClientContext;
+import io.schism.api.system.Database;
+import io.schism.api.system.ElectionTimeout;
+import io.schism.api.system.FaultControls;
+import io.schism.api.system.Leadership;
+import io.schism.api.system.Membership;
+import io.schism.api.system.Snapshots;
+import io.schism.api.system.Upgrades;
+import io.schism.core.internal.options.RunFacts;
+import io.schism.core.internal.protocol.ProtocolExtension;
+import io.schism.core.spi.options.RunConfiguration;
+import io.schism.nemesis.catalog.FaultCatalog;
+import io.schism.nemesis.control.AdminControl;
+import io.schism.nemesis.control.ClockControl;
+import io.schism.nemesis.control.ClusterView;
+import io.schism.nemesis.control.Control;
+import io.schism.nemesis.control.CpuControl;
+import io.schism.nemesis.control.DiskControl;
+import io.schism.nemesis.control.FreezeControl;
+import io.schism.nemesis.control.MembershipControl;
+import io.schism.nemesis.control.MemoryControl;
+import io.schism.nemesis.control.MessageControl;
+import io.schism.nemesis.control.Node;
+import io.schism.nemesis.control.SnapshotControl;
+import io.schism.nemesis.control.UpgradeControl;
+import io.schism.nemesis.family.Controls;
+import io.schism.nemesis.schedule.FaultLabel;
+import io.schism.nemesis.spi.event.CompactionEvents;
+import io.schism.nemesis.spi.event.NodeReports;
+import io.schism.nemesis.spi.run.FaultSource;
+import io.schism.nemesis.spi.run.Nemesis;
+import io.schism.nemesis.spi.run.NemesisSummary;
+import io.schism.nemesis.spi.run.Scenarios;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+
+/** Selects the {@link FaultSource}s of a run, and gives them the controls of its environment and system. */
+public final class FaultPlanning {
+    private static final Duration PROBE_TIMEOUT = Duration.ofMillis(700);
+
+    private final RunConfiguration configuration;
+    private final FaultCatalog catalog;
+    private final EventStream events;
+    private final ReportedLeader reportedLeader = new ReportedLeader();
+    private final RequestedCompactions compactions = new RequestedCompactions();
+    /** The source that the options select. */
+    private final FaultSource selected;
+    /** That source, and any that runs beside it. */
+    private final List<FaultSource> sources;
+
+    /**
+     * Reads and validates the faults that the options name.
+     *
+     * @param interactive whether the faults are only offered to the caller
+     * @throws IllegalArgumentException if a fault or parameter is unknown, or a file is invalid
+     */
+    public FaultPlanning(RunConfiguration configuration, EventStream events, boolean interactive) {
+        this.configuration = configuration;
+        this.catalog = configuration.plugins().faults();
+        this.events = events;
+        this.selected = interactive ? new FaultsOnRequest(catalog, catalog.parse(configuration.faults())) : select();
+        this.sources = lags() ? List.of(selected, FaultSource.backgroundLag(catalog)) : List.of(selected);
+    }
+
+    private FaultSource select() {
+        if (configuration.plan().isPresent()) {
+            return new PlanFile(configuration.plugins(), configuration.plan().get(), configuration.timeLimit());
+        }
+        if (configuration.targeted()) {
+            return scenarios(configuration, catalog)
+                    .source(catalog, configuration.scenarios().isPresent());
+        }
+        return configuration.sweeps() ? new CrashPointRun(configuration, events) : new RandomFaults(configuration);
+    }
+
+    /**
+     * Returns whether followers lag in the background. That serves workloads that probe for stale reads, on local nodes,
+     * whose traffic is proxied anyway. A plan and an interactive run have only the faults that they are given.
+     */
+    private boolean lags() {
+        return configuration.selectedWorkload().probesForStaleReads()
+                && configuration.placement() == Placement.PROCESSES
+                && configuration.nodes() > 1
+                && configuration.plan().isEmpty()
+                && !interactive()
+                && !(selected instanceof RandomFaults random && random.isEmpty());
+    }
+
+    public boolean interactive() {
+        return selected instanceof FaultsOnRequest;
+    }
+
+    /** Returns the controls (interfaces for manipulating processes, links, disks, and so on) that the faults may need. */
+    public Set<Control<?>> needs() {
+        return sources.stream().flatMap(source -> source.needs().stream()).collect(Collectors.toUnmodifiableSet());
+    }
+
+    private static Scenarios scenarios(RunConfiguration configuration, FaultCatalog catalog) {
+        Optional<Path> file = configuration.scenarios();
+        if (file.isPresent() && !file.get().toString().startsWith(BugPlans.PREFIX)) {
+            return Scenarios.read(file.get(), catalog);
+        }
+        Scenarios builtIn = Scenarios.named(configuration.selectedWorkload().scenarios(), catalog);
+        return file.map(names -> names.toString().substring(BugPlans.PREFIX.length()))
+                .map(names -> builtIn.only(List.of(names.split(",", -1))))
+                .orElse(builtIn);
+    }
+
+    /** Returns the controls that an environment and a system offer to faults, outside of a run. */
+    public static Controls controls(RunConfiguration configuration, Environment environment, Database system) {
+        MessageControl messages = ProtocolExtension.gate(configuration.protocol(), environment, system);
+        return offeredControls(environment, system, messages, new ReportedLeader())
+                .build();
+    }
+
+    /** Returns the controls of the run, whose events can trigger faults. */
+    public Controls controls(Environment environment, Database system, MessageControl messages) {
+        reportedLeader.follow(events);
+        Controls.Builder controls = offeredControls(environment, system, messages, reportedLeader)
+                .add(NodeReports.class, new StreamedReports(environment, system, events));
+        if (configuration.selectedWorkload().compactsOnRequest(RunFacts.workload(configuration, system))) {
+            controls.add(CompactionEvents.Clients.class, compactions.control(environment.nodes(), events));
+        }
+        return controls.build();
+    }
+
+    /** Adds what the armed triggers wait for to the conditions that the run's coverage lacks. */
+    public Set<String> withAwaited(Set<String> lacking) {
+        return compactions.addTo(lacking);
+    }
+
+    private static Controls.Builder offeredControls(
+            Environment environment, Database system, MessageControl messages, ReportedLeader reported) {
+        Controls.Builder controls = Controls.builder(
+                        new View(environment, system, reported), environment.processes(), environment.network())
+                .add(ClusterView.Services.class, new ClusterView.Services(environment.services()))
+                .add(MessageControl.class, messages)
+                .add(ClockControl.class, environment.clocks())
+                .add(FreezeControl.class, environment.freezer())
+                .add(CpuControl.class, environment.cpu())
+                .add(MemoryControl.class, environment.memory())
+                .add(DiskControl.class, environment.disks());
+        if (system instanceof Membership membership) {
+            controls.add(MembershipControl.class, membership.membership(environment));
+        }
+        if (system instanceof Administration administration) {
+            controls.add(AdminControl.class, administration.admin(environment));
+        }
+        if (system instanceof Upgrades upgrades) {
+            controls.add(UpgradeControl.class, upgrades.upgrades(environment));
+        }
+        if (system instanceof Snapshots snapshots) {
+            controls.add(SnapshotControl.class, snapshots.snapshots(environment));
+        }
+        if (system instanceof FaultControls own) {
+            own.addControls(environment, controls);
+        }
+        return controls;
+    }
+
+    /**
+     * Fits the faults to the cluster, and returns a phrase for the progress message, such as {@code with 5 faults}.
+     *
+     * @throws IllegalArgumentException if a requested or planned fault is unavailable in this environment
+     */
+    public String prepare(Controls controls, Path directory, Consumer<String> progress) {
+        FaultSource.Context context = new FaultSource.Context(
+                controls,
+                configuration.timeLimit(),
+                configuration.selectedWorkload().quietPeriod(),
+                configuration.seed(),
+                directory,
+                skipped -> {
+                    progress.accept("skipping " + skipped);
+                    events.note("faults not tested: " + skipped);
+                },
+                progress.andThen(events::note));
+        return sources.stream()
+                .map(source -> source.prepare(context))
+                .collect(Collectors.joining(" "))
+                .strip();
+    }
+
+    public void start(Nemesis nemesis, FaultSource.Feedback feedback) {
+        sources.forEach(source -> source.start(nemesis, feedback));
+    }
+
+    /** See {@link FaultSource#missing}. */
+    public Optional<String> missing(NemesisSummary summary) {
+        return sources.stream()
+                .flatMap(source -> source.missing(summary).stream())
+                .findFirst();
+    }
+
+    /** Returns why a fault cannot be injected on request, with a hint, or empty if it can. */
+    public Optional<String> unavailableReason(String family, String variant, Controls controls) {
+        return selected instanceof FaultsOnRequest onRequest && onRequest.offers(family, variant)
+                ? catalog.variant(family, variant).unsupportedReason(controls)
+                : Optional.of("this run does not offer " + FaultLabel.of(family, variant) + "; add it to --faults");
+    }
+
+    /** Creates a nemesis without starting it. */
+    public Nemesis nemesis(Controls controls) {
+        return new Nemesis(catalog, controls, events::nanos, fault -> events.publish(new FaultChanged(fault)));
+    }
+
+    private record View(Environment environment, Database system, ReportedLeader reported) implements ClusterView {
+        @Override
+        public List<Node> nodes() {
+            return environment.nodes();
+        }
+
+        @Override
+        public Optional<Node> leader() {
+            return reported.get().or(() -> Leadership.of(system).leader(environment, PROBE_TIMEOUT));
+        }
+
+        @Override
+        public Optional<Duration> electionTimeout() {
+            return ElectionTimeout.of(system);
+        }
+
+        @Override
+        public boolean reportsRole(Node node) {
+            return reported.hasRole(node);
+        }
+
+        @Override
+        public Optional<Boolean> healthy(Node node) {
+            return Optional.of(system.ready(ClientContext.of(environment, node, PROBE_TIMEOUT)));
+        }
+
+        @Override
+        public Optional<String> lost() {
+            return environment.lossReason();
+        }
+    }
+}

@@ -1,0 +1,163 @@
+package io.schism.core.internal.faults;
+
+import io.schism.api.system.TestDefaults;
+import io.schism.checkers.history.FaultPeriod.Family;
+import io.schism.core.spi.options.RunConfiguration;
+import io.schism.nemesis.catalog.FaultCatalog;
+import io.schism.nemesis.catalog.FaultSelection;
+import io.schism.nemesis.control.Control;
+import io.schism.nemesis.family.Controls;
+import io.schism.nemesis.schedule.AvailableFaults;
+import io.schism.nemesis.schedule.Plan;
+import io.schism.nemesis.schedule.PlannedFault;
+import io.schism.nemesis.schedule.Schedule;
+import io.schism.nemesis.schedule.ScheduleOptions;
+import io.schism.nemesis.schedule.Target;
+import io.schism.nemesis.schedule.TimeScale;
+import io.schism.nemesis.spi.run.FaultSource;
+import io.schism.nemesis.spi.run.Nemesis;
+import io.schism.nemesis.spi.run.NemesisSummary;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+
+/** The faults of a {@code --faults} list, in a schedule that the seed generates before the run. */
+final class RandomFaults implements FaultSource {
+    private static final Duration SHORTEST_RUN_WITH_SKEW = Duration.ofSeconds(20);
+
+    private final RunConfiguration configuration;
+    private final FaultCatalog catalog;
+    private final FaultSelection selection;
+    private Set<Control<?>> needs;
+    private Plan plan = Plan.NONE;
+
+    /**
+     * Parses the fault selection.
+     *
+     * @throws IllegalArgumentException if a fault or parameter is unknown
+     */
+    RandomFaults(RunConfiguration configuration) {
+        this.configuration = configuration;
+        this.catalog = configuration.plugins().faults();
+        this.selection = selected();
+        this.needs = catalog.needs(selection);
+    }
+
+    private FaultSelection selected() {
+        FaultSelection selected = catalog.parse(configuration.faults())
+                .withTargets(configuration.targets())
+                .withOnlyNamed(TestDefaults.of(configuration.system()).optInFaults());
+        boolean partitionsNodes = selected.items().stream()
+                .anyMatch(item -> item.fault().equals(Family.PARTITION.id())
+                        && item.variant().isEmpty());
+        if (partitionsNodes && configuration.nodes() < 2 && !selected.everything()) {
+            throw new IllegalArgumentException("--faults partition requires at least 2 nodes; use --nodes 3,"
+                    + " or partition:client-node to partition the clients from the node");
+        }
+        return selected;
+    }
+
+    boolean isEmpty() {
+        return selection.items().isEmpty();
+    }
+
+    @Override
+    public Set<Control<?>> needs() {
+        return needs;
+    }
+
+    @Override
+    public String prepare(Context context) {
+        plan = isEmpty() ? Plan.NONE : draw(context.controls(), context.timeScale(), context.skipped());
+        needs = catalog.needs(plan);
+        return PlanFile.describe(plan);
+    }
+
+    private Plan draw(Controls controls, TimeScale scale, Consumer<String> skipped) {
+        AvailableFaults repertoire =
+                catalog.availableFaults(selection, controls, configuration.profile(), configuration.keepQuorum());
+        repertoire.describeSkipped().forEach(skipped);
+        ScheduleOptions options = ScheduleOptions.of(configuration.profile(), configuration.timeLimit())
+                .scaled(scale);
+        options = configuration.faultInterval().map(options::withInterval).orElse(options);
+        // Leave room in the schedule for every requested fault: if one is never injected, the verdict is
+        // unknown.
+        options = faultsOptional()
+                ? options
+                : options.withRoomFor(repertoire.families().size());
+        options = configuration.keepQuorum() ? options.keepingQuorum() : options;
+        Plan drawn = Schedule.plan(
+                repertoire,
+                options,
+                configuration.seed(),
+                configuration.selectedWorkload().quietPeriod());
+        boolean usual = configuration.optionalFaults()
+                && configuration.faults().equals(TestDefaults.USUAL_FAULTS)
+                && configuration.targets().isEmpty()
+                && options.overlaps();
+        return usual && configuration.timeLimit().compareTo(SHORTEST_RUN_WITH_SKEW) >= 0
+                ? withClockSkew(drawn, controls, skipped)
+                : drawn;
+    }
+
+    /**
+     * Makes the leader's clock jump just before the first fault, by more than leases and timeouts last. A skew excuses
+     * leases that end early or late, so there is only one, and most of the run comes after it.
+     */
+    private Plan withClockSkew(Plan drawn, Controls controls, Consumer<String> skipped) {
+        PlannedFault skew = new PlannedFault(
+                drawn.faults().size() + 1,
+                Duration.ofSeconds(2),
+                Duration.ofSeconds(4),
+                Family.CLOCK.id(),
+                "bump",
+                configuration.seed(),
+                Map.of(
+                        PlannedFault.TARGET,
+                        Target.LEADER.id(),
+                        "offset",
+                        configuration.seed() % 2 == 0 ? "30s" : "-30s"));
+        Optional<String> unsupported =
+                catalog.variant(skew.fault(), skew.variant()).unsupportedReason(controls);
+        unsupported.ifPresent(reason -> skipped.accept(skew.fault() + ": " + reason));
+        return unsupported.isPresent()
+                ? drawn
+                : new Plan(
+                        Stream.concat(drawn.faults().stream(), Stream.of(skew)).toList());
+    }
+
+    @Override
+    public void start(Nemesis nemesis, Feedback feedback) {
+        nemesis.start(plan);
+    }
+
+    /** Each item of the selection must be exercised. If faults are optional, any one of them suffices. */
+    @Override
+    public Optional<String> missing(NemesisSummary summary) {
+        Predicate<PlannedFault> own = fault -> fault.id() <= plan.faults().size();
+        if (faultsOptional()) {
+            return isEmpty() ? Optional.empty() : unlessExercised(own, summary, "no fault was injected");
+        }
+        return selection.items().stream()
+                .flatMap(
+                        item -> unlessExercised(own.and(item::matches), summary, item + " was never injected").stream())
+                .findFirst();
+    }
+
+    private static Optional<String> unlessExercised(
+            Predicate<PlannedFault> faults, NemesisSummary summary, String message) {
+        return summary.exercisedAny(faults)
+                ? Optional.empty()
+                : Optional.of(message + ": "
+                        + summary.missedReason(faults)
+                                .orElse("the run was too short; increase --time-limit or decrease --fault-interval"));
+    }
+
+    private boolean faultsOptional() {
+        return selection.everything() || configuration.optionalFaults();
+    }
+}

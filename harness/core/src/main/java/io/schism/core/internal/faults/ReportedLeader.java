@@ -1,0 +1,65 @@
+package io.schism.core.internal.faults;
+
+import io.schism.api.event.EventStream;
+import io.schism.api.event.RunEvent.ProcessExited;
+import io.schism.api.event.RunEvent.ProcessStarting;
+import io.schism.api.event.RunEvent.RoleChanged;
+import io.schism.nemesis.control.Node;
+import io.schism.results.RoleChange.Role;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * The leader according to the run's role changes. Asking the nodes can take longer than a short election timeout, so
+ * that the steps of one scenario would hit different leaders. Thread-safe.
+ */
+final class ReportedLeader {
+    /** The latest role of each running process that has reported one. */
+    private final Map<Node, RoleChanged> roles = new HashMap<>();
+    /** The nodes that are down, whose last log lines may still arrive. */
+    private final Set<Node> stopped = new HashSet<>();
+
+    void follow(EventStream events) {
+        events.subscribeDirect(ProcessStarting.class, this::starting);
+        events.subscribeDirect(ProcessExited.class, this::exited);
+        events.subscribeDirect(RoleChanged.class, this::changed);
+    }
+
+    private synchronized void starting(ProcessStarting start) {
+        stopped.remove(start.node());
+        roles.remove(start.node());
+    }
+
+    private synchronized void exited(ProcessExited exit) {
+        roles.remove(exit.node());
+        // Any other exit may be published after the restart.
+        if (exit.requested()) {
+            stopped.add(exit.node());
+        }
+    }
+
+    private synchronized void changed(RoleChanged change) {
+        if (change.role() == null || stopped.contains(change.node())) {
+            roles.remove(change.node());
+        } else {
+            roles.put(change.node(), change);
+        }
+    }
+
+    /** Returns the leader with the highest term, or empty if no node reports that role. */
+    synchronized Optional<Node> get() {
+        return roles.values().stream()
+                .filter(latest -> latest.role() == Role.LEADER)
+                .max(Comparator.comparingLong(RoleChanged::term))
+                .map(RoleChanged::node);
+    }
+
+    /** Returns whether the node's current process has reported a role. */
+    synchronized boolean hasRole(Node node) {
+        return roles.containsKey(node);
+    }
+}

@@ -1,0 +1,97 @@
+package io.schism.core.internal.recording;
+
+import io.schism.checkers.Budget;
+import io.schism.checkers.CheckResult;
+import io.schism.checkers.CombinedChecker;
+import io.schism.checkers.Verdict;
+import io.schism.checkers.history.History;
+import io.schism.checkers.replica.Observation;
+import io.schism.checkers.spi.replica.ReplicaConsistency;
+import io.schism.core.internal.event.ResultSource;
+import io.schism.core.spi.jvm.Heap;
+import java.io.IOException;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+
+/**
+ * Compares the replicas. While a run is going, it checks their recent statuses, so that {@code --fail-fast} stops at
+ * diverged replicas too. The result comes from checking all statuses at the end. Not thread-safe.
+ */
+public final class ReplicaCheck implements ResultSource {
+    /** The age at which a status is checked. A fault that explains it is recorded only when its injection has ended. */
+    private static final long DELAY = TimeUnit.SECONDS.toNanos(30);
+
+    private static final long PERIOD = TimeUnit.SECONDS.toNanos(5);
+    private static final long WINDOW = TimeUnit.MINUTES.toNanos(2);
+
+    private final Supplier<History> faults;
+    private final Deque<Observation> recent = new ArrayDeque<>();
+    private final Stored stored;
+    private final Budget budget;
+    private boolean settled;
+    private long nextCheck = DELAY;
+    private volatile Optional<CheckResult> violation = Optional.empty();
+
+    /**
+     * Creates the check of one run.
+     *
+     * @param faults supplies the history of the faults so far
+     * @param stored reads the statuses, which are too many to keep in memory
+     */
+    public ReplicaCheck(Supplier<History> faults, Stored stored, Budget budget) {
+        this.faults = faults;
+        this.stored = stored;
+        this.budget = budget;
+    }
+
+    public void onNodeStatus(Observation observation) {
+        long now = time(observation);
+        recent.add(observation);
+        while (time(recent.getFirst()) < now - WINDOW) {
+            recent.removeFirst();
+        }
+        if (violation.isEmpty() && now >= nextCheck) {
+            nextCheck = now + PERIOD;
+            ReplicaConsistency checker = new ReplicaConsistency(
+                    recent.stream().filter(each -> time(each) <= now - DELAY).toList());
+            violation = Optional.of(CombinedChecker.checkSafely(checker, faults.get(), Budget.ofDefaults()))
+                    .filter(result -> result.verdict() == Verdict.INVALID);
+        }
+    }
+
+    @Override
+    public List<CheckResult> alarms() {
+        return violation.stream().toList();
+    }
+
+    /** Reports that the final states have been recorded. Without them there is no result. */
+    public void settled() {
+        settled = true;
+    }
+
+    @Override
+    public List<CheckResult> results() {
+        try {
+            return settled
+                    ? List.of(CombinedChecker.checkSafely(new ReplicaConsistency(stored.read()), faults.get(), budget))
+                    : List.of();
+        } catch (IOException | RuntimeException | OutOfMemoryError e) {
+            return List.of(CheckResult.unknown(
+                    "harness",
+                    "the replicas could not be compared: " + Heap.exhaustion(e).orElseGet(e::toString)));
+        }
+    }
+
+    private static long time(Observation observation) {
+        return observation.occasion().responseTime();
+    }
+
+    /** The responses that a run has stored. */
+    public interface Stored {
+        List<Observation> read() throws IOException;
+    }
+}

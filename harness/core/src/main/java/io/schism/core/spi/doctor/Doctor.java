@@ -1,0 +1,196 @@
+package io.schism.core.spi.doctor;
+
+import io.schism.api.environment.DoctorCheck;
+import io.schism.api.environment.Environment;
+import io.schism.api.environment.EnvironmentException;
+import io.schism.api.spi.file.ScratchFiles;
+import io.schism.api.system.Binaries;
+import io.schism.api.system.Database;
+import io.schism.api.system.DatabaseProvider;
+import io.schism.api.system.SystemOptions;
+import io.schism.contract.ContractReport;
+import io.schism.core.internal.doctor.ContractRun;
+import io.schism.core.internal.faults.FaultPlanning;
+import io.schism.core.internal.options.Environments;
+import io.schism.core.internal.options.Version;
+import io.schism.core.spi.options.RunConfiguration;
+import io.schism.core.spi.options.RunOptions;
+import io.schism.core.spi.plugin.Plugins;
+import io.schism.nemesis.family.Controls;
+import io.schism.nemesis.schedule.FaultLabel;
+import io.schism.results.spi.file.DirectoryTree;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** Checks which features this machine supports and how to enable the missing ones. Not thread-safe. */
+public final class Doctor {
+    private final Plugins plugins;
+    private final Optional<String> program;
+    private final List<String> hosts;
+
+    /**
+     * Creates a doctor for this machine. {@code program} is the binary under test; empty selects the system's default.
+     */
+    public Doctor(Plugins plugins, Optional<String> program) {
+        this(plugins, program, List.of());
+    }
+
+    /** Creates a doctor that also checks the given hosts of an environment that uses hosts. */
+    public Doctor(Plugins plugins, Optional<String> program, List<String> hosts) {
+        this.plugins = plugins;
+        this.program = Objects.requireNonNull(program, "program");
+        this.hosts = List.copyOf(hosts);
+    }
+
+    /**
+     * Checks which systems under test and environments are available on this machine, and the prerequisites of faults
+     * on local nodes.
+     */
+    public List<DoctorCheck> machine() {
+        List<Callable<List<DoctorCheck>>> checks = new ArrayList<>();
+        checks.add(() -> List.of(new DoctorCheck("machine", true, Version.ofMachine())));
+        plugins.systems().forEach(type -> checks.add(() -> system(type)));
+        plugins.environments().stream()
+                .filter(provider -> provider.placement().onThisMachine())
+                .forEach(provider -> checks.add(() -> provider.check(List.of())));
+        // The checks wait for processes or for a container engine, so they run in parallel.
+        ExecutorService executor = Executors.newFixedThreadPool(checks.size());
+        try {
+            List<DoctorCheck> findings = new ArrayList<>();
+            for (Future<List<DoctorCheck>> future : executor.invokeAll(checks)) {
+                try {
+                    findings.addAll(future.get());
+                } catch (ExecutionException e) {
+                    findings.add(new DoctorCheck("doctor", false, "a check failed: " + e.getCause()));
+                }
+            }
+            return findings;
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new EnvironmentException("interrupted while checking this machine", e);
+        } finally {
+            executor.shutdown();
+        }
+    }
+
+    /**
+     * Returns the availability of each fault. If the environment has several ways to manipulate packets, the first
+     * entry names the one in use. Returns a single failed check with the reason if the environment cannot create nodes
+     * of this system, or if the system does not run with these options and its default settings.
+     *
+     * @param environment the name of the environment
+     * @param name the name of the system
+     */
+    public List<DoctorCheck> faults(String environment, String name) {
+        return faults(environment, name, line -> {});
+    }
+
+    /** Like {@link #faults(String, String)}, and reports slow steps, such as building an image, to {@code progress}. */
+    public List<DoctorCheck> faults(String environment, String name, Consumer<String> progress) {
+        RunOptions run = options(environment, name);
+        return faults(hosts.isEmpty() ? run.nodes(5) : run, progress);
+    }
+
+    /** Returns the options of a run with this doctor's binary and hosts. */
+    public RunOptions options(String environment, String name) {
+        RunOptions run = RunConfiguration.builder()
+                .plugins(plugins)
+                .environment(environment)
+                .system(name)
+                .hosts(hosts);
+        program.ifPresent(run::program);
+        return run;
+    }
+
+    /** Like {@link #faults(String, String, Consumer)}, for a run with the given options. */
+    public List<DoctorCheck> faults(RunOptions run, Consumer<String> progress) {
+        Path directory = null;
+        try {
+            RunConfiguration configuration = run.build();
+            directory = ScratchFiles.directory("doctor");
+            Database system = configuration.image().isPresent()
+                    ? configuration.createSystem(false, progress)
+                    : configuration.system().create(SystemOptions.local(Map.of(), program));
+            try (Environment cluster = Environments.create(configuration, system, directory, true, progress)) {
+                Controls controls = FaultPlanning.controls(configuration, cluster, system);
+                Stream<DoctorCheck> packetFindings =
+                        cluster.network().mechanism().stream().map(method -> new DoctorCheck("packets", true, method));
+                Stream<DoctorCheck> faults = plugins.faults().families().stream()
+                        .flatMap(family -> family.variants().stream()
+                                .map(variant -> DoctorCheck.of(
+                                        FaultLabel.of(family.name(), variant.name()),
+                                        variant.unsupportedReason(controls),
+                                        variant.summary())));
+                return Stream.concat(packetFindings, faults).toList();
+            }
+        } catch (EnvironmentException | IllegalArgumentException unavailable) {
+            return List.of(new DoctorCheck("nodes", false, String.valueOf(unavailable.getMessage())));
+        } catch (IOException e) {
+            throw new EnvironmentException("cannot create a temporary directory: " + e.getMessage(), e);
+        } finally {
+            delete(directory);
+        }
+    }
+
+    /** Reports the version of the system that would be tested, or what is missing, and runs the system's own checks. */
+    private List<DoctorCheck> system(DatabaseProvider provider) {
+        List<DoctorCheck> findings = new ArrayList<>();
+        Binaries binaries = Binaries.of(provider);
+        if (!binaries.needsProgram()) {
+            try {
+                Map<String, String> description =
+                        provider.create(SystemOptions.local(Map.of(), program)).description();
+                findings.add(new DoctorCheck(
+                        provider.name(), true, description.get("software") + " " + description.get("version")));
+            } catch (EnvironmentException | IllegalArgumentException missing) {
+                findings.add(new DoctorCheck(provider.name(), false, String.valueOf(missing.getMessage())));
+            }
+        }
+        findings.addAll(binaries.doctorChecks());
+        return findings;
+    }
+
+    private static void delete(@Nullable Path directory) {
+        if (directory == null) {
+            return;
+        }
+        try {
+            DirectoryTree.remove(directory);
+        } catch (IOException e) {
+            throw new EnvironmentException("cannot remove " + directory + ": " + e.getMessage(), e);
+        }
+    }
+
+    /** Returns the version of Schism, or {@code development} when not running from a jar. */
+    public static String version() {
+        return Version.ofSchism();
+    }
+
+    /**
+     * Starts a cluster, checks its adapter against the contract, and removes the cluster. Only the options for the
+     * system, the cluster, the workload and the timeouts apply. The node logs are kept in a temporary directory if a
+     * check fails.
+     *
+     * @param progress receives one-line progress messages, including the path of the logs
+     * @param listener receives each result as soon as it is known
+     * @throws IllegalArgumentException if the configuration is invalid
+     * @throws EnvironmentException if the nodes cannot be launched
+     */
+    public static ContractReport checkContract(
+            RunConfiguration configuration, Consumer<String> progress, Consumer<ContractReport.Result> listener) {
+        return ContractRun.execute(configuration, progress, listener);
+    }
+}

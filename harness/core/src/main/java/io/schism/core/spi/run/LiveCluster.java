@@ -1,0 +1,124 @@
+package io.schism.core.spi.run;
+
+import io.schism.api.bugs.KnownBugs;
+import io.schism.api.environment.Environment;
+import io.schism.api.system.Database;
+import io.schism.api.system.DatabaseProvider;
+import io.schism.core.internal.cause.Causes;
+import io.schism.core.internal.recording.RunRecording;
+import io.schism.core.internal.run.Deployment;
+import io.schism.core.internal.run.RunContext;
+import io.schism.core.spi.protocol.MessageGate;
+import io.schism.core.spi.recording.InterimVerdict;
+import io.schism.nemesis.spi.run.Nemesis;
+import io.schism.results.FaultWindow;
+import io.schism.results.RoleChange;
+import io.schism.results.RunInfo;
+import io.schism.results.RunRecord;
+import io.schism.results.spi.store.RunDirectory;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * The cluster of a run whose workload has started; see {@link TestRun#cluster}. Once the run has left
+ * {@link RunProgress.Phase#FINAL_READS}, its nodes are gone. Thread-safe.
+ */
+public final class LiveCluster {
+    private final RunContext run;
+    private final Deployment deployment;
+    private final RunRecording recording;
+    private final Nemesis nemesis;
+
+    LiveCluster(RunContext run, Deployment deployment, RunRecording recording, Nemesis nemesis) {
+        this.run = run;
+        this.deployment = deployment;
+        this.recording = recording;
+        this.nemesis = nemesis;
+    }
+
+    /** Returns the environment, for observing the nodes. Faults must go through {@link #inject} to be recorded. */
+    public Environment environment() {
+        return deployment.environment();
+    }
+
+    /** Returns the messages that faults hold, to inspect them or to settle them one by one. */
+    public MessageGate messages() {
+        return deployment.messages();
+    }
+
+    /** Returns the system under test. */
+    public Database system() {
+        return run.system();
+    }
+
+    /** Returns the parameters of the run. */
+    public RunInfo info() {
+        return recording.info;
+    }
+
+    /** Returns the run directory. */
+    public RunDirectory directory() {
+        return recording.directory;
+    }
+
+    /** Returns the faults so far, ordered by id. */
+    public List<FaultWindow> faults() {
+        return recording.cluster.faults();
+    }
+
+    /** Returns the role changes so far, in chronological order. */
+    public List<RoleChange> roles() {
+        return recording.cluster.roles();
+    }
+
+    /** Returns the nanoseconds since the start of the run. */
+    public long nanos() {
+        return run.events().nanos();
+    }
+
+    /**
+     * Checks the history so far again, to obtain the evidence of a violation before the run ends. Pending operations
+     * count as indeterminate. Blocks for as long as the checkers take, and does not affect the run's verdict.
+     *
+     * @param verdict names the checkers to run, those that have found a violation
+     * @return the run so far with the result of those checkers; empty if the history is no longer in memory
+     */
+    public Optional<RunRecord> explain(InterimVerdict verdict) {
+        if (!recording.recorder.inMemory()) {
+            return Optional.empty();
+        }
+        DatabaseProvider system = run.configuration().system();
+        RunRecord soFar = recording.checkSoFar(verdict.violated(), system).record();
+        return Optional.of(soFar.withCause(Causes.ofFirst(soFar, KnownBugs.of(system))));
+    }
+
+    /** Returns why {@link #inject} would reject a fault, with a hint, or empty if it accepts it. */
+    public Optional<String> unavailableReason(String family, String variant) {
+        return run.planning().unavailableReason(family, variant, deployment.controls());
+    }
+
+    /**
+     * Injects a fault into an {@linkplain TestRun#interactive interactive} run; see {@link Nemesis#inject}.
+     *
+     * @return the id of the fault
+     * @throws IllegalArgumentException if the fault is unavailable or a parameter is invalid
+     * @throws IllegalStateException if the workload has ended
+     */
+    public int inject(String family, String variant, Map<String, String> parameters) {
+        unavailableReason(family, variant).ifPresent(reason -> {
+            throw new IllegalArgumentException(reason);
+        });
+        return nemesis.inject(family, variant, parameters);
+    }
+
+    /** Starts healing a fault that {@link #inject} returned. Does nothing if it has ended. */
+    public void heal(int id) {
+        nemesis.heal(id);
+    }
+
+    /** Starts healing all faults that {@link #inject} has injected so far. */
+    public void healAll() {
+        nemesis.healAll();
+    }
+}

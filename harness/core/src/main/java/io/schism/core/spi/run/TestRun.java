@@ -1,0 +1,245 @@
+package io.schism.core.spi.run;
+
+import io.schism.api.environment.Environment;
+import io.schism.api.environment.EnvironmentException;
+import io.schism.api.event.EventStream;
+import io.schism.checkers.CheckResult;
+import io.schism.checkers.raft.RaftEvent;
+import io.schism.core.internal.engine.Clock;
+import io.schism.core.internal.engine.Engine;
+import io.schism.core.internal.faults.CoverageFeedback;
+import io.schism.core.internal.jvm.JvmWatchdog;
+import io.schism.core.internal.options.RunFacts;
+import io.schism.core.internal.recording.HarnessFailed;
+import io.schism.core.internal.recording.RunRecording;
+import io.schism.core.internal.recording.StallDetector;
+import io.schism.core.internal.replica.ReplicaWatch;
+import io.schism.core.internal.run.ClientLoad;
+import io.schism.core.internal.run.Deployment;
+import io.schism.core.internal.run.FailFast;
+import io.schism.core.internal.run.RunConclusion;
+import io.schism.core.internal.run.RunContext;
+import io.schism.core.internal.run.RunRecovery;
+import io.schism.core.internal.supervisor.ResourceWatch;
+import io.schism.core.internal.supervisor.Supervisor;
+import io.schism.core.spi.jvm.Heap;
+import io.schism.core.spi.options.RunConfiguration;
+import io.schism.core.spi.run.RunProgress.Phase;
+import io.schism.core.spi.verdict.Baseline;
+import io.schism.core.spi.verdict.RunOutcome;
+import io.schism.nemesis.spi.run.Nemesis;
+import io.schism.nemesis.spi.run.NemesisSummary;
+import io.schism.results.RunInfo;
+import io.schism.results.spi.store.RunDirectory;
+import io.schism.results.spi.store.RunStore;
+import java.util.Optional;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Executes one test run from setup to verdict. Call {@link #execute} once. {@link #stop}, {@link #progress} and
+ * {@link #cluster} are thread-safe.
+ */
+public final class TestRun {
+    private final RunContext run;
+    private final ClientLoad load;
+    private final FailFast failFast;
+    private Baseline baseline = Baseline.EMPTY;
+    private Consumer<RaftEvent> raftObserver = event -> {};
+    private volatile @Nullable Thread runner;
+    private volatile @Nullable LiveCluster cluster;
+
+    /**
+     * Prepares a run without starting nodes or writing files. It may pull an image and query its version.
+     *
+     * @param progressLog receives one-line progress messages
+     * @throws IllegalArgumentException if the configuration is invalid
+     * @throws EnvironmentException if a required binary or image is missing
+     */
+    public TestRun(RunConfiguration configuration, Consumer<String> progressLog) {
+        this(configuration, progressLog, false);
+    }
+
+    /**
+     * Prepares a run whose faults are not scheduled, but {@linkplain LiveCluster#inject injected on request}. The
+     * configuration's faults are those on offer. The run lasts until its workload's generator is exhausted, and is then
+     * stored as the run that replays it: {@code --time-limit} and {@code --plan} are added to its command line.
+     *
+     * @see #TestRun(RunConfiguration, Consumer)
+     */
+    public static TestRun interactive(RunConfiguration configuration, Consumer<String> progressLog) {
+        return new TestRun(configuration, progressLog, true);
+    }
+
+    private TestRun(RunConfiguration configuration, Consumer<String> progressLog, boolean interactive) {
+        this.run = RunContext.of(configuration, progressLog, interactive);
+        this.load = new ClientLoad(run);
+        this.failFast = new FailFast(run);
+    }
+
+    /**
+     * Executes the run and returns after teardown and checking.
+     *
+     * @throws IllegalArgumentException if a fault is unavailable; the run directory is then removed
+     * @throws EnvironmentException if the cluster cannot be set up or does not become ready; the node logs remain in
+     *     the run directory
+     */
+    public RunOutcome execute() {
+        runner = Thread.currentThread();
+        RunInfo info = RunFacts.of(configuration(), run.system(), load.concurrency());
+        RunDirectory directory = RunStore.at(configuration().runs()).create(info);
+        run.progressLog()
+                .accept("run " + directory.path() + ", seed " + configuration().seed());
+        run.events().start();
+
+        Deployment deployment = new Deployment(run, directory);
+        String faults;
+        RunRecording recording;
+        try {
+            faults = deployment.prepare(raftObserver);
+            deployment.start();
+            load.prepare(deployment.environment());
+            recording = new RunRecording(run.events(), directory, info, load.checking(), Clock.startingNow());
+        } catch (RuntimeException | Error failure) {
+            deployment.abandon(failure);
+            throw failure;
+        }
+
+        // Now that there is a history, a failure becomes part of the verdict instead of being thrown.
+        RunConclusion conclusion = new RunConclusion(run, recording, deployment::systemCheckers);
+        try (recording;
+                StallDetector stalls = StallDetector.start(events());
+                deployment) {
+            deployment.watchLogs();
+            exercise(deployment, faults, recording, conclusion);
+        } catch (RuntimeException | Error failure) {
+            run.abort(failure);
+        }
+        CheckResult result = failFast.confirm(conclusion.check());
+        return conclusion.write(configuration().limits().addTo(result), baseline, failedFast());
+    }
+
+    /** Runs the workload under faults, heals them, and tests the recovery. */
+    private void exercise(Deployment deployment, String faults, RunRecording recording, RunConclusion conclusion) {
+        Environment environment = deployment.environment();
+        JvmWatchdog watchdog =
+                JvmWatchdog.start(() -> progress().phase() == Phase.RUNNING && Heap.nearlyFull(), load::stop);
+        BooleanSupplier broken = () -> environment.lossReason().isPresent() || watchdog.threadDied();
+        try (watchdog;
+                ResourceWatch resources = deployment.watchResources();
+                Supervisor supervisor = deployment.supervise(recording.incidents);
+                Engine clients = load.connect(environment, recording);
+                Nemesis nemesis = run.planning().nemesis(deployment.controls());
+                @Nullable ReplicaWatch replicas = deployment.watchReplicas()) {
+            run.progressLog().accept("running " + configuration().workload() + " " + faults);
+            cluster = new LiveCluster(run, deployment, recording, nemesis);
+            if (!baseline.entries().isEmpty()) {
+                failFast.reviewWith(violated -> recording
+                        .checkSoFar(violated, configuration().system())
+                        .verdict(baseline, problem -> {
+                            throw new IllegalStateException(problem);
+                        })
+                        .decisions());
+            }
+            progress().enter(Phase.RUNNING);
+            failFast.workloadStarted();
+            run.planning().start(nemesis, new CoverageFeedback(events(), recording.coverage, recording.roles, clients));
+            load.runMainPhase(clients, failFast::triggered);
+            if (run.planning().interactive()) {
+                conclusion.storeAsReplay();
+            }
+
+            heal(nemesis);
+            if (broken.getAsBoolean()) {
+                return;
+            }
+            RunRecovery recovery = new RunRecovery(run, recording, supervisor, nemesis.summary());
+            recovery.awaitReady();
+            if (broken.getAsBoolean()) {
+                return;
+            }
+
+            load.runFinalReads(clients);
+            if (replicas != null) {
+                recovery.awaitReplicas(replicas);
+                conclusion.compareReplicas();
+            }
+            if (!run.planning().interactive() && !failedFast()) {
+                recovery.probeOutages(load.probe(environment));
+            }
+        } finally {
+            watchdog.memoryShortage(recording.checking.buffering()).ifPresent(run.problems()::harnessFailed);
+            failFast.conclude(environment, events());
+            watchdog.failure().ifPresent(failure -> HarnessFailed.publish(events(), failure));
+        }
+    }
+
+    private void heal(Nemesis nemesis) {
+        progress().enter(Phase.HEALING);
+        nemesis.stop();
+        NemesisSummary summary = nemesis.summary();
+        run.problems()
+                .faults(
+                        summary,
+                        failedFast() ? Optional.empty() : run.planning().missing(summary));
+        if (!failedFast()) {
+            summary.describeSkipped().forEach(skipped -> events().note("skipped " + skipped));
+        }
+    }
+
+    /**
+     * Stops the run early. {@link #execute} then heals the faults and checks the history so far, or throws if the
+     * cluster is still starting.
+     */
+    public void stop() {
+        progress().stop();
+        Thread thread = runner;
+        if (!load.stop() && thread != null) {
+            thread.interrupt();
+        }
+    }
+
+    /**
+     * Applies a baseline to the verdict, and makes {@code --fail-fast} continue past the failures that it accepts. Does
+     * not change the result of the checkers. Call this before {@link #execute}.
+     */
+    public void accept(Baseline accepted) {
+        baseline = accepted;
+    }
+
+    /**
+     * Adds an observer of the decoded Raft events, which are too many for {@link #events}. Call this before
+     * {@link #execute}.
+     *
+     * @param observer called on the decoder's thread, which it must not block; never called if the run decodes nothing
+     */
+    public void observeRaft(Consumer<RaftEvent> observer) {
+        raftObserver = raftObserver.andThen(observer);
+    }
+
+    /** Returns the events of the run. Subscribe before {@link #execute} to receive all of them. */
+    public EventStream events() {
+        return run.events();
+    }
+
+    /** Returns whether {@code --fail-fast} ended the workload before its time limit. */
+    public boolean failedFast() {
+        return failFast.triggered();
+    }
+
+    /** Returns the live status of the run. */
+    public RunProgress progress() {
+        return run.progress();
+    }
+
+    /** Returns the configuration of the run. */
+    public RunConfiguration configuration() {
+        return run.configuration();
+    }
+
+    /** Returns the cluster, or empty until the workload starts. */
+    public Optional<LiveCluster> cluster() {
+        return Optional.ofNullable(cluster);
+    }
+}

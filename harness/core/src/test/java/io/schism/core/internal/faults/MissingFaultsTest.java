@@ -1,0 +1,182 @@
+package io.schism.core.internal.faults;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
+
+import io.schism.checkers.CheckResult;
+import io.schism.checkers.Verdict;
+import io.schism.core.internal.event.EventBus;
+import io.schism.core.internal.run.RunProblems;
+import io.schism.core.internal.run.ScriptedRun;
+import io.schism.core.spi.options.RunConfiguration;
+import io.schism.core.spi.options.RunOptions;
+import io.schism.core.spi.plugin.Plugins;
+import io.schism.nemesis.control.ClusterView;
+import io.schism.nemesis.control.NetworkControl;
+import io.schism.nemesis.control.Node;
+import io.schism.nemesis.control.ProcessControl;
+import io.schism.nemesis.event.FaultEvent;
+import io.schism.nemesis.family.Controls;
+import io.schism.nemesis.schedule.PlannedFault;
+import io.schism.nemesis.spi.run.FaultSource;
+import io.schism.nemesis.spi.run.Nemesis;
+import io.schism.nemesis.spi.run.NemesisSummary;
+import io.schism.nemesis.spi.run.NemesisSummary.Missed;
+import java.io.IOException;
+import java.lang.reflect.Proxy;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Tests which faults a run must exercise, because it is unknown otherwise. */
+class MissingFaultsTest {
+    private static final String KILL =
+            "{\"event\":\"planned\",\"id\":%d,\"at\":\"%ds\",\"hold\":\"1s\",\"fault\":\"kill\",\"variant\":\"one\",\"seed\":1%s}\n";
+
+    @TempDir
+    Path directory;
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            kill,pause           | pause       | pause was never injected: no luck
+            kill@leader,kill@all | kill@all    | kill@all was never injected: no luck
+            kill,pause           | nothing     |
+            kill@leader,kill@all | nothing     |
+            none                 | nothing     |
+            """)
+    void requiresEachNamedFault(String faults, String skipped, @Nullable String missing) {
+        assertThat(missing(run().faults(faults), fault -> fault.label().startsWith(skipped)))
+                .isEqualTo(Optional.ofNullable(missing));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"kill was never injected, UNKNOWN", ", VALID"})
+    void makesTheRunUnknownIfAnythingIsMissing(@Nullable String missing, Verdict verdict) {
+        RunProblems problems = new RunProblems(new EventBus(Duration.ZERO));
+        problems.faults(
+                new NemesisSummary(0, 0, 0, 0, List.of(), List.of(), List.of(), Map.of()),
+                Optional.ofNullable(missing));
+
+        assertThat(problems.results()).extracting(CheckResult::verdict).containsExactly(verdict);
+    }
+
+    @Test
+    void requiresAnyOneOfOptionalFaults() {
+        for (RunOptions options :
+                List.of(run(), run().faults("all"), run().faults("kill,pause").optionalFaults())) {
+            assertThat(missing(options, fault -> fault.id() > 1)).isEmpty();
+            assertThat(missing(options, fault -> true)).hasValue("no fault was injected: no luck");
+        }
+    }
+
+    @Test
+    void requiresEachLineOfAPlan() throws IOException {
+        RunOptions options = run().plan(plan(KILL.formatted(1, 5, "") + KILL.formatted(2, 9, "")));
+
+        assertThat(missing(options, fault -> fault.id() == 2))
+                .hasValue("fault 2 of the plan, kill@one, was not exercised: no luck");
+        assertThat(missing(options, fault -> false)).isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {",\"optional\":true", ",\"time\":0"})
+    void requiresOnlyTheFamilyOfAnOptionalOrRecordedLine(String key) throws IOException {
+        RunOptions options = run().plan(plan(KILL.formatted(1, 5, key) + KILL.formatted(2, 9, key)));
+
+        assertThat(missing(options, fault -> fault.id() == 2)).isEmpty();
+        assertThat(missing(options, fault -> true)).isPresent();
+    }
+
+    @Test
+    void reportsFaultScheduledAfterTimeLimit() throws IOException {
+        Path plan = plan(KILL.formatted(1, 5, "") + KILL.formatted(2, 40, ""));
+
+        assertThat(missing(run().plan(plan), fault -> fault.id() == 2))
+                .hasValue("kill@one is scheduled at 40s, after the end of the run; increase --time-limit");
+        assertThat(missing(run().plan(plan).timeLimit(Duration.ofSeconds(50)), fault -> false))
+                .isEmpty();
+    }
+
+    @Test
+    void rejectsAnEmptyPlanUnlessARunHasRecordedIt() throws IOException {
+        Path plan = Files.writeString(directory.resolve("faults.jsonl"), "");
+
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> new PlanFile(Plugins.installed(), plan, Duration.ofSeconds(1)))
+                .withMessageEndingWith("has no faults; add one, or use --faults none");
+        Files.writeString(directory.resolve("run.json"), "{}");
+        assertThat(new PlanFile(Plugins.installed(), plan, Duration.ofSeconds(1)).needs())
+                .isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"\"event\":\"planed\",", ""})
+    void rejectsALineThatIsNotPlanned(String event) throws IOException {
+        Path plan = plan(KILL.formatted(1, 5, "") + KILL.formatted(2, 9, "").replace("\"event\":\"planned\",", event));
+
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> PlanFile.read(Plugins.installed(), plan))
+                .withMessageStartingWith("plan line 2: \"event\"");
+    }
+
+    private static RunOptions run() {
+        return ScriptedRun.options().timeLimit(Duration.ofSeconds(30));
+    }
+
+    private Path plan(String lines) throws IOException {
+        return Files.writeString(directory.resolve("plan.jsonl"), lines);
+    }
+
+    /** Returns an implementation that supports everything, for a run that ends before its first fault. */
+    private static <T> T idle(Class<T> type) {
+        return type.cast(Proxy.newProxyInstance(
+                type.getClassLoader(), new Class<?>[] {type}, (proxy, method, arguments) -> Optional.empty()));
+    }
+
+    private static final class ThreeNodes implements ClusterView {
+        @Override
+        public List<Node> nodes() {
+            return List.of(new Node("n1"), new Node("n2"), new Node("n3"));
+        }
+
+        @Override
+        public Optional<Node> leader() {
+            return Optional.empty();
+        }
+    }
+
+    /** Returns what a run has missed if it skipped some of its planned faults and verified all others. */
+    private Optional<String> missing(RunOptions options, Predicate<PlannedFault> skipped) {
+        RunConfiguration configuration = options.build();
+        FaultPlanning planning = new FaultPlanning(configuration, new EventBus(Duration.ZERO), false);
+        Controls controls = Controls.builder(new ThreeNodes(), idle(ProcessControl.class), idle(NetworkControl.class))
+                .build();
+        planning.prepare(controls, directory, line -> {});
+        List<PlannedFault> planned = new CopyOnWriteArrayList<>();
+        try (Nemesis nemesis =
+                new Nemesis(configuration.plugins().faults(), controls, () -> -Long.MAX_VALUE / 2, event -> {
+                    if (event.what() instanceof FaultEvent.Planned) {
+                        planned.add(event.planned());
+                    }
+                })) {
+            planning.start(nemesis, idle(FaultSource.Feedback.class));
+        }
+        List<Missed> missed = planned.stream()
+                .filter(skipped)
+                .map(fault -> new Missed(fault, fault.label(), false, "no luck"))
+                .toList();
+        List<PlannedFault> exercised = planned.stream().filter(skipped.negate()).toList();
+        return planning.missing(new NemesisSummary(0, 0, 0, 0, missed, exercised, List.of(), Map.of()));
+    }
+}

@@ -1,0 +1,45 @@
+package io.schism.core.spi.doctor;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.schism.core.spi.plugin.Plugins;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+
+class DoctorTest {
+    @Test
+    void reportsCapabilitiesOfThisMachine() {
+        assertThat(new Doctor(Plugins.installed(), Optional.of("/nowhere/etcd")).machine())
+                .hasSizeBetween(8, 14)
+                .anySatisfy(finding -> {
+                    assertThat(finding.name()).isEqualTo("local");
+                    assertThat(finding.passed()).isTrue();
+                })
+                .anySatisfy(finding -> {
+                    assertThat(finding.name()).isEqualTo("etcd");
+                    assertThat(finding.passed()).isFalse();
+                })
+                .noneMatch(finding -> finding.name().equals("doctor"));
+    }
+
+    @Test
+    void reportsSingleFindingWhenBinaryIsMissing() {
+        assertThat(new Doctor(Plugins.installed(), Optional.of("/nowhere/etcd")).faults("local", "etcd"))
+                .singleElement()
+                .satisfies(finding -> {
+                    assertThat(finding.passed()).isFalse();
+                    assertThat(finding.message()).contains("/nowhere/etcd", "install etcd");
+                });
+    }
+
+    @Test
+    void reportsOptionsThatASystemRejectsAsAFinding() {
+        Doctor doctor = new Doctor(Plugins.installed(), Optional.of("/nowhere/program"));
+        for (String system : Plugins.installed().systemNames()) {
+            assertThat(doctor.faults("local", system)).as(system).isNotEmpty();
+        }
+        assertThat(new Doctor(Plugins.installed(), Optional.empty()).faults("local", "etcd-api"))
+                .singleElement()
+                .satisfies(finding -> assertThat(finding.message()).contains("--set command="));
+    }
+}

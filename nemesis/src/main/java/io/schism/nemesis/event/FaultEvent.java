@@ -1,0 +1,213 @@
+package io.schism.nemesis.event;
+
+import com.fasterxml.jackson.annotation.JsonAnyGetter;
+import com.fasterxml.jackson.annotation.JsonInclude;
+import com.fasterxml.jackson.annotation.JsonIncludeProperties;
+import com.fasterxml.jackson.annotation.JsonProperty;
+import com.fasterxml.jackson.annotation.JsonPropertyOrder;
+import com.fasterxml.jackson.annotation.JsonUnwrapped;
+import io.schism.nemesis.Impact;
+import io.schism.nemesis.Verification;
+import io.schism.nemesis.control.Link;
+import io.schism.nemesis.control.Node;
+import io.schism.nemesis.control.ProbeResults;
+import io.schism.nemesis.schedule.PlannedFault;
+import io.schism.nemesis.schedule.PlannedFault.Trigger;
+import io.schism.nemesis.spi.run.Nemesis;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * An event in the life cycle of a planned fault, stored as one line of {@code faults.jsonl}. Immutable.
+ *
+ * @param planned the plan entry
+ * @param time nanoseconds since the start of the run: when the effect began for {@link Begun}, when it ended for
+ *     {@link Healed}, and when the injection started for {@link Problem.Kind#PARTIALLY_INJECTED}
+ * @param name the fault's display name, or its label if no targets have been chosen yet
+ * @param targets the targeted nodes
+ * @param what the event's type and details
+ */
+@JsonPropertyOrder({"id", "event", "time", "planned"})
+public record FaultEvent(
+        @JsonUnwrapped @JsonIncludeProperties({"fault", "variant"})
+        PlannedFault planned,
+
+        long time,
+        String name,
+        @JsonInclude(JsonInclude.Include.NON_EMPTY) List<Node> targets,
+        @JsonUnwrapped Details what) {
+    public FaultEvent {
+        targets = List.copyOf(targets);
+    }
+
+    /** Returns the fault's number in its plan. Scripts rely on each JSON line starting with the ID and the event. */
+    @JsonProperty
+    public int id() {
+        return planned.id();
+    }
+
+    /** Returns the event type, such as {@code begun}. */
+    @JsonProperty
+    public String event() {
+        return what.event();
+    }
+
+    /** The type-specific part of an event. */
+    public sealed interface Details permits Planned, Triggered, Skipped, Aborted, Begun, Evidence, Healed, Problem {
+        /** Returns the event type as written to {@code faults.jsonl}, such as {@code begun}. */
+        String event();
+    }
+
+    /**
+     * The fault was planned. Emitted once per fault: before the run; with {@code --faults targeted}, when the fault
+     * is scheduled; and for a fault that was {@linkplain Nemesis#inject injected on request}, when it has ended.
+     */
+    public record Planned(
+            Duration at,
+            Duration hold,
+            long seed,
+            @JsonInclude(JsonInclude.Include.NON_EMPTY) Map<String, String> parameters,
+
+            @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable
+            Trigger on,
+
+            @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable
+            Trigger until)
+            implements Details {
+        @Override
+        public String event() {
+            return "planned";
+        }
+
+        public Planned(PlannedFault fault) {
+            this(
+                    fault.at(),
+                    fault.hold(),
+                    fault.seed(),
+                    fault.parameters(),
+                    fault.on().orElse(null),
+                    fault.until().orElse(null));
+        }
+    }
+
+    /** A trigger of the fault fired, or the wait for it ended. The message says which trigger, and on what event. */
+    public record Triggered(
+            @JsonProperty("fired") boolean fired,
+            @JsonProperty("message") String message) implements Details {
+        @Override
+        public String event() {
+            return "trigger";
+        }
+    }
+
+    /** The fault was skipped, for example because it would have broken the quorum or the run ended first. */
+    public record Skipped(@JsonProperty("reason") String reason) implements Details {
+        @Override
+        public String event() {
+            return "skipped";
+        }
+    }
+
+    /**
+     * The injection failed, and may have disturbed its targets until it was rolled back. A {@link Skipped} or
+     * {@link Problem} event gives the reason.
+     *
+     * @param latency the time from the start of the injection to its failure
+     * @param rolledBack false if the rollback failed too, so that the effect may last until the end of the run
+     */
+    public record Aborted(Duration latency, boolean rolledBack) implements Details {
+        @Override
+        public String event() {
+            return "aborted";
+        }
+    }
+
+    /**
+     * The state just before an injection.
+     *
+     * @param processes the state of each target's process, by node name
+     * @param unseen why the state could not be read, or null if it was
+     */
+    @JsonInclude(JsonInclude.Include.NON_NULL)
+    public record Before(
+            @JsonAnyGetter Map<String, String> processes,
+            @Nullable ProbeResults probes,
+            @Nullable String unseen) {
+        /** Nothing was read. */
+        public static final Before UNKNOWN = new Before(Map.of(), null, null);
+    }
+
+    /**
+     * The fault became active.
+     *
+     * @param latency the time from the start of the injection to its effect
+     * @param late how long after its planned time the injection started
+     * @param before the state just before the injection
+     * @param down the nodes that are out of service
+     * @param cut the links that drop all traffic
+     */
+    public record Begun(
+            Duration latency,
+            Duration late,
+            Before before,
+            @JsonInclude(JsonInclude.Include.NON_EMPTY) List<Node> down,
+            @JsonInclude(JsonInclude.Include.NON_EMPTY) List<Link> cut)
+            implements Details {
+        @Override
+        public String event() {
+            return "begun";
+        }
+
+        public Begun(Duration latency, Duration late, Before before, Impact impact) {
+            this(
+                    latency,
+                    late,
+                    before,
+                    impact.down().stream().sorted().toList(),
+                    impact.cut().stream().sorted().toList());
+        }
+
+        /** Returns the latency in milliseconds, to make the file easier to read. */
+        @JsonProperty
+        public double millis() {
+            return latency.toNanos() / 1e6;
+        }
+    }
+
+    /** The fault's effect was measured. {@code measurements} holds the values that the message describes. */
+    public record Evidence(
+            @JsonProperty("verified") boolean verified,
+            @JsonProperty("message") String message,
+            @JsonProperty("measurements") Map<String, Object> measurements)
+            implements Details {
+        @Override
+        public String event() {
+            return "evidence";
+        }
+
+        public Evidence(Verification verification) {
+            this(verification.verified(), verification.message(), verification.measurements());
+        }
+    }
+
+    /**
+     * The fault was healed.
+     *
+     * @param latency the time from the start of healing to the end of the effect
+     * @param attempts the number of healing attempts
+     */
+    public record Healed(Duration latency, int attempts) implements Details {
+        @Override
+        public String event() {
+            return "healed";
+        }
+
+        /** Returns the latency in milliseconds, to make the file easier to read. */
+        @JsonProperty
+        public double millis() {
+            return latency.toNanos() / 1e6;
+        }
+    }
+}

@@ -1,0 +1,51 @@
+package io.schism.nemesis.event;
+
+import com.fasterxml.jackson.annotation.JsonIgnore;
+import com.fasterxml.jackson.annotation.JsonProperty;
+import com.fasterxml.jackson.annotation.JsonValue;
+
+/**
+ * A nemesis error, which prevents the run from getting the verdict {@code valid}.
+ *
+ * @param fault the ID of the planned fault, or 0 for the nemesis itself
+ * @param kind the type of error
+ * @param message the error message
+ */
+public record Problem(
+        @JsonIgnore int fault,
+        Kind kind,
+        @JsonProperty("problem") String message) implements FaultEvent.Details {
+    @Override
+    public String event() {
+        return "problem";
+    }
+
+    /** The type of error. */
+    public enum Kind {
+        /** The fault could not be injected. */
+        NOT_INJECTED("not-injected"),
+        /**
+         * The injection failed with an effect that cannot be undone. Later anomalies are not attributed to the system
+         * under test.
+         */
+        PARTIALLY_INJECTED("partially-injected"),
+        /** The fault was verified at first, but was no longer in effect when it was due to be healed. */
+        NOT_VERIFIED("not-verified"),
+        /** The fault could not be healed. */
+        NOT_HEALED("not-healed"),
+        /** The fault's thread or the nemesis itself failed. */
+        DIED("died");
+
+        private final String id;
+
+        Kind(String id) {
+            this.id = id;
+        }
+
+        /** Returns the stable id used in {@code faults.jsonl}. */
+        @JsonValue
+        public String id() {
+            return id;
+        }
+    }
+}

@@ -1,0 +1,96 @@
+package io.schism.nemesis.spi.run;
+
+import io.schism.nemesis.Coverage;
+import io.schism.nemesis.catalog.FaultCatalog;
+import io.schism.nemesis.control.Control;
+import io.schism.nemesis.family.Controls;
+import io.schism.nemesis.internal.run.BackgroundLag;
+import io.schism.nemesis.schedule.QuietPeriods;
+import io.schism.nemesis.schedule.TimeScale;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Consumer;
+
+/**
+ * Decides which faults a {@link Nemesis} injects, and when: a plan, random faults, scenarios, a sweep of crash points,
+ * a person at the live page, or background lag. A run has one or more sources. It calls {@link #prepare},
+ * {@link #start} and {@link #missing} once each, in this order and on one thread.
+ */
+public interface FaultSource {
+    /** Returns a source that makes one follower after another lag, to run beside the source that the user chose. */
+    static FaultSource backgroundLag(FaultCatalog catalog) {
+        return new BackgroundLag(catalog);
+    }
+
+    /**
+     * Returns the controls that the faults may need. Can be called before the environment exists, and may return fewer
+     * after {@link #prepare}.
+     */
+    Set<Control<?>> needs();
+
+    /**
+     * Fits the faults to the cluster, whose nodes are not running yet.
+     *
+     * @return a phrase for the progress message, such as {@code with 5 faults}
+     * @throws IllegalArgumentException if a fault that the user named is unavailable
+     */
+    String prepare(Context context);
+
+    /** Starts injecting faults in the background, until the nemesis stops. */
+    void start(Nemesis nemesis, Feedback feedback);
+
+    /**
+     * Describes something that the user asked for and the run did not exercise, which makes the verdict unknown. Empty
+     * if there is nothing. Call this after the nemesis has stopped.
+     */
+    Optional<String> missing(NemesisSummary summary);
+
+    /**
+     * What a source knows about its run.
+     *
+     * @param quietPeriod the length of the {@link QuietPeriods}
+     * @param directory the run directory, for files of the source
+     * @param skipped receives one line for each reason why some faults are left out
+     * @param warnings receives one line for anything else that weakens the faults
+     */
+    record Context(
+            Controls controls,
+            Duration timeLimit,
+            Duration quietPeriod,
+            long seed,
+            Path directory,
+            Consumer<String> skipped,
+            Consumer<String> warnings) {
+        /** Returns how to stretch generated faults so that they outlast the election timeout, and warns if they cannot. */
+        public TimeScale timeScale() {
+            TimeScale scale = controls.cluster()
+                    .electionTimeout()
+                    .map(timeout -> TimeScale.of(timeout, timeLimit))
+                    .orElse(TimeScale.NONE);
+            scale.warning().ifPresent(warnings);
+            return scale;
+        }
+    }
+
+    /** What the run's history shows so far. Times are relative to the start of the run. Thread-safe. */
+    interface Feedback {
+        /** Returns the coverage conditions that this run can detect but that have not occurred yet. May be slow. */
+        Set<Coverage> missing();
+
+        /** Returns whether {@link #missing} contains a condition, if possible without counting the others. */
+        default boolean lacks(Coverage condition) {
+            return missing().contains(condition);
+        }
+
+        /** Returns whether a node has responded while its data could have been stale, at or after the given time. */
+        boolean nearMissSince(Duration time);
+
+        /** Returns whether a write that was invoked at or after the given time has succeeded. */
+        boolean wroteSince(Duration time);
+
+        /** Returns the number of requests that have succeeded. */
+        long successes();
+    }
+}
