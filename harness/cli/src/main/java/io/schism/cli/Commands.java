@@ -2,6 +2,7 @@ package io.schism.cli;
 
 import io.schism.cli.internal.check.CheckCommand;
 import io.schism.cli.spi.console.HelpPosition;
+import io.schism.cli.spi.console.ServeCommand;
 import io.schism.cli.spi.console.Subcommand;
 import java.util.ArrayList;
 import java.util.Comparator;

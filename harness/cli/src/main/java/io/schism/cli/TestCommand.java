@@ -6,6 +6,7 @@ import io.schism.api.system.DatabaseProvider;
 import io.schism.cli.spi.console.BaselineReader;
 import io.schism.cli.spi.console.HelpPosition;
 import io.schism.cli.spi.console.LivePage;
+import io.schism.cli.spi.console.RunSeries;
 import io.schism.cli.spi.console.Subcommand;
 import io.schism.cli.spi.console.UsageException;
 import io.schism.core.spi.options.RunConfiguration;

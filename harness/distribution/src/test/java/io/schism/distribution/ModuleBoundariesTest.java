@@ -75,6 +75,15 @@ class ModuleBoundariesTest {
         }
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"checkers", "nemesis", "workloads", "results"})
+    void dependsOnNothingUnderTheHarness(String module) throws IOException {
+        assertThat(dependencies(HARNESS.resolve("..").resolve(module).resolve("pom.xml")))
+                .isNotEmpty()
+                .filteredOn(dependency -> dependency.contains(">io.schism<"))
+                .allMatch(Pattern.compile(">schism-(checkers|nemesis)<").asPredicate());
+    }
+
     private static List<String> dependencies(Path pom) throws IOException {
         return DEPENDENCY
                 .matcher(Files.readString(pom))

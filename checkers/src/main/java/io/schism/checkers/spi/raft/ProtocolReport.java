@@ -54,7 +54,8 @@ public record ProtocolReport(
             return new Finding(rule, statement, deviation, total, message, steps);
         }
 
-        long time() {
+        /** Returns when the first violation was complete, in nanoseconds since the start of the run. */
+        public long time() {
             return steps.get(steps.size() - 1).time();
         }
 

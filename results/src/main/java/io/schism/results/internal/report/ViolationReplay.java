@@ -57,8 +57,7 @@ public final class ViolationReplay implements Consumer<RaftEvent> {
                         .flatMap(checker -> checker.details(ProtocolReport.class).stream())
                         .flatMap(report -> report.findings().stream())
                         .filter(finding -> finding.deviation().isEmpty())
-                        .mapToLong(finding ->
-                                finding.steps().get(finding.steps().size() - 1).time())
+                        .mapToLong(ProtocolReport.Finding::time)
                         .min();
     }
 

@@ -71,7 +71,17 @@ public record RaftReplay(List<Member> members, List<Step> steps, List<Fault> fau
             List<String> votes,
             long commit,
             TermLog log,
-            @Nullable String value) {}
+            @Nullable String value) {
+        /** Returns the index of the last entry in its log, or 0. */
+        public long lastIndex() {
+            return log.last();
+        }
+
+        /** Returns the term of an entry in its log, or 0 if it is unknown or there is no such entry. */
+        public long termAt(long index) {
+            return log.termAt(index);
+        }
+    }
 
     /**
      * One event.

@@ -197,4 +197,9 @@ public final class RunStore {
         RunDirectory run = new RunDirectory(parent);
         return path.endsWith(run.reportFile().getFileName()) && isRun(run) ? parent : path;
     }
+
+    /** Returns whether a file is the fault log of a stored run. */
+    public static boolean isFaultLog(Path file) {
+        return file.endsWith("faults.jsonl") && Files.isRegularFile(file.resolveSibling("run.json"));
+    }
 }

@@ -1,6 +1,7 @@
 package io.schism.cli.spi.console;
 
 import io.schism.cli.internal.console.SafeWriter;
+import io.schism.cli.internal.console.Terminal;
 import io.schism.core.spi.engine.OperationCounts;
 import io.schism.core.spi.run.RunProgress;
 import io.schism.core.spi.run.RunProgress.Phase;
@@ -140,5 +141,15 @@ public final class ProgressLine implements AutoCloseable {
             erase();
             out.flush();
         }
+    }
+
+    /** Returns a line that is rewritten in place if standard error, where {@code err} leads, is a terminal. */
+    public static ProgressLine onErr(PrintWriter err) {
+        return new ProgressLine(err, Terminal.ERR.rewrites());
+    }
+
+    /** Returns whether standard output is a terminal that can rewrite a line. */
+    public static boolean canRewriteOut() {
+        return Terminal.OUT.rewrites();
     }
 }

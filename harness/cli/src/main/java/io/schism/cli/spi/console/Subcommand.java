@@ -1,6 +1,7 @@
 package io.schism.cli.spi.console;
 
 import io.schism.cli.internal.console.SafeWriter;
+import io.schism.cli.internal.console.Terminal;
 import io.schism.core.spi.plugin.Plugins;
 import java.io.PrintWriter;
 import java.util.concurrent.Callable;
@@ -45,5 +46,10 @@ public abstract class Subcommand implements Callable<Integer> {
         PrintWriter out = out();
         SafeWriter.printTrusted(out, text);
         out.flush();
+    }
+
+    /** Returns whether standard output is a terminal and {@code NO_COLOR} is unset or empty. */
+    protected static boolean supportsColor() {
+        return Terminal.OUT.supportsColor();
     }
 }

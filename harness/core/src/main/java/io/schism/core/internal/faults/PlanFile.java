@@ -12,6 +12,7 @@ import io.schism.nemesis.spi.run.FaultSource;
 import io.schism.nemesis.spi.run.Nemesis;
 import io.schism.nemesis.spi.run.NemesisSummary;
 import io.schism.results.spi.store.Json;
+import io.schism.results.spi.store.RunStore;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -42,14 +43,9 @@ public final class PlanFile implements FaultSource {
         this.plan = Plan.fromMaps(lines);
         this.optional = Plan.optionalIds(lines);
         catalog.check(plan);
-        if (plan.faults().isEmpty() && !isOfRun(file)) {
+        if (plan.faults().isEmpty() && !RunStore.isFaultLog(file)) {
             throw new IllegalArgumentException("--plan " + file + " has no faults; add one, or use --faults none");
         }
-    }
-
-    /** Returns whether a file is the fault log of a stored run. */
-    public static boolean isOfRun(Path file) {
-        return file.endsWith("faults.jsonl") && Files.isRegularFile(file.resolveSibling("run.json"));
     }
 
     /**

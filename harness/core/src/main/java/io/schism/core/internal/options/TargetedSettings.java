@@ -2,7 +2,6 @@ package io.schism.core.internal.options;
 
 import io.schism.api.system.DatabaseProvider;
 import io.schism.api.system.TestDefaults;
-import io.schism.core.internal.faults.PlanFile;
 import io.schism.core.internal.supervisor.MachineLoad;
 import io.schism.results.RunInfo;
 import io.schism.results.spi.store.RunStore;
@@ -57,7 +56,7 @@ public final class TargetedSettings {
 
     /** Returns the settings that the faults of a stored run were timed for, or none if the plan is not of such a run. */
     public static Map<String, String> ofReplay(DatabaseProvider system, Path plan, Map<String, String> explicit) {
-        if (!PlanFile.isOfRun(plan)) {
+        if (!RunStore.isFaultLog(plan)) {
             return Map.of();
         }
         Map<String, String> recorded = new HashMap<>(RunStore.open(

@@ -644,6 +644,11 @@ public final class RunOptions {
         return this;
     }
 
+    /** Turns {@code --fail-fast} on, unless it was set explicitly. */
+    public void failFastByDefault() {
+        soak.failFastByDefault();
+    }
+
     /** Returns the options for long runs, such as {@code --fail-fast}. */
     public SoakOptions.Builder soak() {
         return soak;

@@ -56,7 +56,7 @@ class CrashIT {
                 .faults("none")
                 .timeLimit(Duration.ofMinutes(1))
                 .runs(directory.resolve("runs"));
-        options.soak().failFastByDefault();
+        options.failFastByDefault();
         TestRun run = new TestRun(options.build(), line -> {
             if (line.startsWith("running")) {
                 directory.resolve("etcd.crash").toFile().mkdir();

@@ -131,7 +131,7 @@ class FailFastIT {
                 .rate(400)
                 .seed(1)
                 .runs(runs);
-        options.soak().failFastByDefault();
+        options.failFastByDefault();
         TestRun run = new TestRun(options.build(), line -> {});
         run.events()
                 .subscribe(

@@ -6,7 +6,6 @@ import io.schism.checkers.spi.Formats;
 import io.schism.cli.spi.console.HelpPosition;
 import io.schism.cli.spi.console.Interrupts;
 import io.schism.cli.spi.console.ProgressLine;
-import io.schism.cli.spi.console.Terminal;
 import io.schism.cli.spi.console.UsageException;
 import io.schism.core.spi.verdict.Baseline.Decision;
 import io.schism.core.spi.verdict.RunOutcome;
@@ -85,8 +84,7 @@ public final class ExploreCommand extends LockStepCommand {
         Exploration.Options options = new Exploration.Options(
                 nodes == null ? OptionalInt.empty() : OptionalInt.of(nodes), timeLimit, shrinkLimit, drawnSeed);
         Exploration.Result result;
-        try (ProgressLine line =
-                new ProgressLine(json ? new PrintWriter(Writer.nullWriter()) : err(), Terminal.ERR.rewrites())) {
+        try (ProgressLine line = ProgressLine.onErr(json ? new PrintWriter(Writer.nullWriter()) : err())) {
             Exploration exploration = new Exploration(target, options, line::println);
             try (Interrupts interrupts = Interrupts.handledBy(exploration::stop)) {
                 line.follow(exploration::status);

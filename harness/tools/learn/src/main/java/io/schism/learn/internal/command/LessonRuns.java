@@ -4,7 +4,6 @@ import io.schism.api.environment.EnvironmentException;
 import io.schism.cli.Main;
 import io.schism.cli.spi.console.Interrupts;
 import io.schism.cli.spi.console.ProgressLine;
-import io.schism.cli.spi.console.Terminal;
 import io.schism.core.spi.options.RunConfiguration;
 import io.schism.core.spi.options.RunOptions;
 import io.schism.core.spi.run.RunProgress;
@@ -28,7 +27,7 @@ final class LessonRuns implements Playthrough.ExperimentRunner {
     private final Path runs;
     private final Phrases phrases;
     private final PrintWriter out;
-    private final boolean live = Terminal.OUT.rewrites();
+    private final boolean live = ProgressLine.canRewriteOut();
 
     LessonRuns(Path runs, Phrases phrases, PrintWriter out) {
         this.runs = runs;

@@ -8,7 +8,6 @@ import io.schism.cli.spi.console.ExitCode;
 import io.schism.cli.spi.console.HelpPosition;
 import io.schism.cli.spi.console.Interrupts;
 import io.schism.cli.spi.console.Subcommand;
-import io.schism.cli.spi.console.Terminal;
 import io.schism.cli.spi.console.UsageException;
 import io.schism.core.spi.verdict.RunOutcome;
 import io.schism.learn.internal.play.PlayOptions;
@@ -152,7 +151,7 @@ public final class PlayCommand extends Subcommand {
     private void print(RunOutcome outcome) {
         verdict = outcome.result().verdict();
         // Bypass escaping: the summary contains its own color codes and sanitizes the text that it quotes.
-        printTrusted("\n"
-                + ConsoleSummary.of(outcome.record(), outcome.directory().toString(), Terminal.OUT.supportsColor()));
+        printTrusted(
+                "\n" + ConsoleSummary.of(outcome.record(), outcome.directory().toString(), supportsColor()));
     }
 }

@@ -58,7 +58,7 @@ public final class LessonScript {
 
     private record Entry(long index, long term) {
         boolean isIn(Member member) {
-            return member.log().termAt(index) == term;
+            return member.termAt(index) == term;
         }
     }
 
@@ -192,7 +192,7 @@ public final class LessonScript {
 
     private void write(String leader, String name) {
         Member before = cluster.member(leader);
-        Entry entry = new Entry(before.log().last() + 1, before.term());
+        Entry entry = new Entry(before.lastIndex() + 1, before.term());
         entries.put(name, entry);
         run.write(leader);
         cluster.await(() -> entry.isIn(cluster.member(leader)));
@@ -200,8 +200,8 @@ public final class LessonScript {
     }
 
     private void awaitOwnEntry(String leader, String name) {
-        cluster.await(() -> new Entry(cluster.member(leader).log().last(), term).isIn(cluster.member(leader)));
-        entries.put(name, new Entry(cluster.member(leader).log().last(), term));
+        cluster.await(() -> new Entry(cluster.member(leader).lastIndex(), term).isIn(cluster.member(leader)));
+        entries.put(name, new Entry(cluster.member(leader).lastIndex(), term));
         say("step.appends", leader, name, term);
     }
 
@@ -250,7 +250,7 @@ public final class LessonScript {
     /** Waits until a write that was made after the call has reached every node. */
     private void agree() {
         serve();
-        long index = cluster.leader().map(leader -> leader.log().last()).orElse(0L);
+        long index = cluster.leader().map(leader -> leader.lastIndex()).orElse(0L);
         cluster.await(() -> cluster.members().stream().allMatch(member -> member.commit() >= index));
         noteLeader();
     }

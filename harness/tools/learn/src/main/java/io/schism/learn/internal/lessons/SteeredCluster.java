@@ -99,10 +99,10 @@ final class SteeredCluster {
     }
 
     private boolean settled() {
-        return leader().filter(leader -> leader.log().termAt(leader.log().last()) == leader.term()
+        return leader().filter(leader -> leader.termAt(leader.lastIndex()) == leader.term()
                         && members().stream()
-                                .allMatch(member -> member.term() == leader.term()
-                                        && member.commit() == leader.log().last()))
+                                .allMatch(member ->
+                                        member.term() == leader.term() && member.commit() == leader.lastIndex()))
                 .isPresent();
     }
 

@@ -1,8 +1,8 @@
 package io.schism.maelstromcli.internal.command;
 
-import io.schism.cli.RunSeries;
-import io.schism.cli.ServeCommand;
 import io.schism.cli.spi.console.HelpPosition;
+import io.schism.cli.spi.console.RunSeries;
+import io.schism.cli.spi.console.ServeCommand;
 import io.schism.cli.spi.console.Subcommand;
 import io.schism.core.spi.options.RunOptions;
 import io.schism.results.spi.report.CommandLine;

@@ -1,8 +1,8 @@
-package io.schism.cli;
+package io.schism.cli.spi.console;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.schism.cli.spi.console.ExitCode;
+import io.schism.cli.CommandRun;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

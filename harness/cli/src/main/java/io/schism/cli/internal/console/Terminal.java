@@ -1,4 +1,4 @@
-package io.schism.cli.spi.console;
+package io.schism.cli.internal.console;
 
 import io.schism.process.spi.Subprocess;
 import java.io.IOException;

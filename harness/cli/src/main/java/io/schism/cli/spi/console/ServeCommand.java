@@ -1,10 +1,5 @@
-package io.schism.cli;
+package io.schism.cli.spi.console;
 
-import io.schism.cli.spi.console.ExitCode;
-import io.schism.cli.spi.console.HelpPosition;
-import io.schism.cli.spi.console.Interrupts;
-import io.schism.cli.spi.console.Subcommand;
-import io.schism.cli.spi.console.UsageException;
 import io.schism.results.spi.store.RunStore;
 import io.schism.results.spi.web.LoopbackServer;
 import java.io.IOException;

@@ -1,15 +1,10 @@
-package io.schism.cli;
+package io.schism.cli.spi.console;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
 import io.schism.checkers.Verdict;
 import io.schism.checkers.spi.Formats;
 import io.schism.cli.internal.console.SafeWriter;
-import io.schism.cli.spi.console.ExitCode;
-import io.schism.cli.spi.console.Interrupts;
-import io.schism.cli.spi.console.LivePage;
-import io.schism.cli.spi.console.ProgressLine;
-import io.schism.cli.spi.console.Terminal;
-import io.schism.cli.spi.console.UsageException;
+import io.schism.cli.internal.console.Terminal;
 import io.schism.core.spi.options.RunConfiguration;
 import io.schism.core.spi.options.RunOptions;
 import io.schism.core.spi.run.TestRun;
@@ -83,7 +78,7 @@ public record RunSeries(
         try {
             long seed = seeded ? options.build().seed() : new SecureRandom().nextInt(SEED_BOUND);
             if (maxRuns > 1) {
-                options.soak().failFastByDefault();
+                options.failFastByDefault();
             }
             AtomicBoolean stopped = new AtomicBoolean();
             RunOutcome worst = null;
@@ -123,8 +118,7 @@ public record RunSeries(
     }
 
     private RunOutcome run(RunConfiguration configuration, AtomicBoolean stopped) {
-        try (ProgressLine line =
-                new ProgressLine(json ? new PrintWriter(Writer.nullWriter()) : err, Terminal.ERR.rewrites())) {
+        try (ProgressLine line = ProgressLine.onErr(json ? new PrintWriter(Writer.nullWriter()) : err)) {
             TestRun test = new TestRun(configuration, line::println);
             baseline.ifPresent(test::accept);
             Runnable stop = () -> {
