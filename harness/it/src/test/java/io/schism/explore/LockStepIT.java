@@ -80,7 +80,7 @@ class LockStepIT {
 
     @Test
     void describesAStaleReadInSteps() throws IOException {
-        Path schedule = schedule("voters=3", WRITE_AT_A_QUORUM + "read n3");
+        Path schedule = schedule("voters=3", WRITE_AT_A_QUORUM + "read n3\nheal");
 
         assertThat(run(1, "replay " + schedule + " --set read=serializable")
                         .get("reason")

@@ -71,16 +71,29 @@ public final class Stepper {
             throws IOException {
         try (SteppedCluster cluster = new SteppedCluster(servers, shape, workspace)) {
             Stepper stepper = new Stepper(cluster, servers, shape);
-            stepper.setUp();
-            script.play(stepper);
-            return stepper.check();
+            if (stepper.setUp()) {
+                script.play(stepper);
+                return stepper.check();
+            }
+            // A schedule needs a step, although the failure precedes it.
+            cluster.log.beginStep();
+            var unused = cluster.log.endStep(ScheduleStep.of(StepKind.HEAL));
+            Episode episode = stepper.check();
+            if (episode.failures().isEmpty()) {
+                throw new IOException("the cluster did not elect its first leader in lock-step; try schism test");
+            }
+            return episode;
         }
     }
 
-    /** Makes n1 the leader of a quiet cluster. */
-    private void setUp() throws IOException {
+    /** Makes n1 the leader of a quiet cluster, and returns whether that succeeded. */
+    private boolean setUp() throws IOException {
         for (Node voter : ClusterShape.nodes(shape.voters())) {
             var unused = cluster.start(cluster.add(voter));
+        }
+        if (ended()) {
+            throw new IOException(
+                    "the cluster did not start: " + cluster.failures.get(0).message());
         }
         Node first = ClusterShape.node(1);
         perform(ScheduleStep.of(StepKind.TIMEOUT, first));
@@ -93,15 +106,9 @@ public final class Stepper {
             heartbeat(first);
             heartbeat(first);
         }
-        if (ended()) {
-            throw new IOException(
-                    "the cluster did not start: " + cluster.failures.get(0).message());
-        }
-        if (running().size() < shape.size()
-                || (shape.size() > 1 && !running().get(0).leads())) {
-            throw new IOException("the cluster did not elect its first leader in lock-step; try schism test");
-        }
         counts.clear();
+        return running().size() == shape.size()
+                && (shape.size() == 1 || running().get(0).leads());
     }
 
     private void heartbeat(Node leader) throws IOException {

@@ -50,7 +50,7 @@ abstract sealed class Policy permits SingleSteps, Rounds {
     Policy(Stepper cluster, RandomGenerator random) {
         this.cluster = cluster;
         this.random = random;
-        double crashes = oneOf(0, 0, 0.1, 0.25);
+        double crashes = oneOf(0, 0.1, 0.5);
         double changes = oneOf(0, 0, 0, 0.3);
         boolean disks = cluster.shape().disks();
         weights.put(StepKind.TIMEOUT, cluster.shape().voters() == 1 ? 0.2 : oneOf(0.5, 1.5, 2.5));
@@ -63,13 +63,13 @@ abstract sealed class Policy permits SingleSteps, Rounds {
         weights.put(StepKind.READ_LOCAL, 0.1);
         weights.put(StepKind.TRANSFER, oneOf(0, 0, 0.4));
         weights.put(StepKind.CRASH, disks ? crashes / 2 : crashes);
-        weights.put(StepKind.POWER, disks ? crashes + 0.05 : 0);
+        weights.put(StepKind.POWER, disks ? crashes + 0.1 : 0);
         weights.put(StepKind.HOLD_SYNC, disks ? oneOf(0, 0.5) : 0);
         weights.put(StepKind.ADD_VOTER, changes);
         weights.put(StepKind.ADD_LEARNER, changes / 2);
         weights.put(StepKind.PROMOTE, changes);
         weights.put(StepKind.REMOVE, changes);
-        crashesOnChange = crashes;
+        crashesOnChange = crashes / 4;
     }
 
     /** Applies random steps until the episode has the given length, and then heals the cluster. */
@@ -177,7 +177,7 @@ abstract sealed class Policy permits SingleSteps, Rounds {
         Optional<SteppedNode.RaftState> before = receiver.map(SteppedNode::state);
         cluster.apply(cluster.messages().stepFor(held));
         boolean changed = !before.equals(receiver.map(SteppedNode::state));
-        if (changed && chance(crashesOnChange / 3)) {
+        if (changed && chance(crashesOnChange)) {
             apply(
                     cluster.shape().disks() && chance(0.7) ? StepKind.POWER : StepKind.CRASH,
                     held.message().to());

@@ -61,7 +61,7 @@ public final class RandomSearch {
                     ClusterShape shape = new ClusterShape(
                             voters.orElseGet(() -> anyOf(VOTERS, random)),
                             voters.isEmpty() && random.nextInt(8) == 0 ? 1 : 0,
-                            random.nextInt(3) == 0 && disks,
+                            random.nextBoolean() && disks,
                             settings.get(random.nextInt(settings.size())));
                     int length = anyOf(LENGTHS, random);
                     return new Draw(shape, cluster -> Policy.play(cluster, random, length));

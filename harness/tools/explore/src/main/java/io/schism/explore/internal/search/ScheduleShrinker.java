@@ -106,7 +106,8 @@ public final class ScheduleShrinker {
 
     private static Trial trialOf(Hit hit) {
         List<ScheduleStep> steps = hit.episode().steps();
-        int end = Math.min(steps.size(), hit.episode().stepOf(hit.failure()));
+        // A schedule has at least one step, even if setting up the cluster suffices.
+        int end = Math.min(steps.size(), Math.max(1, hit.episode().stepOf(hit.failure())));
         return new Trial(hit.episode().shape(), steps.subList(0, end));
     }
 
