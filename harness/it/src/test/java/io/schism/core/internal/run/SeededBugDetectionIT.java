@@ -74,7 +74,8 @@ class SeededBugDetectionIT {
                         .orElseThrow();
                 assertThat(violation.checker()).isEqualTo("linearizable");
                 assertThat(violation.evidence()).isNotEmpty();
-                assertThat(violation.reason()).contains("read");
+                // If an indeterminate write explains the stale read, a later compare-and-set exposes it.
+                assertThat(violation.reason()).containsAnyOf("read", "cas");
                 assertThat(Files.readString(outcome.directory().resolve("verdict.json"))
                                 .contains("invalid"))
                         .isTrue();
