@@ -98,13 +98,16 @@ final class DurabilityRules {
         Traced vote = term == null ? null : term.votes.get(write.member());
         if (state != null
                 && vote != null
-                && incarnationOf(vote) < member.incarnation
                 && tally.violated(RaftRule.VOTE_SURVIVES_RESTART, !state.vote().isEmpty())) {
             tally.report(
                     RaftRule.VOTE_SURVIVES_RESTART,
                     member.lostPowerAfter(vote) ? Circumstance.POWER_LOSS : Circumstance.ANY,
-                    "%s voted for %s in term %s before its restart, and had no vote in that term after it"
-                            .formatted(write.member(), ElectionRules.candidate(vote.message()), state.term()),
+                    "%s voted for %s in term %s, and stored that term without a vote %s"
+                            .formatted(
+                                    write.member(),
+                                    ElectionRules.candidate(vote.message()),
+                                    state.term(),
+                                    incarnationOf(vote) < member.incarnation ? "after its restart" : "later"),
                     cite(vote).cite(member.powerLoss).cite(member.start).cite(traced));
         }
     }

@@ -102,6 +102,14 @@ final class RaftRulesTest {
     }
 
     @Test
+    void detectsAVoteThatIsErasedWithoutARestart() {
+        Supplier<RaftScript> voted = () -> new RaftScript().firstTerm().send(vote("c", "b", 2));
+
+        voted.get().write("c", 2, "b", 0).assertClean();
+        assertThat(voted.get().write("c", 2, "", 0).broken()).containsExactly("vote-survives-restart");
+    }
+
+    @Test
     void checksAReadThatTheLeaderServesItself() {
         RaftMessage request =
                 RaftMessage.of(MessageType.READ_INDEX, "b", "b", 0).withRequest(1);

@@ -18,6 +18,8 @@ import java.util.regex.Pattern;
 public final class ScratchFiles {
     private static final Pattern NAME = Pattern.compile("schism-[a-z]+-(\\d+)-.*");
 
+    private static final Path MEMORY = Path.of("/dev/shm");
+
     private ScratchFiles() {}
 
     /** Creates an empty file. {@code kind} must consist of lowercase letters. */
@@ -28,6 +30,16 @@ public final class ScratchFiles {
     /** Creates an empty directory. {@code kind} must consist of lowercase letters. */
     public static Path directory(String kind) throws IOException {
         return Files.createTempDirectory(prefix(kind));
+    }
+
+    /** Like {@link #directory(String)}, on a tmpfs if there is one. */
+    public static Path directoryInMemory(String kind) throws IOException {
+        if (!Files.isWritable(MEMORY)) {
+            return directory(kind);
+        }
+        // Orphans take up memory, so do not leave them to the user.
+        var unused = removeOrphans(MEMORY);
+        return directory(MEMORY, kind);
     }
 
     /** Like {@link #directory(String)}, in another parent directory. */
@@ -41,7 +53,11 @@ public final class ScratchFiles {
      * @return one message per removal or failure
      */
     public static List<String> removeOrphans() {
-        return removeOrphans(Path.of(System.getProperty("java.io.tmpdir", "/tmp")));
+        List<String> lines = new ArrayList<>(removeOrphans(Path.of(System.getProperty("java.io.tmpdir", "/tmp"))));
+        if (Files.isWritable(MEMORY)) {
+            lines.addAll(removeOrphans(MEMORY));
+        }
+        return lines;
     }
 
     /** Like {@link #removeOrphans()}, for another parent directory. */

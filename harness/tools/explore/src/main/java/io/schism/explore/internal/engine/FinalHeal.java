@@ -23,7 +23,7 @@ final class FinalHeal {
     private static final int MAX_ROUNDS = 150;
 
     /** Requests are repeated after this many rounds, because one that reached a stale leader may never complete. */
-    private static final int ROUNDS_PER_ATTEMPT = 3;
+    private static final int ROUNDS_PER_ATTEMPT = 2;
 
     private final Stepper stepper;
     private final SteppedCluster cluster;

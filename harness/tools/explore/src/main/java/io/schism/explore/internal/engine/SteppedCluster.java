@@ -146,13 +146,18 @@ final class SteppedCluster implements LockStep.Host, AutoCloseable {
         if (node.process != null) {
             node.clock += time.toNanos();
             node.process.advanceTo(node.clock);
+            int waiting = messages.all().size();
             settle(node);
+            if (node.leads() && messages.all().size() == waiting) {
+                node.steppedDown();
+            }
         }
     }
 
     void deliver(HeldMessages.Held held) throws IOException {
         Message message = held.message();
         message.raft().ifPresent(raft -> log.trace.add(new RaftEvent.Delivered(log.now(), raft, held.sentTime())));
+        message.raft().ifPresent(find(message.to()).orElseThrow()::received);
         driver.deliver(message);
         settle(message.to());
     }

@@ -81,6 +81,20 @@ public final class SteppedNode {
         holdsSyncs = false;
     }
 
+    /** A leader that steps down sends nothing, so that must be inferred. */
+    void steppedDown() {
+        role = Role.FOLLOWER;
+        followsLeader = false;
+    }
+
+    void received(RaftMessage message) {
+        boolean mayBeIgnored =
+                message.type() == RaftMessage.MessageType.VOTE || message.type() == RaftMessage.MessageType.PRE_VOTE;
+        if (leads() && message.term() > term && !mayBeIgnored) {
+            steppedDown();
+        }
+    }
+
     void sent(RaftMessage message) {
         switch (message.type()) {
             case PRE_VOTE, VOTE -> {

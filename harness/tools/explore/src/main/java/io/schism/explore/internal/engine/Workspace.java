@@ -8,7 +8,6 @@ import io.schism.linux.spi.disk.NodeDisks;
 import io.schism.nemesis.control.Node;
 import io.schism.results.spi.file.DirectoryTree;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -17,7 +16,6 @@ import org.jspecify.annotations.Nullable;
 
 /** The directories and disks on which episodes run, one after the other. Not thread-safe. */
 public final class Workspace implements AutoCloseable {
-    private static final Path MEMORY = Path.of("/dev/shm");
     private static final List<Node> NODES = ClusterShape.nodes(ScheduleStep.MAX_NODES);
 
     private final Path root;
@@ -30,12 +28,7 @@ public final class Workspace implements AutoCloseable {
      * @param logFiles matches the files whose writes and syncs are recorded; empty if no episode needs disks
      */
     public Workspace(Optional<Pattern> logFiles) throws IOException {
-        if (Files.isWritable(MEMORY)) {
-            var unused = ScratchFiles.removeOrphans(MEMORY);
-            root = ScratchFiles.directory(MEMORY, "explore");
-        } else {
-            root = ScratchFiles.directory("explore");
-        }
+        root = ScratchFiles.directoryInMemory("explore");
         disks = logFiles.isPresent() ? NodeDisks.create(NODES, root, false) : null;
         try {
             journal = disks == null ? Tappable.Journal.NONE : disks.journal(logFiles.get());

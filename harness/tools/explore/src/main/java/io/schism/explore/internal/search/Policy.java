@@ -23,7 +23,7 @@ import java.util.random.RandomGenerator;
  * altogether, as in swarm testing (Groce et al., ISSTA 2012). No policy describes a particular bug. Not thread-safe.
  */
 abstract sealed class Policy permits SingleSteps, Rounds {
-    private static final int MAX_LARGE_WRITES = 2;
+    private static final int MAX_LARGE_WRITES = 3;
     private static final int MAX_ADDITIONS = 2;
 
     final Stepper cluster;
@@ -53,12 +53,12 @@ abstract sealed class Policy permits SingleSteps, Rounds {
         double crashes = oneOf(0, 0.1, 0.5);
         double changes = oneOf(0, 0, 0, 0.3);
         boolean disks = cluster.shape().disks();
-        weights.put(StepKind.TIMEOUT, cluster.shape().voters() == 1 ? 0.2 : oneOf(0.5, 1.5, 2.5));
+        weights.put(StepKind.TIMEOUT, cluster.shape().voters() == 1 ? 0.2 : oneOf(1, 2.5, 5));
         weights.put(StepKind.WAIT, oneOf(0, 0.2));
         weights.put(StepKind.TICK, oneOf(0.2, 0.6));
         weights.put(StepKind.PAUSE, oneOf(0, 0.5));
         weights.put(StepKind.WRITE, oneOf(0.7, 2));
-        weights.put(StepKind.WRITE_LARGE, oneOf(0, 0, 0, 0.5));
+        weights.put(StepKind.WRITE_LARGE, oneOf(0, 0, 0, 1.5));
         weights.put(StepKind.READ, oneOf(0, 1, 3));
         weights.put(StepKind.READ_LOCAL, 0.1);
         weights.put(StepKind.TRANSFER, oneOf(0, 0, 0.4));
@@ -126,6 +126,14 @@ abstract sealed class Policy permits SingleSteps, Rounds {
 
     final boolean reaches(Node from, Node to) {
         return !blocked.contains(new Channel(from, to, false));
+    }
+
+    private boolean reachesMajority(SteppedNode node) {
+        List<SteppedNode> running = cluster.running();
+        long reached = running.stream()
+                .filter(peer -> peer.equals(node) || reaches(node.name(), peer.name()))
+                .count();
+        return 2 * reached > running.size();
     }
 
     /** Loses most of what waits on blocked links, as when their connections are reset. */
@@ -206,8 +214,10 @@ abstract sealed class Policy permits SingleSteps, Rounds {
     final SteppedNode drawNode(StepKind kind) {
         return switch (kind) {
             case TIMEOUT, WAIT -> {
-                SteppedNode node = anyNode(0);
-                yield node.leads() ? anyNode(0) : node;
+                List<SteppedNode> promising = cluster.running().stream()
+                        .filter(node -> !node.leads() && reachesMajority(node))
+                        .toList();
+                yield !promising.isEmpty() && chance(0.75) ? anyOf(promising) : anyNode(0);
             }
             case TICK, TRANSFER, PROMOTE -> anyNode(0.9);
             case WRITE, WRITE_LARGE, ADD_VOTER, ADD_LEARNER, REMOVE -> anyNode(0.75);

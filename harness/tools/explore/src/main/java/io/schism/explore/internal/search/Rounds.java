@@ -17,8 +17,11 @@ final class Rounds extends Policy {
     private static final int MAX_CAMPAIGNS = 3;
 
     private final double repartitions = oneOf(0.2, 0.5);
-    private final double interruptions = oneOf(0.02, 0.08, 0.2);
-    private final double interruptionsOnChange = oneOf(0.05, 0.2, 0.45);
+    private final double interruptions = oneOf(0.03, 0.1, 0.25);
+    private final double interruptionsOnChange = oneOf(0.05, 0.15, 0.35);
+    /** How often the messages that a round has left are lost, so that logs differ and requests stay open. */
+    private final double abandonment = oneOf(0.2, 0.7);
+
     private final double loss = oneOf(0, 0.05, 0.15);
     private final double lateness = oneOf(0.1, 0.3, 0.6);
 
@@ -46,7 +49,9 @@ final class Rounds extends Policy {
         for (boolean late = chance(lateness); late; late = chance(0.6)) {
             deliverLate(node.name());
         }
-        var unused = flow();
+        if (!flow() && chance(abandonment)) {
+            cluster.messages().all().forEach(this::delay);
+        }
     }
 
     /** Lets the candidate's peers lose their trust in the old leader first, as they would in real time. */
@@ -76,7 +81,8 @@ final class Rounds extends Policy {
             Held next = anyOf(heads);
             if (chance(loss)) {
                 delay(next);
-            } else if (chance(deliver(next) ? interruptionsOnChange : interruptions)) {
+            } else if (chance(next.message().kind().contains("vote") ? interruptions / 4 : interruptions)
+                    || (deliver(next) && chance(interruptionsOnChange))) {
                 return false;
             }
         }
