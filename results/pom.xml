@@ -49,16 +49,9 @@
             <configuration>
               <targetClasses>
                 <param>io.schism.results.Assessment*</param>
-                <param>io.schism.core.spi.verdict.Baseline*</param>
-                <param>io.schism.nightly.internal.report.Completeness*</param>
-                <param>io.schism.nightly.internal.report.Gate*</param>
               </targetClasses>
               <targetTests>
                 <param>io.schism.results.AssessmentTest</param>
-                <param>io.schism.core.spi.verdict.BaselineTest</param>
-                <param>io.schism.nightly.internal.report.CompletenessTest</param>
-                <param>io.schism.nightly.internal.report.GateDecisionTest</param>
-                <param>io.schism.results.internal.campaign.GatedRunTest</param>
               </targetTests>
             </configuration>
           </plugin>

@@ -106,5 +106,25 @@
         </dependency>
       </dependencies>
     </profile>
+    <profile>
+      <id>mutation</id>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.pitest</groupId>
+            <artifactId>pitest-maven</artifactId>
+            <configuration>
+              <targetClasses>
+                <param>io.schism.core.spi.verdict.Baseline*</param>
+                <param>io.schism.core.spi.verdict.RunVerdict</param>
+              </targetClasses>
+              <targetTests>
+                <param>io.schism.core.spi.verdict.*Test</param>
+              </targetTests>
+            </configuration>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
   </profiles>
 </project>

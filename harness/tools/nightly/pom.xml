@@ -133,5 +133,26 @@
         </dependency>
       </dependencies>
     </profile>
+    <profile>
+      <id>mutation</id>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.pitest</groupId>
+            <artifactId>pitest-maven</artifactId>
+            <configuration>
+              <targetClasses>
+                <param>io.schism.nightly.internal.report.Completeness*</param>
+                <param>io.schism.nightly.internal.report.Gate*</param>
+              </targetClasses>
+              <targetTests>
+                <param>io.schism.nightly.internal.report.CompletenessTest</param>
+                <param>io.schism.nightly.internal.report.Gate*Test</param>
+              </targetTests>
+            </configuration>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
   </profiles>
 </project>

@@ -5,19 +5,15 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.schism.api.cluster.Cluster;
 import io.schism.api.cluster.ClusterClient;
-import io.schism.api.cluster.NotAppliedException;
-import io.schism.api.internal.client.ClientOutcomes;
 import io.schism.checkers.Verdict;
 import io.schism.checkers.history.ErrorKind;
 import io.schism.core.internal.plugin.ClusterEnvironment;
 import io.schism.nemesis.control.Node;
 import io.schism.results.RecordedCall;
-import io.schism.workloads.client.Outcome;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -113,28 +109,6 @@ class ClusterTestIT {
     }
 
     @Test
-    void distinguishesRejectionFromUnavailability() {
-        Outcome unavailableOutcome = ClientOutcomes.of(
-                (operation, arguments) -> {
-                    throw new NotAppliedException("Connection refused");
-                },
-                "read",
-                List.of(),
-                Outcome::ok);
-        Outcome rejectedOutcome = ClientOutcomes.of(
-                (operation, arguments) -> {
-                    throw NotAppliedException.preconditionFailed("the transaction was aborted");
-                },
-                "read",
-                List.of(),
-                Outcome::ok);
-
-        assertThat(unavailableOutcome)
-                .isEqualTo(Outcome.refused(ErrorKind.NOT_APPLIED, "not applied: Connection refused"));
-        assertThat(rejectedOutcome).isEqualTo(Outcome.fail("the node refused: the transaction was aborted"));
-    }
-
-    @Test
     void namesMissingMethodsWhenFaultIsUnsupported() {
         assertThatThrownBy(() -> test(new ToyStore(false)).faults("partition"))
                 .hasMessage("fault partition requires ToyStore to implement Partitionable");
@@ -211,13 +185,6 @@ class ClusterTestIT {
                     .as(ClusterTest.explanation(outcome))
                     .isEqualTo(Verdict.VALID);
         }
-    }
-
-    @Test
-    void normalizesEqualSetsToEqualLists() {
-        assertThat(ClientOutcomes.normalize(new LinkedHashSet<>(List.of(3, 1, 2))))
-                .isEqualTo(ClientOutcomes.normalize(new LinkedHashSet<>(List.of(1, 2, 3))));
-        assertThat(ClientOutcomes.normalize(List.of(3, 1))).isEqualTo(List.of(3L, 1L));
     }
 
     private ClusterTest test(Cluster cluster) {

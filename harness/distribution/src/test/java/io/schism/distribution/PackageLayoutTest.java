@@ -138,7 +138,7 @@ class PackageLayoutTest {
                 .collect(toSet());
 
         assertThat(SOURCES.stream()
-                        .filter(Source::main)
+                        .filter(source -> !List.of("it", "distribution").contains(source.module()))
                         .flatMap(source -> INTERNAL.matcher(source.text())
                                 .results()
                                 .filter(name ->

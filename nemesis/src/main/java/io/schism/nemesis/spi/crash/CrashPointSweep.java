@@ -15,6 +15,7 @@ import io.schism.nemesis.family.Controls;
 import io.schism.nemesis.family.PerNode;
 import io.schism.nemesis.internal.crash.Ambush;
 import io.schism.nemesis.internal.crash.CrashMode.Effect;
+import io.schism.nemesis.internal.crash.CrashPoint;
 import io.schism.nemesis.internal.crash.CrashPoint.Situation;
 import io.schism.nemesis.internal.crash.CrashPoint.Step;
 import io.schism.nemesis.internal.crash.CrashPointChooser;

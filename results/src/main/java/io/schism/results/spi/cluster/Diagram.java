@@ -52,6 +52,11 @@ public record Diagram(
         return RunDiagram.of(run, end).json();
     }
 
+    /** Returns the sentences under the diagram of a run: what is known about its first violation, apart from a cause. */
+    public static List<String> facts(RunRecord run, long end) {
+        return RunDiagram.of(run, end).facts();
+    }
+
     /**
      * A node and what happened to it.
      *

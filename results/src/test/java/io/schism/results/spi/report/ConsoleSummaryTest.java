@@ -9,7 +9,7 @@ import io.schism.checkers.Verdict;
 import io.schism.checkers.ViolationCollector;
 import io.schism.checkers.history.History;
 import io.schism.checkers.history.Operation;
-import io.schism.checkers.internal.raft.SequenceDiagram.Step;
+import io.schism.checkers.spi.Records;
 import io.schism.checkers.spi.raft.ProtocolMode;
 import io.schism.checkers.spi.raft.ProtocolReport;
 import io.schism.checkers.spi.raft.ProtocolReport.Finding;
@@ -22,6 +22,7 @@ import io.schism.results.spi.CoverageSummary;
 import io.schism.results.spi.Thoroughness;
 import io.schism.results.spi.store.Json;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -200,8 +201,11 @@ class ConsoleSummaryTest {
     }
 
     private static Finding finding(Optional<String> deviation) {
-        return new Finding(
-                "one-vote-per-term", "", deviation, 1, "n1 voted twice", List.of(new Step(1, "n1", "n2", "vote")));
+        Map<String, Object> stored = new HashMap<>(Map.of("rule", "one-vote-per-term", "statement", "", "count", 1L));
+        stored.put("message", "n1 voted twice");
+        stored.put("steps", List.of(Map.of("time", 1L, "from", "n1", "to", "n2", "label", "vote")));
+        deviation.ifPresent(name -> stored.put("deviation", name));
+        return Records.fromJson(stored, Finding.class).orElseThrow();
     }
 
     private static String summaryWith(List<Finding> findings) {

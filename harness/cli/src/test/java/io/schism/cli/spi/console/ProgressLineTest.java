@@ -2,10 +2,11 @@ package io.schism.cli.spi.console;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.schism.core.internal.event.EventBus;
+import io.schism.api.event.EventStream;
 import io.schism.core.spi.run.RunProgress;
 import java.io.PrintWriter;
 import java.io.StringWriter;
+import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -19,10 +20,10 @@ class ProgressLineTest {
     void beginsANewLineBelowWhatItHasRewrittenInATerminal() {
         try (ProgressLine line = new ProgressLine(new PrintWriter(written), true)) {
             line.println("first");
-            line.show(new RunProgress(new EventBus(LIMIT)), LIMIT);
-            line.show(new RunProgress(new EventBus(LIMIT)), LIMIT);
+            line.show(new RunProgress(silence()), LIMIT);
+            line.show(new RunProgress(silence()), LIMIT);
             line.println("second");
-            line.show(new RunProgress(new EventBus(LIMIT)), LIMIT);
+            line.show(new RunProgress(silence()), LIMIT);
         }
 
         assertThat(screen()).isEqualTo("first\nsecond\n");
@@ -33,7 +34,7 @@ class ProgressLineTest {
     void writesNoControlCharactersWithoutTerminal() {
         try (ProgressLine line = new ProgressLine(new PrintWriter(written), false)) {
             line.println("first");
-            line.show(new RunProgress(new EventBus(LIMIT)), LIMIT);
+            line.show(new RunProgress(silence()), LIMIT);
         }
 
         assertThat(written.toString().lines()).hasSize(2).noneMatch(shown -> shown.matches(".*\\p{Cntrl}.*"));
@@ -48,5 +49,13 @@ class ProgressLineTest {
     /** Returns the text left on the screen after erased lines are removed. */
     private String screen() {
         return written.toString().replace(System.lineSeparator(), "\n").replaceAll("[^\n]*\r\u001b\\[K", "");
+    }
+
+    /** Returns a stream without events. */
+    private static EventStream silence() {
+        return (EventStream) Proxy.newProxyInstance(
+                EventStream.class.getClassLoader(),
+                new Class<?>[] {EventStream.class},
+                (stream, method, arguments) -> null);
     }
 }

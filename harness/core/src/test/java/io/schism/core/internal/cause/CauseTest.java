@@ -18,7 +18,7 @@ import io.schism.results.RoleChange;
 import io.schism.results.RoleChange.Role;
 import io.schism.results.RunInfo;
 import io.schism.results.RunRecord;
-import io.schism.results.internal.cluster.RunDiagram;
+import io.schism.results.spi.cluster.Diagram;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -271,7 +271,7 @@ class CauseTest {
         call(1, 2, 2.5, "write", 3L);
         call(1, 26, 27, "write", 3L);
 
-        RunDiagram diagram = diagram("nonlinearizable", STALE, Map.of());
+        Explained diagram = diagram("nonlinearizable", STALE, Map.of());
 
         assertThat(diagram.cause()).isEmpty();
         assertThat(diagram.facts())
@@ -308,7 +308,7 @@ class CauseTest {
         CheckResult result = CheckResult.invalid("c", "", Map.of(), List.of(crash));
         RunRecord run = new RunRecord(info, History.of(operations), faults, result, List.of(), roles);
 
-        assertThat(RunDiagram.of(run, nanos(30)).facts())
+        assertThat(Diagram.facts(run, nanos(30)))
                 .containsExactly("Last events on n3 before 5.000 s: elected in term 2 at 1.000 s.");
     }
 
@@ -348,7 +348,7 @@ class CauseTest {
         return diagram(title, details, versions).cause();
     }
 
-    private RunDiagram diagram(String title, Map<String, @Nullable Object> details, Map<String, String> versions) {
+    private Explained diagram(String title, Map<String, @Nullable Object> details, Map<String, String> versions) {
         boolean lock = title.contains("token");
         List<Operation> shown = lock ? operations.subList(4, 8) : operations.subList(0, 4);
         Evidence evidence = new Evidence(title, "", "", shown, details, null);
@@ -361,7 +361,7 @@ class CauseTest {
                 List.of(),
                 roles);
         RunRecord logged = run.withEvents(events);
-        return RunDiagram.of(logged.withCause(Causes.ofFirst(logged, List::of)), nanos(30));
+        return Explained.of(logged.withCause(Causes.ofFirst(logged, List::of)));
     }
 
     private static RoleChange role(String node, double time, Role role, long term) {
@@ -402,5 +402,13 @@ class CauseTest {
 
     private static long nanos(double seconds) {
         return Math.round(seconds * 1e9);
+    }
+
+    /** What a report says about a violation. */
+    private record Explained(String cause, List<String> facts) {
+        static Explained of(RunRecord run) {
+            return new Explained(
+                    Optional.ofNullable(run.cause()).map(Cause::description).orElse(""), Diagram.facts(run, nanos(30)));
+        }
     }
 }

@@ -3,14 +3,14 @@ package io.schism.etcd.internal;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
+import io.schism.api.environment.Environment;
 import io.schism.api.system.Administration;
 import io.schism.api.system.ClientContext;
 import io.schism.api.system.Database;
 import io.schism.api.system.Lifecycle;
 import io.schism.grpc.spi.PinnedChannel;
 import io.schism.local.SharedCluster;
-import io.schism.local.internal.LocalEnvironment;
-import io.schism.local.internal.LocalLayout;
+import io.schism.local.internal.LocalNodes;
 import io.schism.nemesis.control.AdminControl.Action;
 import io.schism.nemesis.control.Node;
 import io.schism.workloads.client.KeyValue;
@@ -28,14 +28,13 @@ class EtcdAuthIT {
     private static final Duration CALL_TIMEOUT = Duration.ofSeconds(20);
 
     @RegisterExtension
-    static final SharedCluster<LocalEnvironment> CLUSTER = new SharedCluster<>(
-            () -> TestEtcd.orSkip(Map.of("auth", "on")),
-            directory -> LocalEnvironment.create(LocalLayout.of(3, directory)));
+    static final SharedCluster<Environment> CLUSTER =
+            new SharedCluster<>(() -> TestEtcd.orSkip(Map.of("auth", "on")), directory -> LocalNodes.of(3, directory));
 
     @Test
     void servesOnlyCallsWithAToken() {
         Database etcd = CLUSTER.system();
-        LocalEnvironment cluster = CLUSTER.environment();
+        Environment cluster = CLUSTER.environment();
         Node node = cluster.nodes().get(0);
 
         Lifecycle.of(etcd).warmUp(cluster);

@@ -3,8 +3,7 @@ package io.schism.etcd.internal;
 import io.schism.api.environment.Environment;
 import io.schism.api.system.Database;
 import io.schism.local.OperatorContract;
-import io.schism.local.internal.LocalEnvironment;
-import io.schism.local.internal.LocalLayout;
+import io.schism.local.internal.LocalNodes;
 import io.schism.nemesis.control.AdminControl.Action;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
@@ -17,7 +16,7 @@ class EtcdOperatorIT extends OperatorContract {
 
     @Override
     protected Environment environment(Path directory) {
-        return LocalEnvironment.create(LocalLayout.of(3, directory));
+        return LocalNodes.of(3, directory);
     }
 
     @Test

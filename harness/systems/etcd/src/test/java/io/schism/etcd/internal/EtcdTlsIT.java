@@ -10,6 +10,7 @@ import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslContextBuilder;
 import io.netty.handler.ssl.SslProvider;
 import io.schism.api.Await;
+import io.schism.api.environment.Environment;
 import io.schism.api.system.Administration;
 import io.schism.api.system.ClientContext;
 import io.schism.api.system.Database;
@@ -17,8 +18,7 @@ import io.schism.api.system.Leadership;
 import io.schism.api.system.Membership;
 import io.schism.grpc.spi.PinnedChannel;
 import io.schism.local.SharedCluster;
-import io.schism.local.internal.LocalEnvironment;
-import io.schism.local.internal.LocalLayout;
+import io.schism.local.internal.LocalNodes;
 import io.schism.nemesis.control.AdminControl.Action;
 import io.schism.nemesis.control.Link;
 import io.schism.nemesis.control.LinkImpairment;
@@ -54,12 +54,11 @@ class EtcdTlsIT {
     private static final Duration PROBE_TIMEOUT = Duration.ofSeconds(3);
 
     @RegisterExtension
-    static final SharedCluster<LocalEnvironment> CLUSTER = new SharedCluster<>(
-            () -> TestEtcd.orSkip(Map.of("tls", "mutual")),
-            directory -> LocalEnvironment.create(LocalLayout.of(3, directory)));
+    static final SharedCluster<Environment> CLUSTER = new SharedCluster<>(
+            () -> TestEtcd.orSkip(Map.of("tls", "mutual")), directory -> LocalNodes.of(3, directory));
 
     private Database etcd;
-    private LocalEnvironment cluster;
+    private Environment cluster;
     private Path tlsDirectory;
 
     @BeforeEach

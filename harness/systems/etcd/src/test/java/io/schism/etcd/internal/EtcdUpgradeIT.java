@@ -3,13 +3,13 @@ package io.schism.etcd.internal;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assumptions.assumeThat;
 
+import io.schism.api.environment.Environment;
 import io.schism.api.spi.admin.Readiness;
 import io.schism.api.system.ClientContext;
 import io.schism.api.system.Database;
 import io.schism.api.system.Upgrades;
 import io.schism.linux.Requires;
-import io.schism.local.internal.LocalEnvironment;
-import io.schism.local.internal.LocalLayout;
+import io.schism.local.internal.LocalNodes;
 import io.schism.nemesis.control.Node;
 import io.schism.nemesis.control.UpgradeControl;
 import io.schism.workloads.client.KeyValue;
@@ -36,7 +36,7 @@ class EtcdUpgradeIT {
     void mixesVersionsRollsBackAndCompletesUpgrade() {
         Database system = TestEtcd.orSkip();
         NeedsEtcd.version("3.5");
-        try (LocalEnvironment environment = LocalEnvironment.create(LocalLayout.of(3, directory))) {
+        try (Environment environment = LocalNodes.of(3, directory)) {
             environment.start(system);
             Readiness.await(environment, system, START_TIMEOUT);
             UpgradeControl upgrades = ((Upgrades) system).upgrades(environment);
@@ -74,7 +74,7 @@ class EtcdUpgradeIT {
     void reportsMissingUpgradeTarget() {
         Requires.etcd();
         Database system = TestEtcd.with("etcd", Map.of("upgrade-to", "/nowhere/etcd"));
-        try (LocalEnvironment environment = LocalEnvironment.create(LocalLayout.of(3, directory))) {
+        try (Environment environment = LocalNodes.of(3, directory)) {
             assertThat(((Upgrades) system).upgrades(environment).unsupportedReason())
                     .hasValueSatisfying(
                             reason -> assertThat(reason).contains("--set upgrade-to=/nowhere/etcd", "cannot be run"));
@@ -82,14 +82,14 @@ class EtcdUpgradeIT {
     }
 
     private static void restartWithVersion(
-            LocalEnvironment environment, Database system, UpgradeControl upgrades, Node node, String version) {
+            Environment environment, Database system, UpgradeControl upgrades, Node node, String version) {
         environment.processes().kill(node);
         upgrades.install(node, version);
         environment.processes().start(node);
         Readiness.await(environment, system, START_TIMEOUT);
     }
 
-    private static void put(Database system, LocalEnvironment environment, String key, String value) {
+    private static void put(Database system, Environment environment, String key, String value) {
         try (Session session = ClientContext.sessions(system, environment, "register", CALL_TIMEOUT)
                 .open(0)) {
             session.capability(KeyValue.class).orElseThrow().put(key, value);

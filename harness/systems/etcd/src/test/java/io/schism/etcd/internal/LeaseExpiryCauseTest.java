@@ -8,17 +8,19 @@ import io.schism.checkers.history.History;
 import io.schism.checkers.history.Operation;
 import io.schism.checkers.history.Operation.Type;
 import io.schism.nemesis.control.Link;
+import io.schism.results.Cause;
 import io.schism.results.FaultWindow;
 import io.schism.results.NodeEvent;
 import io.schism.results.RoleChange;
 import io.schism.results.RoleChange.Role;
 import io.schism.results.RunInfo;
 import io.schism.results.RunRecord;
-import io.schism.results.internal.cluster.RunDiagram;
+import io.schism.results.spi.cluster.Diagram;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
@@ -46,13 +48,13 @@ class LeaseExpiryCauseTest {
         call(0, 20.4, 20.5, "changes", Map.of());
         call(0, 7, 7.1, "grant", LEASE);
         call(0, 14, 14.1, "renew", LEASE);
-        RunDiagram timingOnly = diagram();
+        Explained timingOnly = diagram();
         assertThat(timingOnly.cause()).isEmpty();
         assertThat(timingOnly.facts()).hasSize(3).last().asString().contains("on n2", "\"pause\" at 7.900 s");
 
         events.add(new NodeEvent("n2", NodeEvent.Kind.REVOCATION_FAILED, nanos(20.3), 16, "n2.log:9"));
 
-        RunDiagram logged = diagram();
+        Explained logged = diagram();
         assertThat(logged.cause())
                 .startsWith("n2 believed that it led term 2 until 13.3 s")
                 .contains("due at 13.0 s", "logged 16 failed lease revocations at 20.300 s (n2.log:9)")
@@ -70,7 +72,7 @@ class LeaseExpiryCauseTest {
         return new Operation(operations.size(), nanos(time), process, type, f, null, value, null);
     }
 
-    private RunDiagram diagram() {
+    private Explained diagram() {
         Evidence evidence =
                 new Evidence("lease-expired-early", "", "", operations.subList(0, 4), Map.of("lease", 7L), null);
         RunInfo info = new RunInfo("w", "s", "local", NODES, 3, 1, Instant.EPOCH, null, List.of(), Map.of(), Map.of());
@@ -82,7 +84,7 @@ class LeaseExpiryCauseTest {
                 List.of(),
                 roles);
         RunRecord logged = run.withEvents(events);
-        return RunDiagram.of(logged.withCause(LeaseExpiryCause.of(logged, evidence)), nanos(30));
+        return Explained.of(logged.withCause(LeaseExpiryCause.of(logged, evidence)));
     }
 
     private static RoleChange role(String node, double time, Role role, long term) {
@@ -103,5 +105,13 @@ class LeaseExpiryCauseTest {
 
     private static long nanos(double seconds) {
         return Math.round(seconds * 1e9);
+    }
+
+    /** What a report says about a violation. */
+    private record Explained(String cause, List<String> facts) {
+        static Explained of(RunRecord run) {
+            return new Explained(
+                    Optional.ofNullable(run.cause()).map(Cause::description).orElse(""), Diagram.facts(run, nanos(30)));
+        }
     }
 }

@@ -2,12 +2,12 @@ package io.schism.etcd.internal;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.schism.api.environment.Environment;
 import io.schism.api.system.ClientContext;
 import io.schism.checkers.replay.KeyRange;
 import io.schism.checkers.replay.StoreResponse.GetResult;
 import io.schism.local.SharedCluster;
-import io.schism.local.internal.LocalEnvironment;
-import io.schism.local.internal.LocalLayout;
+import io.schism.local.internal.LocalNodes;
 import io.schism.workloads.client.KeyValue;
 import io.schism.workloads.client.RevisionedStore.RangeStore;
 import io.schism.workloads.client.RevisionedStore.StreamingStore;
@@ -31,12 +31,12 @@ class RangeStreamIT {
     @TestInstance(TestInstance.Lifecycle.PER_CLASS)
     class AgainstRealMember {
         @RegisterExtension
-        final SharedCluster<LocalEnvironment> cluster = new SharedCluster<>(
+        final SharedCluster<Environment> cluster = new SharedCluster<>(
                 () -> {
                     NeedsEtcd.version("3.7");
                     return TestEtcd.with("3.7", Map.of());
                 },
-                directory -> LocalEnvironment.create(LocalLayout.of(1, directory)));
+                directory -> LocalNodes.of(1, directory));
 
         @Test
         void matchesUnaryRange() {

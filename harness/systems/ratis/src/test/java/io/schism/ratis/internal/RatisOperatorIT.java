@@ -5,8 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.schism.api.environment.Environment;
 import io.schism.api.system.Database;
 import io.schism.local.OperatorContract;
-import io.schism.local.internal.LocalEnvironment;
-import io.schism.local.internal.LocalLayout;
+import io.schism.local.internal.LocalNodes;
 import io.schism.nemesis.control.AdminControl.Action;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
@@ -19,7 +18,7 @@ class RatisOperatorIT extends OperatorContract {
 
     @Override
     protected Environment environment(Path directory) {
-        return LocalEnvironment.create(LocalLayout.of(3, directory));
+        return LocalNodes.of(3, directory);
     }
 
     @Test

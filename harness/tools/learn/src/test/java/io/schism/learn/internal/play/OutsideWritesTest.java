@@ -9,11 +9,11 @@ import io.schism.checkers.Verdict;
 import io.schism.checkers.catalog.CheckerOptions;
 import io.schism.checkers.history.History;
 import io.schism.checkers.history.Operation;
+import io.schism.workloads.catalog.Workloads;
 import io.schism.workloads.client.Client;
 import io.schism.workloads.client.KeyValue;
 import io.schism.workloads.client.Outcome;
 import io.schism.workloads.generate.Generators;
-import io.schism.workloads.internal.register.RegisterWorkload;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -27,7 +27,7 @@ class OutsideWritesTest {
     private static final String KEY = PlayWorkload.USER_KEY_NAME;
 
     private final Map<String, String> data = new HashMap<>();
-    private final PlayWorkload workload = new PlayWorkload(new RegisterWorkload(), Generators.nothing());
+    private final PlayWorkload workload = new PlayWorkload(Workloads.named("register"), Generators.nothing());
     private final Client client = workload.client(new CompositeSession(() -> {}, new Store()));
     private final List<Operation> history = new ArrayList<>();
 
