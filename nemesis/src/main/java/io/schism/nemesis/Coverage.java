@@ -113,7 +113,7 @@ public enum Coverage {
     public Optional<String> provokedBy() {
         return Optional.ofNullable(
                 switch (this) {
-                    case STALE_LEADER, STALE_LEADER_READ, RESPONSE_AFTER_PAUSE -> "pause@leader";
+                    case STALE_LEADER, STALE_LEADER_READ -> "pause@leader";
                     case LEADER_CHANGE, WRITE_IN_FLIGHT, ISOLATED_NODE_READ -> "partition@leader";
                     case FULL_CLUSTER_STOP, WRITE_WITHOUT_QUORUM -> "kill@all";
                     case WRITE_BEFORE_POWER_FAILURE -> "power@all";
