@@ -2,6 +2,7 @@ package io.schism.explore.internal.engine;
 
 import io.schism.api.system.LockStep.Request;
 import io.schism.checkers.SystemFailure;
+import io.schism.checkers.spi.Formats;
 import io.schism.explore.internal.engine.SteppedClients.Invocation;
 import io.schism.explore.internal.schedule.ScheduleStep;
 import io.schism.explore.internal.schedule.StepKind;
@@ -21,6 +22,9 @@ import java.util.TreeSet;
 final class FinalHeal {
     /** At least 15 election timeouts. */
     private static final int MAX_ROUNDS = 150;
+
+    /** Ends an exchange of messages that never would. All rounds of a healthy cluster take fewer steps. */
+    private static final int MAX_STEPS = 10_000;
 
     /** Requests are repeated after this many rounds, because one that reached a stale leader may never complete. */
     private static final int ROUNDS_PER_ATTEMPT = 2;
@@ -43,7 +47,9 @@ final class FinalHeal {
         for (SteppedNode node : stepper.running()) {
             stepper.perform(ScheduleStep.of(StepKind.SYNC, node.name()));
         }
-        for (int round = 0; round < MAX_ROUNDS && !stepper.ended(); round++) {
+        long budget = stepper.performed() + MAX_STEPS;
+        int round = 0;
+        for (; round < MAX_ROUNDS && stepper.performed() < budget && !stepper.ended(); round++) {
             // A pause counts as one tick for elections, but shortens the wait for the servers' slow retries.
             for (SteppedNode node : stepper.running()) {
                 stepper.perform(ScheduleStep.of(StepKind.PAUSE, node.name()));
@@ -57,7 +63,7 @@ final class FinalHeal {
             }
         }
         if (!stepper.ended()) {
-            reportStall();
+            reportStall(round);
         }
     }
 
@@ -70,6 +76,11 @@ final class FinalHeal {
                 && !running.isEmpty()
                 && running.stream().noneMatch(SteppedNode::leads)) {
             // With equal timeouts, a node that cannot win could be the first to campaign forever.
+            for (SteppedNode node : running) {
+                if (node.trustsLeader()) {
+                    stepper.perform(ScheduleStep.of(StepKind.WAIT, node.name()));
+                }
+            }
             stepper.perform(ScheduleStep.of(
                     StepKind.TIMEOUT, running.get(number % running.size()).name()));
             stepper.drain();
@@ -114,7 +125,7 @@ final class FinalHeal {
         return behind.isEmpty();
     }
 
-    private void reportStall() {
+    private void reportStall(int rounds) {
         List<String> nodes = (acknowledged.isEmpty()
                         ? stepper.running().stream().map(SteppedNode::name)
                         : behind.stream())
@@ -127,7 +138,7 @@ final class FinalHeal {
                 SystemFailure.NO_PROGRESS,
                 acknowledged.isEmpty() ? "cluster" : "member",
                 nodes,
-                stall + " in " + MAX_ROUNDS + " heartbeat intervals, although every message was delivered",
+                stall + " in " + Formats.count(rounds, "heartbeat interval") + ", although every message was delivered",
                 Incident.NodeFacts.NONE,
                 List.of()));
     }

@@ -162,6 +162,11 @@ public final class Stepper {
         return cluster.log.lines.size();
     }
 
+    /** Returns the number of steps so far, including those within others. */
+    long performed() {
+        return counts.values().stream().mapToLong(Long::longValue).sum();
+    }
+
     /** Returns whether the system has crashed or stalled, after which no step applies. */
     public boolean ended() {
         return !cluster.failures.isEmpty();
