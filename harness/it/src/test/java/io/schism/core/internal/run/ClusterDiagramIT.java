@@ -10,6 +10,7 @@ import io.schism.checkers.history.Operation;
 import io.schism.checkers.history.Operation.Type;
 import io.schism.checkers.linear.Linearizable;
 import io.schism.checkers.model.Models;
+import io.schism.core.internal.cause.Causes;
 import io.schism.linux.Requires;
 import io.schism.nemesis.control.Link;
 import io.schism.results.FaultWindow;
@@ -244,7 +245,7 @@ class ClusterDiagramIT {
         CheckResult result = Linearizable.of(Models.named("cas-register")).check(history, Budget.ofDefaults());
         RunInfo info = new RunInfo(
                 "register", "ratis", "local", NODES, 3, 1, Instant.EPOCH, null, List.of(), Map.of(), Map.of());
-        return new RunRecord(
+        RunRecord run = new RunRecord(
                 info.withOrigin(Instant.EPOCH),
                 history,
                 List.of(
@@ -266,6 +267,7 @@ class ClusterDiagramIT {
                         List.of(
                                 new Message("n1", "n2", 6510 * MILLI, 6600 * MILLI, "", "{\"type\": \"append\"}"),
                                 new Message("n1", "n3", 6510 * MILLI, -1, "cut", "{\"type\": \"append\"}"))));
+        return run.withCause(Causes.ofFirst(run, List::of));
     }
 
     private static RoleChange role(String node, long millis, Role role, long term) {
