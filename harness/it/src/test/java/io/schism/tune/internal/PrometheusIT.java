@@ -75,7 +75,7 @@ class PrometheusIT {
                 "--runs=" + directory);
 
         assertThat(run.out() + run.err())
-                .startsWith("UNKNOWN")
+                .contains("\n\nUNKNOWN")
                 .contains("Cluster: 3 members,")
                 .containsPattern("The metrics count [1-9] leader change")
                 .doesNotContain("hunter2");

@@ -59,6 +59,28 @@ public sealed interface LogEvent {
     /** The member with this ID has closed or refused a connection. */
     record PeerClosed(String peer) implements LogEvent {}
 
+    /** The node can no longer reach the member with this ID. */
+    record PeerLost(String peer) implements LogEvent {}
+
+    /**
+     * The node asks for votes.
+     *
+     * @param preVote whether it asks for pre-votes, and so keeps its term
+     */
+    record Campaign(boolean preVote) implements LogEvent {}
+
+    /** The leader steps down because the member with this ID responded with a higher term. */
+    record HigherTerm(String peer, long term) implements LogEvent {}
+
+    /** The member with this ID was removed from the cluster. */
+    record Removed(String member) implements LogEvent {}
+
+    /** The clock of the member with this ID differs from the node's by more than the system accepts. */
+    record ClockSkew(String peer) implements LogEvent {}
+
+    /** The ID of the node's cluster. */
+    record ClusterId(String id) implements LogEvent {}
+
     /** The number of voting members. */
     record Voters(int count) implements LogEvent {}
 

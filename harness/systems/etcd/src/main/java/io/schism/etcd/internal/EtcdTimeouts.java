@@ -49,6 +49,18 @@ final class EtcdTimeouts implements TimeoutModel {
     private static final Pattern PRE_VOTE = Pattern.compile("\"pre-vote\": ?(true|false)");
     private static final Pattern PEER_CLOSED =
             Pattern.compile("failed to (?:read|dial) (\\p{XDigit}+) on .*(?:EOF|connection refused|connection reset)");
+    private static final Pattern PEER_LOST = Pattern.compile(
+            "(?:peer became inactive.*?\"peer-id" + JSON_VALUE + "|peer (?=\\S+ became inactive))(\\p{XDigit}+)");
+    private static final Pattern HIGHER_TERM =
+            Pattern.compile("received a MsgAppResp message with higher term from (\\p{XDigit}+) \\[term: (\\d{1,18})");
+    private static final Pattern REMOVED = Pattern.compile("(?<!already )removed member(?:.*?\"removed-remote-peer-id"
+            + JSON_VALUE + "| (?=\\S+ from cluster))(\\p{XDigit}+)");
+    private static final Pattern CLOCK_SKEW =
+            Pattern.compile("(?:\"remote-peer-id" + JSON_VALUE + "|against peer )(\\p{XDigit}+)");
+    /** A member logs the ID 0 until it has read its own. */
+    private static final Pattern CLUSTER_ID = Pattern.compile(
+            "(?:\"cluster-id" + JSON_VALUE + "|starting member \\S+ in cluster )([1-9a-f]\\p{XDigit}*+)");
+
     private static final Pattern OWN_LINE = Pattern.compile(
             "[\"\\t ](?:etcdserver|etcdmain|embed|mvcc|rafthttp|wal|fileutil|traceutil|v3rpc|v3compactor)/\\w+\\.go"
                     + "|\\d [INWE] \\| |scheduled compaction|request took too long|is starting a new election");
@@ -140,6 +152,10 @@ final class EtcdTimeouts implements TimeoutModel {
         if (minLeaseSeconds(proposed) != minLeaseSeconds(current)) {
             effects.add("The minimum lease TTL becomes " + minLeaseSeconds(proposed) + " s (now "
                     + minLeaseSeconds(current) + " s), so locks and sessions of dead clients last at least that long.");
+            effects.add("During the rollout, each member applies its own minimum, so a lease that was granted for "
+                    + Math.max(minLeaseSeconds(proposed), minLeaseSeconds(current)) + " s can end after "
+                    + Math.min(minLeaseSeconds(proposed), minLeaseSeconds(current))
+                    + " s. First make all clients request at least the longer TTL.");
         }
         if (proposed.election().multipliedBy(2).compareTo(RENEW_DEADLINE) > 0) {
             effects.add("A failover can outlast the 10 s in which Kubernetes controllers must renew their leader"
@@ -185,6 +201,7 @@ final class EtcdTimeouts implements TimeoutModel {
         START_STEPS.stream()
                 .filter(line::contains)
                 .forEach(step -> events.add(new LogEvent.Start("", START_STEPS.indexOf(step))));
+        events.addAll(symptoms(line));
         Matcher term = TERM.matcher(line);
         if (line.contains("term") && term.find()) {
             events.add(new LogEvent.Term("", Long.parseLong(term.group(2)), Optional.ofNullable(term.group(1))));
@@ -204,6 +221,27 @@ final class EtcdTimeouts implements TimeoutModel {
                 "leadership transfer starting",
                 "and starts an election to get leadership")) {
             events.add(new LogEvent.Transfer(""));
+        }
+        return events;
+    }
+
+    /** Returns what a line says about the health of the cluster, apart from stalls and leaders. */
+    private static List<LogEvent> symptoms(String line) {
+        List<LogEvent> events = new ArrayList<>();
+        find(PEER_LOST, line, "became inactive").map(LogEvent.PeerLost::new).ifPresent(events::add);
+        find(REMOVED, line, "removed member").map(LogEvent.Removed::new).ifPresent(events::add);
+        find(CLOCK_SKEW, line, "high clock drift", "clock difference")
+                .map(LogEvent.ClockSkew::new)
+                .ifPresent(events::add);
+        find(CLUSTER_ID, line, "cluster-id", "in cluster")
+                .map(LogEvent.ClusterId::new)
+                .ifPresent(events::add);
+        if (containsAny(line, "became candidate at", "became pre-candidate at")) {
+            events.add(new LogEvent.Campaign(line.contains("pre-candidate")));
+        }
+        Matcher higher = HIGHER_TERM.matcher(line);
+        if (line.contains("higher term") && higher.find()) {
+            events.add(new LogEvent.HigherTerm(higher.group(1), Long.parseLong(higher.group(2))));
         }
         return events;
     }

@@ -79,8 +79,9 @@ public final class Advisor {
                     .orElseGet(() -> advice(Reason.TOLERATES_STALLS, current, current, stall, grid));
         }
         OptionalDouble elections = dailyElections(current);
+        int seen = goals.stalls().observed().elections(ClusterLogs.Cause.STALL).size();
         if (current.works()
-                && goals.stalls().observed().elections(ClusterLogs.Cause.STALL).isEmpty()
+                && (seen == 0 || isRare(seen, goals.stalls().observed().span()))
                 && elections.orElse(NEGLIGIBLE_ELECTIONS) < NEGLIGIBLE_ELECTIONS) {
             return advice(Reason.RARE_ELECTIONS, current, current, stall, grid);
         }
@@ -99,6 +100,11 @@ public final class Advisor {
             }
         }
         return advice(Reason.STALLS_TOO_LONG, current, current, stall, grid);
+    }
+
+    /** Returns whether this many events in a period are fewer than one per week. */
+    public static boolean isRare(long events, Duration period) {
+        return events < period.toDays() * NEGLIGIBLE_ELECTIONS;
     }
 
     /** Advises a longer timeout, unless waiting out the stalls and crashes costs more than failing over does now. */

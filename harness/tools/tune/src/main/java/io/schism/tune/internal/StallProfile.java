@@ -29,7 +29,8 @@ import org.apache.commons.statistics.distribution.BinomialDistribution;
  *     are hypothetical or unknown
  * @param lengths the lengths that occur, longest first; for a histogram, the upper bounds of its buckets
  * @param disk whether the longest stall is an fsync rather than a pause of the process
- * @param slowNode the node that has significantly more of the long stalls than the others
+ * @param slowNode the node that has significantly more of the long stalls than the others, if it has any of the
+ *     kind of the longest
  * @param observed the data that the profile is based on; empty if the stalls are hypothetical
  */
 public record StallProfile(
@@ -131,16 +132,17 @@ public record StallProfile(
         observed.logs().ifPresent(logs -> seen.addAll(fromLogs(logs, logged, nodes)));
         Optional<String> slow = slowNode(seen);
         Duration span = observed.span();
+        boolean disk = seen.stream()
+                .max(Comparator.comparing(Seen::longest))
+                .map(Seen::disk)
+                .orElse(false);
         boolean timed = span.compareTo(MIN_SPAN) >= 0;
         return new StallProfile(
                 timed ? seen.stream().flatMap(each -> each.rates(slow, nodes)).toList() : List.of(),
                 timed ? Optional.of(span.multipliedBy(observed.membersCovering(span.dividedBy(2)))) : Optional.empty(),
                 seen.stream().map(Seen::longest).toList(),
-                seen.stream()
-                        .max(Comparator.comparing(Seen::longest))
-                        .map(Seen::disk)
-                        .orElse(false),
-                slow,
+                disk,
+                slow.filter(node -> seen.stream().anyMatch(each -> each.node.equals(node) && each.disk == disk)),
                 observed);
     }
 

@@ -84,7 +84,18 @@ class AdvisorTest {
                 .map(name -> new ClusterLogs.Member(name, Optional.of(period), 0, 0, Optional.empty(), false))
                 .toList();
         ClusterLogs logs = new ClusterLogs(
-                "etcd", members, Optional.empty(), stalls, List.of(), List.of(), 0, 0, true, List.of(), List.of());
+                "etcd",
+                members,
+                Optional.empty(),
+                stalls,
+                List.of(),
+                List.of(),
+                0,
+                0,
+                true,
+                List.of(),
+                List.of(),
+                List.of());
         return StallProfile.observed(new Observations(Optional.of(logs), Optional.empty()), 3);
     }
 

@@ -56,6 +56,7 @@ final class AdviceText {
         Forecast current = advice.current();
         Forecast other = advice.proposed();
         return advice.outlook(current)
+                .filter(now -> forecastsDowntime())
                 .map(now -> (advice.decision() == Decision.CHANGE
                                 ? " Writes are then"
                                 : " With " + name(other) + ", writes would be")
@@ -68,6 +69,11 @@ final class AdviceText {
                         + ", and for " + format(other.median()) + " instead of " + format(current.median())
                         + " per leader crash.")
                 .orElse("");
+    }
+
+    /** The simulation stalls one member at a time, so it understates the downtime if they stall together. */
+    private boolean forecastsDowntime() {
+        return !stalls.observed().hasSharedStalls();
     }
 
     private String horizon() {
@@ -107,7 +113,10 @@ final class AdviceText {
                         + " To rule them out, pass a day of logs from every member with --from-logs.");
             case WAITING_COSTS_MORE ->
                 reasons.add("Until then, keep " + name(current)
-                        + ": failing over is faster than waiting. If"
+                        + (forecastsDowntime()
+                                ? ": failing over is faster than waiting."
+                                : ", although no member can take over while they all stall.")
+                        + " If"
                         + " elections hurt you more than blocked writes, --minimize elections changes to "
                         + name(proposed) + ".");
             case GAIN_NOT_CONFIRMED ->
@@ -198,7 +207,10 @@ final class AdviceText {
     private Table settings(boolean changes) {
         List<String> headers = new ArrayList<>(List.of("setting", "failover p50", "p90", "tolerates"));
         if (stalls.hasRates()) {
-            headers.addAll(List.of("needless elections " + horizon(), "writes blocked " + horizon()));
+            headers.add("needless elections " + horizon());
+            if (forecastsDowntime()) {
+                headers.add("writes blocked " + horizon());
+            }
         }
         headers.add("");
         return Table.of(
@@ -208,7 +220,9 @@ final class AdviceText {
                     List<String> cells = row(option.forecast(), name(option.forecast()));
                     option.outlook().ifPresent(outlook -> {
                         cells.add(estimate(outlook.elections(), Diagnosis::number));
-                        cells.add(estimate(outlook.unavailableSeconds(), AdviceText::seconds));
+                        if (forecastsDowntime()) {
+                            cells.add(estimate(outlook.unavailableSeconds(), AdviceText::seconds));
+                        }
                     });
                     cells.add(
                             option.forecast().equals(advice.current())
@@ -249,6 +263,9 @@ final class AdviceText {
                         + Diagnosis.span(observationTime.dividedBy(RULE_OF_THREE)) + ". The intervals allow for that"
                         + (observationTime.toDays() < 7 ? "; a week of data would narrow them." : "."))
                 .orElse("The data covers too little time to estimate how often stalls occur."));
+        if (!forecastsDowntime()) {
+            caveats.add("The simulation assumes that members stall independently, so its forecasts do not apply here.");
+        }
         if (observed.metrics().isEmpty()) {
             caveats.add(conditions.timeouts().unloggedStalls());
         } else if (observed.logs().isEmpty() && stalls.longest().compareTo(StallProfile.LONG) > 0) {

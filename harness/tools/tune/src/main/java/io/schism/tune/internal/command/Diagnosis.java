@@ -75,21 +75,6 @@ record Diagnosis(Observations observed, boolean stated) {
                 + setting + " (" + (stated ? "from --current" : source) + ").";
     }
 
-    /** Returns a sentence for the headline on restarts that may be crashes, or an empty string. */
-    String crashes() {
-        List<String> members = observed.logs().isPresent()
-                ? observed.logged().stream()
-                        .filter(member -> member.crashes() > 0)
-                        .map(member -> member.name() + " restarted " + Formats.count(member.crashes(), "time")
-                                + " with no logged shutdown")
-                        .toList()
-                : observed.measured().stream()
-                        .filter(member -> member.restarts() > 1)
-                        .map(member -> member.name() + " restarted " + member.restarts() + " times")
-                        .toList();
-        return members.isEmpty() ? "" : " Find out why " + abbreviated(members) + ".";
-    }
-
     /** Returns sentences such as {@code 14 elections in 6 h; 12 followed an fsync above 1 s on n2.} */
     List<String> sentences() {
         List<String> sentences = new ArrayList<>();
@@ -133,6 +118,8 @@ record Diagnosis(Observations observed, boolean stated) {
         byKind.forEach((kind, stalls) -> causes.add(stalls.size() + " followed " + describe(kind) + nodes(stalls)));
         addCause(causes, log, Cause.CRASH, "followed a crash of the leader");
         addCause(causes, log, Cause.NETWORK, "followed a network fault");
+        addCause(causes, log, Cause.HIGHER_TERM, "followed the higher term of a follower");
+        addCause(causes, log, Cause.REMOVAL, "followed the removal of the leader");
         addCause(causes, log, Cause.START, "at startup");
         addCause(causes, log, Cause.TRANSFER, "by leadership transfer");
         addCause(causes, log, Cause.UNEXPLAINED, "unexplained");

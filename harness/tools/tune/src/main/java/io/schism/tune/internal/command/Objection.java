@@ -50,9 +50,9 @@ record Objection(Reach reach, String text) {
     }
 
     /** Returns the reasons to believe that the logs do not show the longest stall. */
-    static List<Objection> toLogs(ClusterLogs logs) {
+    static List<Objection> toLogs(Observations observed, ClusterLogs logs) {
         List<Objection> found = new ArrayList<>();
-        for (Cause cause : List.of(Cause.UNEXPLAINED, Cause.NETWORK)) {
+        for (Cause cause : List.of(Cause.UNEXPLAINED, Cause.NETWORK, Cause.HIGHER_TERM)) {
             List<Election> elections = logs.elections(cause);
             if (!elections.isEmpty()) {
                 boolean dominant =
@@ -60,18 +60,24 @@ record Objection(Reach reach, String text) {
                 List<String> terms = elections.stream()
                         .map(each -> "term " + each.term() + " (" + each.source() + ")")
                         .toList();
-                String hint = cause == Cause.NETWORK
-                        ? "The leader lost contact with its quorum; check the network."
+                String unexplained = observed.hasAllLogs()
+                        ? "Look for a network fault or a pause of a host, and state the pause with --pause."
                         : "Include the logs of all members, or set --pause instead of --from-logs.";
+                String hint =
+                        switch (cause) {
+                            case NETWORK -> "The leader lost contact with its quorum; check the network.";
+                            case HIGHER_TERM -> "No timeout prevents these; enable pre-vote first.";
+                            default -> unexplained;
+                        };
                 String text = "the logs contain " + Formats.count(elections.size(), "election")
                         + " that no logged pause explains: " + Diagnosis.abbreviated(terms) + ". " + hint;
                 found.add(new Objection(dominant ? Reach.CAUSE : Reach.COMPLETENESS, text));
             }
         }
         if (!logs.unparsed().isEmpty()) {
-            found.add(incomplete(
-                    "could not parse " + Formats.count(logs.unparsed().size(), "line")
-                            + " that may report a stall or an election. Export the logs again, or remove such lines."));
+            found.add(incomplete("could not parse "
+                    + Formats.count(logs.unparsed().size(), "line") + " that may report a stall or an election: "
+                    + Diagnosis.abbreviated(logs.unparsed()) + ". Export the logs again, or remove such lines."));
         }
         if (logs.inconsistentTerms() > 0) {
             found.add(incomplete("the logs do not account for " + Formats.count(logs.inconsistentTerms(), "term")
@@ -82,11 +88,13 @@ record Objection(Reach reach, String text) {
 
     /** Returns the reasons why the absence of trouble from the observations proves nothing. */
     static List<Objection> toInput(Observations observed) {
-        List<Objection> found =
-                new ArrayList<>(observed.logs().map(Objection::toLogs).orElse(List.of()));
-        if (observed.logs().filter(logs -> !logs.ignored().isEmpty()).isPresent()) {
-            found.add(incomplete("some files were not understood. Convert them to text, or leave them out."));
-        }
+        List<Objection> found = new ArrayList<>(
+                observed.logs().map(logs -> toLogs(observed, logs)).orElse(List.of()));
+        observed.logs()
+                .map(ClusterLogs::ignored)
+                .filter(files -> !files.isEmpty())
+                .ifPresent(files -> found.add(incomplete("some files were not understood: "
+                        + Diagnosis.abbreviated(files) + ". Convert them to text, or leave them out.")));
         if (observed.logged().stream().anyMatch(ClusterLogs.Member::leaderless)
                 || observed.measured().stream().anyMatch(ClusterMetrics.Member::leaderless)) {
             found.add(incomplete("a member has no leader at the end of its data. Check that it reaches a quorum."));

@@ -51,7 +51,7 @@ import picocli.CommandLine.Option;
         sortOptions = false,
         abbreviateSynopsis = true,
         description = {
-            "Decide whether to change the heartbeat interval and election timeout, and to what.",
+            "Diagnose a cluster, and decide whether to change its heartbeat interval and election timeout.",
             "Advice from your logs, metrics or --fsync-spikes is simulated and takes seconds; --confirm tests it on a"
                     + " real cluster. Without such input, tune always measures; run the same command again to resume."
                     + " --check tests a single setting."
@@ -222,6 +222,12 @@ public final class TuneCommand extends Subcommand {
                 log,
                 Optional.ofNullable(model).filter(any -> input.hasMetrics()).map(input::readMetrics));
         Diagnosis diagnosis = new Diagnosis(observed, current != null);
+        if (check == null && !observed.isEmpty()) {
+            // The simulation takes seconds, so do not let this answer wait for it.
+            Health.of(observed).lines().forEach(progress::println);
+            progress.println();
+            progress.flush();
+        }
         if (check == null
                 && !observed.isEmpty()
                 && cluster.nodes()
@@ -257,7 +263,7 @@ public final class TuneCommand extends Subcommand {
         diagnosis.input().forEach(progress::println);
         diagnosis.sentences().forEach(progress::println);
         Optional<String> objection = log.stream()
-                .flatMap(logs -> Objection.toLogs(logs).stream())
+                .flatMap(logs -> Objection.toLogs(observed, logs).stream())
                 .map(found -> "No setting can be approved: " + found.text())
                 .findFirst();
         // Logs round stalls, so require slightly more.
@@ -392,19 +398,24 @@ public final class TuneCommand extends Subcommand {
         StallProfile stalls = StallProfile.observed(diagnosis.observed(), 1);
         List<Objection> objections = Objection.toInput(diagnosis.observed());
         boolean stalled = stalls.longest().compareTo(StallProfile.LONG) > 0;
-        if (!stalled && !objections.isEmpty()) {
-            return print(unmeasured(
-                    Verdict.UNKNOWN,
-                    "No setting can be approved: " + objections.get(0).text()));
-        }
-        Verdict verdict = stalled ? Verdict.INVALID : Verdict.VALID;
-        String reason = "A single member, or a pair, cannot fail over, so no timeout helps"
-                + (stalled ? ": fix the " + (stalls.disk() ? "disk." : "pauses.") : ".") + diagnosis.crashes();
+        boolean unknown = !stalled && !objections.isEmpty();
+        Verdict verdict = unknown ? Verdict.UNKNOWN : stalled ? Verdict.INVALID : Verdict.VALID;
+        String reason = unknown
+                ? "No setting can be approved: " + objections.get(0).text()
+                : "A single member, or a pair, cannot fail over, so no timeout helps"
+                        + (stalled ? ": fix the " + (stalls.disk() ? "disk." : "pauses.") : ".");
         List<String> lines = Stream.concat(diagnosis.input().stream(), diagnosis.sentences().stream())
                 .toList();
-        record Decision(String decision, List<String> diagnosis, String reason, Verdict verdict) {}
-        Decision data = new Decision(stalled ? "fix-stalls" : "keep", lines, reason, verdict);
-        String text = (stalled ? "FIX  " : "KEEP  ") + reason + "\n  " + String.join("\n  ", lines);
+        record Decision(
+                Health health, @Nullable String decision, List<String> diagnosis, String reason, Verdict verdict) {}
+        Decision data = new Decision(
+                Health.of(diagnosis.observed()),
+                unknown ? null : stalled ? "fix-stalls" : "keep",
+                lines,
+                reason,
+                verdict);
+        String text =
+                (unknown ? "UNKNOWN  " : stalled ? "FIX  " : "KEEP  ") + reason + "\n  " + String.join("\n  ", lines);
         return print(verdict, json ? Json.line(data) : text);
     }
 

@@ -45,6 +45,7 @@ final class TuneReport {
     private final Verdict verdict;
     private final Optional<String> withheld;
     private final String headline;
+    private final Optional<Health> health;
     private final List<String> reasons = new ArrayList<>();
     private final List<String> input;
     private final List<String> diagnosis;
@@ -79,7 +80,11 @@ final class TuneReport {
                 .map(measured -> describeConsistency(List.of(measured)))
                 .or(() -> decisive.map(objection -> "No setting can be approved: " + objection.text()));
         verdict = decisive.isPresent() && violation.isEmpty() ? Verdict.UNKNOWN : recommendation.verdict();
-        headline = withheld.orElseGet(text::decision) + observed.crashes();
+        headline = withheld.orElseGet(text::decision);
+        health = data.isEmpty() ? Optional.empty() : Optional.of(Health.of(data));
+        boolean complete = data.hasAllLogs()
+                && data.span().compareTo(Objection.MIN_SPAN) >= 0
+                && data.logs().orElseThrow().verbose();
         if (withheld.isEmpty()) {
             reasons.addAll(text.reasons());
             reasons.addAll(confirmation());
@@ -104,7 +109,7 @@ final class TuneReport {
         List<String> caveats = new ArrayList<>(text.caveats());
         caveats.add(conditions() + (machine.isEmpty() ? "" : " " + machine));
         notes = Stream.of(
-                        new Section("To collect more data", objections.isEmpty() ? List.of() : commands()),
+                        new Section("To collect more data", objections.isEmpty() || complete ? List.of() : commands()),
                         new Section("What it costs", withheld.isEmpty() ? text.costs() : List.of()),
                         new Section("Basis", caveats))
                 .filter(section -> !section.items().isEmpty())
@@ -315,6 +320,7 @@ final class TuneReport {
         data.put("decisionReason", withheld.isPresent() ? null : TuneJson.id(advice.reason()));
         data.put("reason", (headline + " " + String.join(" ", reasons)).strip());
         data.put("simulatedOnly", recommendation.measured().isEmpty());
+        data.put("health", health.orElse(null));
         data.put("input", input);
         data.put("diagnosis", diagnosis);
         data.put("predictedElections", predicted.map(StallForecast::elections).orElse(null));
@@ -359,7 +365,8 @@ final class TuneReport {
                 headline,
                 String.join(" ", reasons),
                 input,
-                diagnosis,
+                Stream.concat(health.stream().flatMap(found -> found.lines().stream()), diagnosis.stream())
+                        .toList(),
                 tables,
                 snippets(),
                 notes,

@@ -29,6 +29,7 @@ import java.util.Optional;
  * @param verbose whether the logs contain messages of the level at which elections are logged
  * @param unparsed {@code FILE:LINE} of each line that may be about a stall or an election, but could not be parsed
  * @param ignored the files in which no line was recognized
+ * @param findings the problems that the logs show
  */
 public record ClusterLogs(
         String system,
@@ -41,7 +42,8 @@ public record ClusterLogs(
         long inconsistentTerms,
         boolean verbose,
         List<String> unparsed,
-        List<String> ignored) {
+        List<String> ignored,
+        List<Finding> findings) {
     /** The cause of an election, as far as the logs show it. */
     public enum Cause {
         /** A logged stall that coincides with the election and is long enough to cause it. */
@@ -52,6 +54,10 @@ public record ClusterLogs(
         TRANSFER,
         /** The leader kept running, but lost contact with its quorum. */
         NETWORK,
+        /** The leader was removed from the cluster. */
+        REMOVAL,
+        /** A member that had raised its term without pre-vote deposed a working leader. */
+        HIGHER_TERM,
         /** The start or the graceful restart of a member. */
         START,
         UNEXPLAINED
@@ -107,13 +113,15 @@ public record ClusterLogs(
         elections = List.copyOf(elections);
         unparsed = List.copyOf(unparsed);
         ignored = List.copyOf(ignored);
+        findings = List.copyOf(findings);
     }
 
     /**
      * Reads files, pipes, or all files below directories. Follows symbolic links and decompresses gzip.
      *
      * @param systems the systems that may have written the logs, by name
-     * @throws IOException if a file cannot be read, or no line is recognized; the message is one line with a hint
+     * @throws IOException if a file cannot be read, no line is recognized, or the logs are of several clusters;
+     *     the message is one line with a hint
      */
     public static ClusterLogs read(List<Path> paths, Map<String, TimeoutModel> systems) throws IOException {
         return new LogObserver(systems).read(InputFiles.find(paths));

@@ -13,6 +13,7 @@ import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -128,13 +129,38 @@ public record ClusterMetrics(List<Member> members, MetricNames names) {
             throw new IOException("the series come from " + clusters + "; select one cluster, such as with --selector");
         }
         Map<String, Member> members = new TreeMap<>();
+        Map<Set<String>, List<String>> byKnownIds = new LinkedHashMap<>();
         for (List<Series> own : byMember.values()) {
             String name =
                     own.stream().map(ClusterMetrics::name).sorted().findFirst().orElseThrow();
             name = members.containsKey(name) ? target(own.get(0)) : name;
             members.put(name, new MemberSamples(own, names).observe(name));
+            Set<String> known = own.stream()
+                    .filter(each -> each.name().equals(names.knownMembers()))
+                    .map(each -> MemberSamples.memberLabel(each, names))
+                    .collect(Collectors.toCollection(HashSet::new));
+            join(byKnownIds, name, known);
+        }
+        if (byKnownIds.size() > 1) {
+            throw new IOException("the members belong to " + byKnownIds.size() + " clusters, " + byKnownIds.values()
+                    + "; select one cluster, such as with --selector");
         }
         return new ClusterMetrics(List.copyOf(members.values()), names);
+    }
+
+    /** Adds a member to its cluster. Members that know a common ID are in the same one. */
+    private static void join(Map<Set<String>, List<String>> clusters, String member, Set<String> knownIds) {
+        List<String> members = new ArrayList<>();
+        for (Set<String> other : List.copyOf(clusters.keySet())) {
+            if (!Collections.disjoint(other, knownIds)) {
+                knownIds.addAll(other);
+                members.addAll(clusters.remove(other));
+            }
+        }
+        if (!knownIds.isEmpty()) {
+            members.add(member);
+            clusters.put(knownIds, members);
+        }
     }
 
     private static String target(Series series) {

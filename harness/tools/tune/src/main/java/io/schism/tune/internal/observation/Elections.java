@@ -93,6 +93,9 @@ final class Elections {
                 .anyMatch(transfer -> transfer.time().isAfter(since)
                         && transfer.event().group().equals(election.event().group()))) {
             return Cause.TRANSFER;
+        } else if (timeline.between(LogEvent.Removed.class, time.minus(STARTUP), time)
+                .anyMatch(removed -> removed.event().member().equals(previous))) {
+            return Cause.REMOVAL;
         } else if (stalled) {
             return Cause.STALL;
         } else if (exited(previous, since, election)) {
@@ -100,8 +103,14 @@ final class Elections {
         } else if (followsStart(election)) {
             return Cause.START;
         }
-        return timeline.logged(name(previous), LogEvent.QuorumLost.class, since, time.plus(electionTime(time)))
-                ? Cause.NETWORK
+        if (timeline.logged(name(previous), LogEvent.QuorumLost.class, since, time.plus(electionTime(time)))) {
+            return Cause.NETWORK;
+        }
+        // A stale leader also meets a higher term, but that is the term of its successor.
+        return timeline.between(LogEvent.HigherTerm.class, time.minus(electionTime(time)), time.plus(SKEW))
+                        .anyMatch(line -> line.time().isAfter(since)
+                                && line.event().term() < election.event().term())
+                ? Cause.HIGHER_TERM
                 : Cause.UNEXPLAINED;
     }
 
@@ -201,8 +210,9 @@ final class Elections {
         return timeline.shortestWait(time).multipliedBy(4).plus(SKEW);
     }
 
-    long reconnections() {
-        return timeline.all(Leader.class).filter(this::isReconnection).count();
+    /** Returns the lines in which a follower finds the leader that it had lost, in the same term. */
+    List<Entry<Leader>> reconnections() {
+        return timeline.all(Leader.class).filter(this::isReconnection).toList();
     }
 
     private boolean isReconnection(Entry<Leader> line) {

@@ -27,13 +27,17 @@ import java.util.stream.Stream;
 final class LogObserver {
     private static final Pattern ROTATION = Pattern.compile(
             "(?:/\\d+(?=\\.log)|[-._]previous|[-._]\\d{4}-?\\d\\d-?\\d\\d[^/]*?)?(?:\\.(?:log|txt|json|csv|gz)[^/]*)?$");
-    /** Lines without a timestamp that hide no event: stack traces, and the remarks of collectors. */
-    private static final Pattern REMARK =
-            Pattern.compile("\\s|-- |==> |sep=|\\[?[A-Z][A-Za-z ]+[:\\]] |Defaulted container|panic: "
-                    + "|goroutine |created by |[\\w/-]+\\.[\\w./*()$@-]+(?:\\(.*\\)$|Exception|Error)");
+    /** Fragments of messages about stalls and elections, and encoded text. Banners and markers have neither. */
+    private static final Pattern RELEVANT = Pattern.compile(
+            "at term|\\[term|fdatasync|sync duration|out heartbeat|pause in|\\btook\\b|[A-Za-z0-9+/]{80}");
     /** Binary data, or a JSON record that lacks its beginning or ends before its message does. */
     private static final Pattern DAMAGED =
             Pattern.compile("[^\\x00-\\x08\\x{FFFD}]*+.|\\{(?!.*\\}$)(?!.*\"msg\":\"[^\"]*\")|[^{]*\":\"");
+
+    /** The fields of a structured line that precede its message. */
+    private static final Pattern PREAMBLE = Pattern.compile("^\\{.*?\"msg\":");
+
+    private static final int MAX_QUOTE_LENGTH = 160;
 
     /** The messages of one origin in one file. */
     private static final class Source {
@@ -57,6 +61,9 @@ final class LogObserver {
     private final List<Source> sources = new ArrayList<>();
     private final Set<String> ids = new HashSet<>();
     private final Map<String, String> namesById = new HashMap<>();
+    /** The text of each line with an event, by {@code FILE:LINE}. */
+    private final Map<String, String> quotes = new HashMap<>();
+
     private boolean verbose;
 
     LogObserver(Map<String, TimeoutModel> systems) {
@@ -104,6 +111,7 @@ final class LogObserver {
         List<ClusterLogs.Member> members = new ArrayList<>();
         periods.forEach((name, parts) ->
                 members.add(timeline.member(name, parts.stream().reduce(Period::with))));
+        requireOneCluster(timeline, members);
         Elections elections = new Elections(timeline, namesById);
         List<ClusterLogs.Election> explained = elections.explain();
         Instant end = periods.values().stream()
@@ -120,11 +128,32 @@ final class LogObserver {
                         .map(LogTimeline::stall)
                         .toList(),
                 explained,
-                elections.reconnections(),
+                elections.reconnections().size(),
                 elections.inconsistentTerms(),
                 verbose,
                 unparsed,
-                ignored);
+                ignored,
+                new LogFindings(timeline, explained, this::name, quotes).find(members, elections.reconnections()));
+    }
+
+    /** Compares only the last ID of each member, because restoring a backup changes it. */
+    private static void requireOneCluster(LogTimeline timeline, List<ClusterLogs.Member> members) throws IOException {
+        Map<String, List<String>> byCluster = new TreeMap<>();
+        for (ClusterLogs.Member member : members) {
+            timeline.last(member.name(), LogEvent.ClusterId.class, Instant.MAX)
+                    .ifPresent(line -> byCluster
+                            .computeIfAbsent(line.event().id(), id -> new ArrayList<>())
+                            .add(member.name()));
+        }
+        if (byCluster.size() > 1) {
+            throw new IOException("the members belong to " + byCluster.size() + " clusters, " + byCluster.values()
+                    + "; pass the logs of one");
+        }
+    }
+
+    private static String quote(String line) {
+        String text = PREAMBLE.matcher(line).replaceFirst("{…").replaceAll("\\p{Cc}", " ");
+        return text.length() <= MAX_QUOTE_LENGTH ? text : text.substring(0, MAX_QUOTE_LENGTH) + "…";
     }
 
     private void accept(Source source, LogEnvelopes.Message message, String location) {
@@ -138,7 +167,7 @@ final class LogObserver {
                 || DAMAGED.matcher(message.text()).lookingAt()
                 || (events.isEmpty()
                         && message.time().isEmpty()
-                        && !REMARK.matcher(message.text()).lookingAt())) {
+                        && RELEVANT.matcher(message.text()).find())) {
             source.unparsed.add(location);
         }
         if (events.isEmpty()) {
@@ -158,7 +187,8 @@ final class LogObserver {
             } else if (event instanceof LogEvent.Routine routine) {
                 verbose |= routine.verbose();
             } else {
-                verbose |= event instanceof LogEvent.Leader;
+                verbose |= event instanceof LogEvent.Leader || event instanceof LogEvent.Campaign;
+                quotes.computeIfAbsent(location, any -> quote(message.text()));
                 source.entries.add(new Entry<>(writer, message.time().orElse(LogTimeline.UNDATED), event, location));
             }
         }

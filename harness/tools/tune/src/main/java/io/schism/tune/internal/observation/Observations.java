@@ -27,6 +27,18 @@ public record Observations(Optional<ClusterLogs> logs, Optional<ClusterMetrics> 
         return logs.map(log -> log.elections(cause)).orElse(List.of());
     }
 
+    /** Returns whether a majority of the members stalled at the same time, which the simulation does not model. */
+    public boolean hasSharedStalls() {
+        return logs.stream()
+                .flatMap(log -> log.findings().stream())
+                .anyMatch(finding -> finding.kind() == Finding.Kind.SHARED_STALLS);
+    }
+
+    /** Returns whether the logs cover every member, assuming at least three unless they state the size. */
+    public boolean hasAllLogs() {
+        return logged().size() >= clusterSize().orElse(3);
+    }
+
     /** Returns the number of members for which the logs, or else the metrics, cover at least the given time. */
     public int membersCovering(Duration time) {
         return (int) Math.max(

@@ -26,7 +26,7 @@ class OperatorDataTest {
             --from-logs @journal-starts-with-systemd.log --minimize elections | 0 | CHANGE  Change to 300 ms/6 s
             --from-logs @loki-response.json | 1 | 4 stalls logged & 1 election in 60 min & changes to 400 ms/8 s
             --from-logs @grafana-csv-export.csv | 1 | 3 stalls logged, the longest first: 3.3 s
-            --from-logs @crash-loop.log | 0 | KEEP & cp1 restarted 6 times with no logged shutdown
+            --from-logs @crash-loop.log | 0 | KEEP & no logged shutdown: cp1 (6 times)
             --from-logs @logged-heartbeat-is-500ms.log | 0 | KEEP  Keep the current setting, 500 ms/5 s
             --from-logs @logged-heartbeat-is-500ms.log --current election-timeout=9000 | 2 | a member last logged
             --from-logs @single-member-log.log | 1 | FIX  A single member & fix the disk
@@ -65,7 +65,7 @@ class OperatorDataTest {
                     page.replace("a1", id).replace(" 4000", " " + (id.equals("b2") ? late : "0")));
         }
 
-        assertThat(tune("--from-metrics", directory.toString(), SLOW).out()).startsWith(decision);
+        assertThat(tune("--from-metrics", directory.toString(), SLOW).out()).contains("\n\n" + decision);
     }
 
     @ParameterizedTest
@@ -80,7 +80,7 @@ class OperatorDataTest {
                 directory.resolve("n1.log"), List.of("2026-02-03 08:00:00 " + first, "2026-02-04 08:00:00 " + last));
 
         assertThat(tune("--from-logs", directory.toString()).out())
-                .startsWith("UNKNOWN")
+                .contains("\n\nUNKNOWN")
                 .contains(reason);
     }
 
@@ -111,7 +111,7 @@ class OperatorDataTest {
         Files.copy(Path.of(INPUTS, "same-leader-same-term.log"), nodes.resolve("n1.log"));
         Files.writeString(nodes.resolve(name), "fuse: unknown session");
 
-        assertThat(tune("--from-logs", nodes.toString()).out()).startsWith(decision);
+        assertThat(tune("--from-logs", nodes.toString()).out()).contains("\n\n" + decision);
     }
 
     @ParameterizedTest

@@ -128,7 +128,23 @@ class RecordedClustersTest {
         assertThat(observe(logs).elections())
                 .extracting(ClusterLogs.Election::cause)
                 .isEqualTo(injected);
-        assertThat(tune(logs)).startsWith(decision).doesNotContain("per day", "Not understood");
+        assertThat(tune(logs)).contains("\n\n" + decision).doesNotContain("per day", "Not understood");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "stalls, pauses silent-leader",
+        "harmless, pauses",
+        "crashes, crash",
+        "rolling, ''",
+        "mix, crash pauses silent-leader flapping-link"
+    })
+    void namesExactlyTheInjectedProblems(String recording, String problems) throws IOException {
+        Health health = Health.of(
+                new Observations(Optional.of(observe(RECORDED.resolve(recording + "/logs"))), Optional.empty()));
+
+        assertThat(health.problems().stream().map(Health.Problem::id).collect(Collectors.joining(" ")))
+                .isEqualTo(problems);
     }
 
     /** Wraps, duplicates and shuffles the lines, and then merges them into one file or splits them into rotated ones. */
@@ -164,7 +180,7 @@ class RecordedClustersTest {
         // The link has a round trip of 63 ms, which lies in the bucket from 51 ms to 102 ms.
         for (Path metrics : List.of(pages, federated)) {
             assertThat(tune(RECORDED.resolve("brief/logs"), "--from-metrics=" + metrics))
-                    .startsWith("CHANGE  Change to 200 ms/2 s")
+                    .contains("\n\nCHANGE  Change to 200 ms/2 s")
                     .contains("11 leader changes", "round trip 80.2 ms");
         }
     }
@@ -206,7 +222,8 @@ class RecordedClustersTest {
                 ? line.with(damages.get(seed).apply(line.text))
                 : line);
 
-        assertThat(tune(write(lines, Envelope.JOURNAL, Line::member))).matches("(?s)(UNKNOWN|FIX).*Not understood.*");
+        assertThat(tune(write(lines, Envelope.JOURNAL, Line::member)))
+                .matches("(?s)(UNKNOWN|UNHEALTHY).*\n\n(UNKNOWN|FIX).*Not understood.*");
     }
 
     /** Returns the values from which the advice is computed. */

@@ -1,0 +1,129 @@
+package io.schism.tune.internal.command;
+
+import io.schism.api.system.timeouts.Timeouts;
+import io.schism.checkers.spi.Formats;
+import io.schism.tune.internal.Advisor;
+import io.schism.tune.internal.StallProfile;
+import io.schism.tune.internal.observation.ClusterMetrics;
+import io.schism.tune.internal.observation.Finding;
+import io.schism.tune.internal.observation.Finding.Kind;
+import io.schism.tune.internal.observation.Histogram;
+import io.schism.tune.internal.observation.Observations;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+
+/**
+ * Says whether a cluster is healthy. Unlike the advice on timeouts, this needs no simulation and no long period.
+ *
+ * @param status {@code healthy}, {@code unhealthy}, or {@code unknown} if the data could have missed a problem
+ */
+record Health(String status, String summary, List<Problem> problems) {
+    /**
+     * All findings of one kind.
+     *
+     * @param tolerable whether it was intended, or occurs less than once a week
+     */
+    record Problem(String id, boolean tolerable, String message, String action, List<String> evidence) {}
+
+    static Health of(Observations observed) {
+        List<Finding> findings = new ArrayList<>();
+        observed.logs().ifPresent(logs -> findings.addAll(logs.findings()));
+        observed.measured().forEach(member -> findings.addAll(ofMember(member, observed)));
+        observed.metrics().ifPresent(metrics -> findings.add(leaderChanges(metrics, observed)));
+        List<Problem> problems = new ArrayList<>();
+        findings.stream()
+                .filter(finding -> finding.count() > 0)
+                .collect(Collectors.groupingBy(Finding::kind, TreeMap::new, Collectors.toList()))
+                .forEach((kind, same) -> problems.add(problem(kind, same, observed.span())));
+        long serious = problems.stream().filter(problem -> !problem.tolerable).count();
+        String data = " in " + Diagnosis.span(observed.span()) + " of data from "
+                + Formats.count(observed.membersCovering(Duration.ZERO), "member") + ".";
+        if (serious > 0) {
+            return new Health("unhealthy", Formats.count(serious, "problem") + data, problems);
+        }
+        return Objection.toInput(observed).isEmpty()
+                ? new Health("healthy", "No problem, or less than one a week," + data, problems)
+                : new Health("unknown", "No cause was identified" + data + " The data may be incomplete.", problems);
+    }
+
+    private static Problem problem(Kind kind, List<Finding> findings, Duration span) {
+        // These two are states that last, rather than events that recur.
+        boolean lasts = kind == Kind.NO_QUORUM || kind == Kind.NO_PRE_VOTE;
+        long count = findings.stream().mapToLong(Finding::count).sum();
+        List<String> subjects =
+                findings.stream().map(Finding::subject).distinct().toList();
+        return new Problem(
+                TuneJson.id(kind),
+                kind == Kind.REMOVED_LEADER || (!lasts && Advisor.isRare(count, span)),
+                kind.title + ": " + Diagnosis.abbreviated(subjects) + ".",
+                kind.action,
+                findings.get(0).evidence().stream().toList());
+    }
+
+    /** Returns what the metrics of a member show. Logs of the same time describe stalls and restarts better. */
+    private static List<Finding> ofMember(ClusterMetrics.Member member, Observations observed) {
+        List<Finding> findings = new ArrayList<>();
+        String name = member.name();
+        findings.add(slowDisk(Kind.SLOW_FSYNC, name, member.logSyncs(), Duration.ofMillis(10)));
+        findings.add(slowDisk(Kind.SLOW_COMMIT, name, member.commits(), Duration.ofMillis(25)));
+        findings.add(counted(Kind.NO_QUORUM, name, member.leaderless() ? 1 : 0));
+        if (observed.logs()
+                .filter(logs -> logs.span().toSeconds() >= 0.9 * member.span().toSeconds())
+                .isEmpty()) {
+            long slow = member.logSyncs().countAbove(StallProfile.LONG);
+            findings.add(counted(Kind.SLOW_DISK, name, slow));
+            findings.add(counted(
+                    Kind.PAUSES, name, slow > 0 ? 0 : member.lateHeartbeats().orElse(0L)));
+            findings.add(counted(Kind.CRASH, name, member.restarts() > 1 ? member.restarts() : 0));
+        }
+        return findings;
+    }
+
+    /** Counts the slow operations, if the p99 exceeds the limit wherever it lies in its bucket. */
+    private static Finding slowDisk(Kind kind, String member, Histogram times, Duration limit) {
+        long slow = times.countAbove(limit);
+        String subject = member + " (" + Timeouts.format(times.percentile(99).orElse(Duration.ZERO)) + ")";
+        return new Finding(kind, subject, 100 * slow > times.count() ? slow : 0, Optional.empty());
+    }
+
+    /** A member counts each return to its leader as a change, so one with a bad link counts more than the others. */
+    private static Finding leaderChanges(ClusterMetrics metrics, Observations observed) {
+        ClusterMetrics.Member witness = metrics.witness();
+        long changes = witness.leaderChanges().orElse(0L);
+        long others = metrics.members().stream()
+                .filter(other -> !other.equals(witness))
+                .filter(other ->
+                        other.span().toSeconds() >= 0.9 * witness.span().toSeconds())
+                .flatMap(other -> other.leaderChanges().stream())
+                .max(Long::compare)
+                .orElse(changes);
+        if (changes > 2 * others + 2) {
+            String subject = witness.name() + " (" + changes + " leader changes, against " + others + " on the others)";
+            return new Finding(Kind.FLAPPING_LINK, subject, changes - others, Optional.empty());
+        }
+        long logged = observed.logs()
+                .map(logs -> logs.elections().size() + logs.reconnections())
+                .orElse(0L);
+        long explained = Math.max(logged, metrics.total(ClusterMetrics.Member::restarts));
+        return counted(Kind.LEADER_CHANGES, "seen by " + witness.name(), changes - explained);
+    }
+
+    private static Finding counted(Kind kind, String member, long count) {
+        return Finding.counted(kind, member, count, Optional.empty());
+    }
+
+    /** Returns the status, and then each problem with its action and its evidence. */
+    List<String> lines() {
+        List<String> lines = new ArrayList<>(List.of(status.toUpperCase(Locale.ROOT) + "  " + summary));
+        for (Problem problem : problems) {
+            lines.add("  " + (problem.tolerable ? "(Tolerable) " : "") + problem.message + " " + problem.action);
+            problem.evidence.forEach(quote -> lines.add("    " + quote));
+        }
+        return lines;
+    }
+}
