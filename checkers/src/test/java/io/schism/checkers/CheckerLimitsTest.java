@@ -39,13 +39,14 @@ import org.junit.jupiter.params.provider.MethodSource;
 /** Runs every example in {@code docs/concepts/checkers.md}, to keep that page in sync with the checkers. */
 class CheckerLimitsTest {
     private static final Path PAGE = Path.of("../docs/concepts/checkers.md");
+    private static final Path FURTHER_EXAMPLES = Path.of("src/test/resources/checker-limits.txt");
     private static final Map<String, Checker> CHECKERS = checkers();
 
     /** A row of a table in {@code checkers.md}: the checker, the history and the expected verdict. */
     record Row(String checker, String history, String verdict) {}
 
     static Stream<Row> rows() throws IOException {
-        return Files.readAllLines(PAGE).stream()
+        return Stream.concat(Files.readAllLines(PAGE).stream(), Files.readAllLines(FURTHER_EXAMPLES).stream())
                 .filter(line -> line.startsWith("| `"))
                 .map(line -> line.split("(?<!\\\\)\\|"))
                 .map(cells -> new Row(code(cells[1]), code(cells[2]), cells[3].strip()));

@@ -4,6 +4,8 @@ import io.schism.api.bugs.KnownBug;
 import io.schism.api.bugs.KnownBug.Expected;
 import io.schism.core.spi.plugin.Plugins;
 import io.schism.nightly.internal.campaign.BugCatalog;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Collectors;
 
@@ -99,7 +101,7 @@ final class BugPage {
                 bug.name(),
                 bug.software(),
                 bug.guarantee(),
-                bug.explanation(),
+                explanation(bug),
                 bug.upstream().isEmpty()
                         ? ""
                         : bug.upstream().stream().map(BugPage::link).collect(Collectors.joining(", ", " See ", ".")),
@@ -107,6 +109,14 @@ final class BugPage {
                 bug.requirements(),
                 rate(bug),
                 commands(bug));
+    }
+
+    /** Leaves the details to the report in {@code docs/found} that is named after the bug, if there is one. */
+    private static String explanation(KnownBug bug) {
+        String report = bug.name() + ".md";
+        return Files.exists(Path.of("../../docs/found", report))
+                ? "[The report](../found/" + report + ") describes it"
+                : bug.explanation();
     }
 
     private static String rate(KnownBug bug) {

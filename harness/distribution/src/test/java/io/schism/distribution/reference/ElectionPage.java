@@ -71,7 +71,7 @@ final class ElectionPage {
     }
 
     private static void curves(StringBuilder page, String rowHeader, List<PublishedElections> curves) {
-        List<Integer> percentiles = List.of(10, 50, 80, 90, 95, 99);
+        List<Integer> percentiles = List.of(10, 50, 90, 99);
         row(page, rowHeader, percentiles, percentile -> "p" + percentile);
         row(page, "---", percentiles, percentile -> "---");
         for (PublishedElections curve : curves) {

@@ -84,7 +84,10 @@ public final class LessonPages {
                                     .formatted(order.label(letter), letter == scene.correctChoice() ? " is right" : ""))
                             .append(phrases.format(scene.name() + "." + letter + ".why"))
                             .append('\n')
-                            .append(command(remedy.changes().get(letter - 'a')));
+                            .append(
+                                    letter == scene.correctChoice()
+                                            ? command(remedy.changes().get(letter - 'a'))
+                                            : "");
                 }
             }
             page.append("\n</details>\n");

@@ -46,9 +46,12 @@ final class WorkloadPage {
 
             # Workloads of the lessons
 
-            The clients of these workloads have a deliberate bug. `./schism learn --workloads` lists them.
+            The clients of these workloads have a deliberate bug, so an *invalid* run says nothing about the system. The [lessons](../learn/README.md) explain them.
+
             """);
-        builtIn(true).forEach(workload -> page.append(section(workload.name(), workload, headings)));
+        builtIn(true)
+                .forEach(workload -> page.append("- `%s`: Clients %s.\n"
+                        .formatted(workload.name(), workload.description().clients())));
         SystemPage.documented().stream()
                 .filter(system -> !SystemWorkloads.of(system).workloads().equals(Workloads.all()))
                 .forEach(system -> page.append(systemSpecificWorkloads(system, headings)));
