@@ -199,7 +199,7 @@ class MaelstromRunIT {
                 run(1, "python3", program("if requests > 20: continue").toString(), "unique-ids");
 
         assertThat(outcome.result().verdict()).isEqualTo(Verdict.UNKNOWN);
-        assertThat(outcome.result().reason()).contains("no operation succeeded after");
+        assertThat(String.valueOf(outcome.result().parts())).contains("no operation succeeded after");
     }
 
     @Test
