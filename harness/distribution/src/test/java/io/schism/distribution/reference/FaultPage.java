@@ -163,7 +163,9 @@ final class FaultPage {
                 .append(family.summary())
                 .append("\n\n");
         List<FaultVariant> byTarget = byTarget(family);
-        if (!byTarget.isEmpty()) {
+        if (byTarget.size() == Target.values().length && byTarget.equals(family.variants())) {
+            page.append("Its only variant is `@TARGET`.\n");
+        } else if (!byTarget.isEmpty()) {
             FaultVariant any = byTarget.get(0);
             boolean sameIntensity =
                     byTarget.stream().map(FaultVariant::intensity).distinct().count() == 1;

@@ -32,18 +32,15 @@ public final class LessonPages {
                 # Lessons
 
                 `./schism learn NUMBER` starts a lesson: you predict what will happen, see it on real servers on this machine, and choose the fix.
-                `./schism learn --web` plays the lessons in your browser, beside the [live page](../how-to/play.md) of the cluster. There you can look at each
-                event that a lesson mentions and step through the Raft messages of lessons 2, 4, 5 and 16 to 18. In lessons 1, 3 and 13 you can break the cluster yourself.
+                `./schism learn --web` plays the lessons in your browser, beside the [live page](../how-to/play.md) of the cluster.
                 `--lang zh` switches to Chinese. These pages contain the answers, so play first.
 
-                | | lesson | approximate duration |
-                | --- | --- | --- |
                 """);
         for (Lesson lesson : LessonCatalog.all()) {
             Phrases phrases = Phrases.in("en").of(lesson);
             String file = lesson.number() + ".md";
             pages.put(file, page(lesson, phrases, Files.exists(directory.resolve(lesson.number() + ".svg"))));
-            list.append("| %d | [%s](%s) | %s |\n"
+            list.append("%d. [%s](%s), about %s\n"
                     .formatted(lesson.number(), phrases.format("title"), file, lesson.seconds() + " s"));
         }
         pages.put("README.md", list.toString());
