@@ -28,7 +28,8 @@ public abstract class PairedCheck implements IncrementalCheck {
     private static final class Held {
         final Operation operation;
 
-        @Nullable OperationPair call;
+        @Nullable
+        OperationPair call;
 
         Held(Operation operation) {
             this.operation = operation;
@@ -86,10 +87,7 @@ public abstract class PairedCheck implements IncrementalCheck {
         return result();
     }
 
-    /**
-     * Checks a whole history, instead of {@link #accept} and {@link #finish}. Uses the history's own pairing, which
-     * {@link History#withProcesses} can make differ from that by process.
-     */
+    /** Checks a whole history, instead of {@link #accept} and {@link #finish}, without holding operations back. */
     public final CheckResult check(History history) {
         for (int i = 0; i < history.size(); i++) {
             Operation operation = history.get(i);

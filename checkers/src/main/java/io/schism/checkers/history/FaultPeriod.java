@@ -5,7 +5,6 @@ import io.schism.checkers.ExemptionRule;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
-import java.util.Set;
 
 /**
  * The period in which a fault may have had an effect, as recorded by the nemesis. Times are in nanoseconds. Immutable.
@@ -33,8 +32,6 @@ public record FaultPeriod(
         boolean healed) {
     /** The family of a {@linkplain #stallsHarness harness stall}, in the history and in {@code faults.jsonl}. */
     public static final String STALL = "stall";
-
-    private static final Set<String> DISK_ERRORS = Set.of("full", "read-only", "io-error");
 
     /** The built-in families that checkers and reports treat specially. Plug-ins may add others. */
     public enum Family {
@@ -92,11 +89,6 @@ public record FaultPeriod(
     /** Returns whether the clocks of the targets jump or run at the wrong speed. */
     public boolean skewsClocks() {
         return is(Family.CLOCK);
-    }
-
-    /** Returns whether the targets get I/O errors. A slow or hung disk returns none. */
-    public boolean failsDisks() {
-        return is(Family.DISK) && DISK_ERRORS.contains(variant);
     }
 
     /** Returns whether data files of the targets are damaged. */

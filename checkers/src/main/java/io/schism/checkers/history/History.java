@@ -6,7 +6,6 @@ import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.function.IntUnaryOperator;
 
 /**
  * Operations in recorded order, with each invocation paired with its completion. Methods take 0-based indexes into this
@@ -34,17 +33,6 @@ public final class History {
     public static History of(Collection<Operation> operations) {
         Operation[] all = operations.toArray(new Operation[0]);
         return new History(all, pair(all));
-    }
-
-    /**
-     * Returns a copy with renumbered processes. Each invocation stays paired with its completion, so if several
-     * processes get the same number, such as those that run the parts of a larger operation, that process may have
-     * several pending operations.
-     */
-    public History withProcesses(IntUnaryOperator renumbering) {
-        Operation[] all = new Operation[operations.length];
-        Arrays.setAll(all, i -> operations[i].withProcess(renumbering.applyAsInt(operations[i].process())));
-        return new History(all, pairs);
     }
 
     /** Returns the number of operations, counting invocations and completions separately. */

@@ -21,15 +21,15 @@ class FaultTimelineTest {
     void exemptionLastsFromTheInjectionToTheEndOfTheRecovery() {
         Duration recovery = Duration.ofNanos(5);
         begin(1, "full", 10);
-        assertThat(timeline.exemption(RULE, FaultPeriod::failsDisks, 99, 99))
+        assertThat(timeline.exemption(RULE, fault -> true, 99, 99))
                 .contains(RULE.on(List.of("n2"), 10, Exemption.OPEN));
 
         heal(1, 20);
-        assertThat(timeline.exemption(RULE, FaultPeriod::failsDisks, 0, 9, recovery))
+        assertThat(timeline.exemption(RULE, fault -> true, 0, 9, recovery))
                 .isEmpty();
-        assertThat(timeline.exemption(RULE, FaultPeriod::failsDisks, 25, 30, recovery))
+        assertThat(timeline.exemption(RULE, fault -> true, 25, 30, recovery))
                 .contains(RULE.on(List.of("n2"), 10, 25));
-        assertThat(timeline.exemption(RULE, FaultPeriod::failsDisks, 26, 30, recovery))
+        assertThat(timeline.exemption(RULE, fault -> true, 26, 30, recovery))
                 .isEmpty();
     }
 
@@ -43,13 +43,6 @@ class FaultTimelineTest {
 
             assertThat(faults.exemption(RULE, fault -> true, 0, 99).isPresent()).isEqualTo(family.equals("packet"));
         }
-    }
-
-    @Test
-    void slowDiskDoesNotFail() {
-        begin(1, "slow-fsync", 10);
-
-        assertThat(timeline.exemption(RULE, FaultPeriod::failsDisks, 0, 99)).isEmpty();
     }
 
     @Test

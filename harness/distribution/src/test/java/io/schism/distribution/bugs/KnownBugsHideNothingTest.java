@@ -169,8 +169,7 @@ class KnownBugsHideNothingTest {
                 }
             }
             // Adding a multiple of the number of nodes leaves each process on its node.
-            operations.addAll(
-                    seeded.withProcesses(process -> process + NODES.size()).operations());
+            seeded.operations().forEach(each -> operations.add(each.withProcess(each.process() + NODES.size())));
             return Optional.of(history());
         }
 

@@ -39,14 +39,6 @@ public record LocalLayout(
         return new LocalLayout(nodes, runDirectory.resolve("nodes"), runDirectory.resolve("data"), false, 0, false);
     }
 
-    /** Returns the name of the run directory. */
-    String runName() {
-        Path parent = nodesDirectory.toAbsolutePath().normalize().getParent();
-        return parent == null || parent.getFileName() == null
-                ? "run"
-                : parent.getFileName().toString();
-    }
-
     /** Returns a copy that keeps the data directories after the run. */
     public LocalLayout keepingData() {
         return new LocalLayout(nodes, nodesDirectory, dataDirectory, true, peerPorts, udpPeers);

@@ -79,10 +79,6 @@ public final class LineProcess {
         }
     }
 
-    public long pid() {
-        return process.pid();
-    }
-
     /** Closes stdin and waits for the process to exit. Kills it if the timeout expires. */
     public void stop(Duration timeout) {
         try {

@@ -179,10 +179,6 @@ final class RunView {
         closed = true;
     }
 
-    int number() {
-        return number;
-    }
-
     /** Returns the cluster as it is now, or empty while it starts. */
     Optional<Frame> frame() {
         Ending end = ending;
