@@ -25,12 +25,9 @@ class FaultTimelineTest {
                 .contains(RULE.on(List.of("n2"), 10, Exemption.OPEN));
 
         heal(1, 20);
-        assertThat(timeline.exemption(RULE, fault -> true, 0, 9, recovery))
-                .isEmpty();
-        assertThat(timeline.exemption(RULE, fault -> true, 25, 30, recovery))
-                .contains(RULE.on(List.of("n2"), 10, 25));
-        assertThat(timeline.exemption(RULE, fault -> true, 26, 30, recovery))
-                .isEmpty();
+        assertThat(timeline.exemption(RULE, fault -> true, 0, 9, recovery)).isEmpty();
+        assertThat(timeline.exemption(RULE, fault -> true, 25, 30, recovery)).contains(RULE.on(List.of("n2"), 10, 25));
+        assertThat(timeline.exemption(RULE, fault -> true, 26, 30, recovery)).isEmpty();
     }
 
     @Test
