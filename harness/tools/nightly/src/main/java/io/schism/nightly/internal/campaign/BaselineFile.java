@@ -53,6 +53,9 @@ public final class BaselineFile {
     /** The copy of the effective baseline in a campaign's directory. */
     private static final String COPY = "baseline.jsonl";
 
+    /** The same in the format of {@code --baseline}. */
+    private static final String EXPORT = "explore-baseline.yaml";
+
     private static final List<String> KEYS =
             List.of("id", "failure", "reason", "issue", "until", "faults", "max-violations");
     private static final String HEADER =
@@ -139,6 +142,29 @@ public final class BaselineFile {
                         .collect(Collectors.joining()));
     }
 
+    /**
+     * Writes a baseline into a campaign's directory, and returns the options that pass it to a run; none if it is empty.
+     * Leaves out the bugs that no run can recognize, which a file must not name.
+     */
+    static List<String> export(Plugins plugins, Baseline baseline, CampaignDirectory campaign) {
+        List<String> bugs = recognizableBugs(plugins);
+        List<String> lines = baseline.entries().stream()
+                .filter(entry -> entry.id().matches(FINGERPRINT) || bugs.contains(entry.id()))
+                .flatMap(entry -> block(entry, "").stream())
+                .toList();
+        if (lines.isEmpty()) {
+            return List.of();
+        }
+        campaign.write(EXPORT, String.join("\n", lines) + "\n");
+        return List.of("--baseline", campaign.path().resolve(EXPORT).toString());
+    }
+
+    private static List<String> recognizableBugs(Plugins plugins) {
+        return BugCatalog.of(plugins).recognizable().stream()
+                .map(bug -> bug.id())
+                .toList();
+    }
+
     /** Returns the baseline that the campaign in a directory used. */
     static Baseline storedIn(Path campaign) {
         return new Baseline(JsonLines.read(campaign.resolve(COPY), Baseline.Entry.class).stream()
@@ -157,9 +183,7 @@ public final class BaselineFile {
 
     /** Rejects an entry that no failure can ever match, because it misspells a bug or a fault. */
     private void requireKnownNames(Plugins plugins) {
-        List<String> bugs = BugCatalog.of(plugins).recognizable().stream()
-                .map(bug -> bug.id())
-                .toList();
+        List<String> bugs = recognizableBugs(plugins);
         for (Item item : items) {
             String id = item.entry.id();
             if (!id.matches(FINGERPRINT) && !bugs.contains(id)) {
@@ -194,7 +218,8 @@ public final class BaselineFile {
         return items.stream().map(Item::entry).toList();
     }
 
-    private BaselineFile with(Baseline.Entry entry, String failure) {
+    /** Returns the lines of an entry. */
+    private static List<String> block(Baseline.Entry entry, String failure) {
         List<String> values = List.of(
                 entry.id(),
                 failure,
@@ -210,6 +235,11 @@ public final class BaselineFile {
                 block.add((i == 0 ? "- " : "  ") + KEYS.get(i) + ": " + Json.line(values.get(i)));
             }
         }
+        return block;
+    }
+
+    private BaselineFile with(Baseline.Entry entry, String failure) {
+        List<String> block = block(entry, failure);
         List<String> lines = new ArrayList<>(text.lines().toList());
         if (items.isEmpty()) {
             lines.removeIf(line -> line.strip().equals("[]"));

@@ -25,7 +25,7 @@ import java.util.function.Supplier;
 /**
  * A campaign: many runs under one time budget, with one verdict. The canary, a run with a known bug that must be
  * detected, comes first. Unresolved failures of earlier campaigns follow, then the combinations of system, workload and
- * faults that were tested least recently. Part of the budget is reserved for shrinking new failures.
+ * faults that were tested least recently, as adjusted by {@link Steering}. Part of the budget is reserved for shrinking new failures.
  *
  * <p>Call {@link #run} once. {@link #stop} is thread-safe.
  */
@@ -45,7 +45,9 @@ public final class Campaign {
     private final RunProcess process;
     private final RunExecutor executor;
     private final FailureShrinker shrinker;
-    private final List<CampaignTarget> targets;
+
+    /** The targets of the plan, without the explorations that have turned out to be impossible. */
+    private List<CampaignTarget> targets;
 
     /** Whether this process continues a campaign that was interrupted. */
     private final boolean resumed;
@@ -241,6 +243,7 @@ public final class Campaign {
         progress.accept(storedPlan.describe());
         EarlierCampaigns earlier = EarlierCampaigns.before(campaignDirectory);
         CampaignPlan plan = new CampaignPlan(matrix.plugins(), storedPlan);
+        Steering steering = new Steering(matrix, storedPlan.targets(), executor::unexplorableReason);
         Set<Integer> completedNumbers = executor.completedNumbers(gate);
         if (!campaignDirectory.runs().isEmpty()) {
             progress.accept(
@@ -259,11 +262,14 @@ public final class Campaign {
             if (!planOptions.includes(plan.number()) || completedNumbers.contains(plan.number())) {
                 continue;
             }
+            if (!plan.isRerun() || planned.exploration()) {
+                planned = steering.adjust(planned, campaignDirectory.runs());
+            }
             if (executor.isBackingOff(planned.target())) {
                 skippedRuns++;
                 TimeBudget.pause(SECOND);
             } else {
-                completedRuns += executor.executeWithRetry(plan.number(), planned, gate) ? 1 : 0;
+                completedRuns += execute(plan.number(), planned, steering) ? 1 : 0;
                 report = report(earlier, inProgressStatus(), true);
                 disk.enforce();
             }
@@ -272,6 +278,21 @@ public final class Campaign {
         shrinker.shrinkRemainingFailures(report);
         executor.removeLeakedContainers();
         return report(earlier, missing(), time.stopped());
+    }
+
+    /** Executes a run, or its replacement if it cannot be explored. Returns whether it counts. */
+    private boolean execute(int number, PlannedRun planned, Steering steering) {
+        boolean counts = executor.executeWithRetry(number, planned, gate);
+        Optional<String> reason = executor.unexplorableReason(planned.target());
+        if (reason.isEmpty()) {
+            return counts;
+        }
+        targets = targets.stream()
+                .map(target -> target.exploredAs().equals(planned.target()) ? target.unexplored(reason.get()) : target)
+                .toList();
+        disk.retryIfFull(time, () -> CampaignTarget.write(targets, campaignDirectory));
+        return time.hasTimeForRun(Duration.ZERO)
+                && executor.executeWithRetry(number, steering.adjust(planned, campaignDirectory.runs()), gate);
     }
 
     /** Returns the status of an unfinished campaign, which remains in the report if the process is killed. */

@@ -21,17 +21,24 @@ final class CampaignPlan {
     private final List<CampaignTarget> targets;
     private final RunChooser chooser;
     private final Deque<PlannedRun> reruns = new ArrayDeque<>();
+    private final int rerunCount;
     private int number;
 
     CampaignPlan(Plugins plugins, StoredPlan stored) {
         this.targets = stored.targets().stream().filter(CampaignTarget::usable).toList();
         this.chooser = new RunChooser(plugins, targets, stored.seed(), stored.history());
         stored.reruns().forEach(rerun -> rerun.plan(plugins, targets).ifPresent(reruns::add));
+        this.rerunCount = reruns.size();
     }
 
     /** Returns the number of the run that {@link #next} returned last, or 0 before the first call. */
     int number() {
         return number;
+    }
+
+    /** Returns whether the run that {@link #next} returned last repeats a failure of an earlier campaign. */
+    boolean isRerun() {
+        return number <= rerunCount;
     }
 
     PlannedRun next() {
@@ -46,6 +53,9 @@ final class CampaignPlan {
             lines.add(target.name() + ": " + String.join(" ", target.options()));
             lines.add("  workloads  " + String.join(", ", target.workloads()));
             lines.add("  faults     " + faults(target));
+            if (target.explores()) {
+                lines.add("  explore    every fifth run, if the machine and the settings allow lock-step");
+            }
         }
         lines.add("");
         lines.add("The budget allows about " + Formats.count(runs, "run")
@@ -53,8 +63,9 @@ final class CampaignPlan {
         for (int i = 0; i < Math.min(runs, MAX_LISTED); i++) {
             PlannedRun planned = next();
             lines.add(String.format(
-                    "%3d  %-22s %-18s %s",
-                    number, planned.target(), planned.workload(), String.join(" ", planned.faults())));
+                            "%3d  %-22s %-18s %s",
+                            number, planned.target(), planned.workload(), String.join(" ", planned.faults()))
+                    .stripTrailing());
         }
         return lines;
     }

@@ -3,9 +3,11 @@ package io.schism.nightly.internal.campaign;
 import io.schism.api.environment.DoctorCheck;
 import io.schism.api.environment.EnvironmentException;
 import io.schism.api.environment.provider.EnvironmentProvider;
+import io.schism.api.environment.provider.Placement;
 import io.schism.api.system.Binaries;
 import io.schism.api.system.Database;
 import io.schism.api.system.DatabaseProvider;
+import io.schism.api.system.LockStep;
 import io.schism.api.system.Settings;
 import io.schism.api.system.SystemOptions;
 import io.schism.api.system.SystemWorkloads;
@@ -22,6 +24,7 @@ import io.schism.nemesis.spi.crash.CrashPointSweep;
 import io.schism.nemesis.spi.run.Scenarios;
 import io.schism.nightly.internal.campaign.Matrix.Entry;
 import io.schism.nightly.internal.report.CampaignDirectory;
+import io.schism.nightly.internal.report.CampaignRun;
 import io.schism.nightly.internal.report.Scope;
 import io.schism.results.spi.store.Json;
 import io.schism.results.spi.store.JsonLines;
@@ -48,6 +51,8 @@ import java.util.stream.Stream;
  * @param faults the labels of the available fault variants
  * @param weight the target's relative share of the runs
  * @param leftOut the reason why each other fault variant is not used
+ * @param exploredAs the name of the target in lock-step, such as {@code etcd 3.4.23, lock-step}; empty if it is not
+ *     explored
  */
 record CampaignTarget(
         String name,
@@ -55,7 +60,8 @@ record CampaignTarget(
         List<String> workloads,
         List<String> faults,
         int weight,
-        Map<String, String> leftOut) {
+        Map<String, String> leftOut,
+        String exploredAs) {
     /** The reason for leaving out a fault that is available, but that the matrix does not select. */
     static final String NOT_SELECTED = "not selected in nightly.yaml";
 
@@ -64,6 +70,9 @@ record CampaignTarget(
      * reason.
      */
     private static final String CORRUPT_FILE_PREFIX = "corrupt-file:";
+
+    /** The environment that {@code schism explore} records, and that its fingerprints therefore cover. */
+    private static final String LOCK_STEP = "lock-step";
 
     private static final String FILE = "targets.jsonl";
 
@@ -76,9 +85,21 @@ record CampaignTarget(
         leftOut = Collections.unmodifiableMap(new TreeMap<>(leftOut));
     }
 
-    /** Creates a target that leaves out no fault. */
+    /** Creates a target that leaves out no fault, and is not explored. */
     CampaignTarget(String name, List<String> options, List<String> workloads, List<String> faults, int weight) {
-        this(name, options, workloads, faults, weight, Map.of());
+        this(name, options, workloads, faults, weight, Map.of(), "");
+    }
+
+    /** Returns whether some runs use {@code schism explore}. */
+    boolean explores() {
+        return !exploredAs.isEmpty();
+    }
+
+    /** Returns a copy that is not explored, and lists the reason among what it leaves out. */
+    CampaignTarget unexplored(String reason) {
+        Map<String, String> reasons = new TreeMap<>(leftOut);
+        reasons.put(CampaignRun.EXPLORE, reason);
+        return new CampaignTarget(name, options, workloads, faults, weight, reasons, "");
     }
 
     /**
@@ -216,6 +237,7 @@ record CampaignTarget(
     boolean covers(CampaignTarget stored, Matrix matrix) {
         return options.equals(stored.options)
                 && workloads.containsAll(stored.workloads)
+                && (explores() || !stored.explores())
                 && stored.faults.stream()
                         .allMatch(fault ->
                                 matrix.allows(fault) && (faults.contains(fault) || leftOut.containsKey(fault)));
@@ -399,6 +421,9 @@ record CampaignTarget(
                         .ifPresent(reason -> leftOut.put(fault.name(), reason));
             }
         }
+        boolean explores = matrix.explores()
+                && type instanceof LockStep
+                && matrix.plugins().environment(entry.environment()).placement() == Placement.PROCESSES;
         return new CampaignTarget(
                 name,
                 options,
@@ -408,7 +433,8 @@ record CampaignTarget(
                         .toList(),
                 available.stream().filter(matrix::allows).toList(),
                 entry.weight(),
-                leftOut);
+                leftOut,
+                explores ? Fingerprint.target(type.name(), release, entry.version(), entry.set(), LOCK_STEP) : "");
     }
 
     /** Stores the targets in the campaign's directory, so that another machine can compute the coverage. */

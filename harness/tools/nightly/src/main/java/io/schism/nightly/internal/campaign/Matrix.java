@@ -46,6 +46,7 @@ import org.jspecify.annotations.Nullable;
  * @param targets the targets; empty for all on this machine
  * @param workloads the workload names; empty for all
  * @param faults the fault families or variants; empty for all
+ * @param explore whether to explore the targets that support lock-step; empty if the file does not say
  * @param limits the service limits that every run must meet
  * @param maxUnknown the percentage of the runs that may still be inconclusive after their retry
  * @param accept known bugs from the {@link BugCatalog} to accept in addition to the baseline
@@ -57,6 +58,7 @@ record Matrix(
         List<Entry> targets,
         List<String> workloads,
         List<String> faults,
+        Optional<Boolean> explore,
         Limits limits,
         double maxUnknown,
         List<String> accept,
@@ -67,7 +69,7 @@ record Matrix(
 
     /** Returns the matrix that selects everything. */
     static Matrix all(Plugins plugins) {
-        return of(plugins, null, null, null, null, null, null, null);
+        return of(plugins, null, null, null, null, null, null, null, null);
     }
 
     @JsonCreator
@@ -76,6 +78,7 @@ record Matrix(
             @JsonProperty("targets") @Nullable List<Entry> targets,
             @JsonProperty("workloads") @Nullable List<String> workloads,
             @JsonProperty("faults") @Nullable List<String> faults,
+            @JsonProperty("explore") @Nullable Boolean explore,
             @JsonProperty("limits") @Nullable LimitsSection limits,
             @JsonProperty("max-unknown") @Nullable String maxUnknown,
             @JsonProperty("accept") @Nullable List<String> accept,
@@ -86,6 +89,7 @@ record Matrix(
                 copy("faults", faults).stream()
                         .map(fault -> FaultLabel.parse(fault).toString())
                         .toList(),
+                Optional.ofNullable(explore),
                 limits == null ? Limits.NONE : limits.limits(),
                 maxUnknown == null ? DEFAULT_MAX_UNKNOWN : percentage("/max-unknown", "max-unknown", maxUnknown),
                 accept == null ? List.of() : List.copyOf(accept),
@@ -298,7 +302,7 @@ record Matrix(
     }
 
     Matrix in(MatrixFile from) {
-        return new Matrix(targets, workloads, faults, limits, maxUnknown, accept, requirements, from, plugins);
+        return new Matrix(targets, workloads, faults, explore, limits, maxUnknown, accept, requirements, from, plugins);
     }
 
     /**
@@ -318,6 +322,9 @@ record Matrix(
                         .noneMatch(run -> !run.canary() && run.workload().equals(name)))
                 .forEach(missing::add);
         List<String> unavailable = new ArrayList<>();
+        if (explore.orElse(false) && runs.stream().noneMatch(CampaignRun::exploration)) {
+            (all.stream().anyMatch(CampaignTarget::explores) ? missing : unavailable).add(CampaignRun.EXPLORE);
+        }
         for (String fault : faults) {
             if (all.stream().filter(CampaignTarget::usable).noneMatch(target -> selectsAny(fault, target.faults()))) {
                 unavailable.add(fault);
@@ -350,7 +357,13 @@ record Matrix(
         return targets.equals(other.targets)
                 && workloads.equals(other.workloads)
                 && faults.equals(other.faults)
+                && explores() == other.explores()
                 && limits.equals(other.limits);
+    }
+
+    /** Returns whether to explore. Exploration has its own requests and faults, so a list of either turns it off. */
+    boolean explores() {
+        return explore.orElse(workloads.isEmpty() && faults.isEmpty());
     }
 
     /** Returns whether the matrix selects this fault variant. */

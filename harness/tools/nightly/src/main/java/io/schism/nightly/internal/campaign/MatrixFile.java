@@ -141,6 +141,7 @@ record MatrixFile(Path path, String text, Map<String, Integer> lines) {
             case "workloads", "faults", "accept", "waive" -> name + " must be a list of names, such as [a, b]";
             case "set" -> "set must be a map of settings, such as {read: default}";
             case "limits" -> "limits must be a map such as {p99: 2s, outage: 15s, errors: 1%}";
+            case "explore" -> "explore must be true or false";
             case "weight", "nodes" -> name + " must be a whole number";
             case "" -> "the file must have keys such as targets, workloads and faults";
             default -> name + " must be a single value";

@@ -191,7 +191,8 @@ public final class MergedCampaign {
                 union(one.workloads(), other.workloads()),
                 union(one.faults(), other.faults()),
                 one.weight(),
-                leftOut);
+                leftOut,
+                one.explores() ? one.exploredAs() : other.exploredAs());
     }
 
     private static List<String> union(Collection<String> some, Collection<String> others) {

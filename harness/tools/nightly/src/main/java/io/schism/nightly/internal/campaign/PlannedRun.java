@@ -15,9 +15,9 @@ import java.util.UUID;
  * The specification of one run in a campaign. Immutable.
  *
  * @param target the name of the target
- * @param workload the name of the workload
+ * @param workload the name of the workload, or {@value CampaignRun#EXPLORE}
  * @param faults the fault labels, {@code "targeted"} or {@code "crash-point"}
- * @param arguments the command line starting at {@code test}, without {@code --runs}
+ * @param arguments the command line starting at the subcommand, without {@code --runs}
  */
 record PlannedRun(String target, String workload, List<String> faults, List<String> arguments) {
     private static final List<String> RANDOM_FAULT_OPTIONS = List.of("--optional-faults", "--fault-interval", "2s");
@@ -28,6 +28,9 @@ record PlannedRun(String target, String workload, List<String> faults, List<Stri
 
     /** A time limit that leaves most of the run for crashes, after the points have been discovered. */
     private static final String SWEEP_TIME_LIMIT = "90s";
+
+    /** The time limit of a search in lock-step, which needs almost no time for setup and checking. */
+    private static final String EXPLORE_TIME_LIMIT = "30s";
 
     /**
      * One run in this many enables the system's internal assertions. The other runs match production, where the
@@ -80,16 +83,41 @@ record PlannedRun(String target, String workload, List<String> faults, List<Stri
         return new PlannedRun(target.name(), workload, faults, arguments);
     }
 
+    /** Returns a run of {@code schism explore} on a target that {@linkplain CampaignTarget#explores is explored}. */
+    static PlannedRun exploring(CampaignTarget target, long seed) {
+        List<String> arguments = new ArrayList<>(List.of(CampaignRun.EXPLORE));
+        arguments.addAll(target.options());
+        int environment = arguments.indexOf("--env");
+        if (environment >= 0) {
+            arguments.subList(environment, environment + 2).clear();
+        }
+        arguments.addAll(List.of("--seed", Long.toString(seed)));
+        if (!arguments.contains("--time-limit")) {
+            arguments.addAll(List.of("--time-limit", EXPLORE_TIME_LIMIT));
+        }
+        return new PlannedRun(target.exploredAs(), CampaignRun.EXPLORE, List.of(), arguments);
+    }
+
+    boolean exploration() {
+        return arguments.get(0).equals(CampaignRun.EXPLORE);
+    }
+
+    long seed() {
+        return Long.parseLong(arguments.get(arguments.lastIndexOf("--seed") + 1));
+    }
+
     /** Estimates the wall time of a run, for a campaign that has none to measure yet. */
     static Duration expectedDuration(Duration budget) {
         return budget.compareTo(BUDGET_FOR_LONG_RUNS) < 0 ? Duration.ofSeconds(45) : LONG_TIME_LIMIT.plusSeconds(30);
     }
 
-    /** Returns this run with a longer time limit if the campaign's budget allows it. A run without faults is unchanged. */
+    /** Returns this run with a longer time limit if the campaign's budget allows it. The canary is unchanged. */
     PlannedRun lengthenedFor(Duration budget) {
         int option = arguments.lastIndexOf("--" + Setup.TIME_LIMIT);
-        boolean setByTarget = option < arguments.indexOf("--workload"); // a target's options come first
-        if (option < 0 || setByTarget || faults.isEmpty() || budget.compareTo(BUDGET_FOR_LONG_RUNS) < 0) {
+        // A target's options come first.
+        boolean setByTarget = option < arguments.indexOf(exploration() ? "--seed" : "--workload");
+        boolean canary = faults.isEmpty() && !exploration();
+        if (option < 0 || setByTarget || canary || budget.compareTo(BUDGET_FOR_LONG_RUNS) < 0) {
             return this;
         }
         List<String> longer = new ArrayList<>(arguments);
@@ -102,8 +130,8 @@ record PlannedRun(String target, String workload, List<String> faults, List<Stri
      * explicit rate, an unthrottled workload or no faults are unchanged.
      */
     PlannedRun withAdaptedRate(Plugins plugins, List<CampaignRun> runs) {
-        double rate = plugins.workload(workload).defaultRate();
-        if (rate == 0 || arguments.contains(RATE) || faults.isEmpty()) {
+        double rate = faults.isEmpty() ? 0 : plugins.workload(workload).defaultRate();
+        if (rate == 0 || arguments.contains(RATE)) {
             return this;
         }
         for (CampaignRun run : runs) {

@@ -56,16 +56,20 @@ record Requirements(List<String> waived) {
                         + "; increase --budget, or list them under waive in nightly.yaml");
     }
 
+    /** Returns the conditions that a fault provokes, that are not waived, and that none of these runs has met. */
+    List<Coverage> unmetConditions(List<CampaignRun> runs) {
+        return CampaignRun.thoroughness(runs).conditions().stream()
+                .filter(condition -> condition.provokedBy().isPresent() && !waived.contains(condition.id()))
+                .toList();
+    }
+
     private Optional<String> unmet(CampaignTarget target, List<CampaignRun> all) {
         List<CampaignRun> runs = all.stream()
                 .filter(run -> !run.canary() && run.target().equals(target.name()))
                 .toList();
         List<String> unmet = new ArrayList<>();
-        for (Coverage condition : CampaignRun.thoroughness(runs).conditions()) {
-            String fault = condition.provokedBy().orElse(null);
-            if (fault == null || waived.contains(condition.id())) {
-                continue;
-            }
+        for (Coverage condition : unmetConditions(runs)) {
+            String fault = condition.provokedBy().orElseThrow();
             if (Matrix.selectsAny(fault, target.faults())) {
                 unmet.add(condition.id());
             } else if (condition == Coverage.DISK_FAULT) {

@@ -10,6 +10,7 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Random;
 import java.util.TreeMap;
 
@@ -21,7 +22,7 @@ import java.util.TreeMap;
  */
 final class RunChooser {
     /** Faults per run. More faults cover more pairs, but make a failure harder to attribute. */
-    private static final int FAULTS = 3;
+    static final int FAULTS = 3;
 
     private static final int CANDIDATES = 50;
 
@@ -30,6 +31,9 @@ final class RunChooser {
 
     /** One run in this many uses {@code --faults crash-point}, if the target allows it. */
     private static final int SWEEP_PERIOD = 8;
+
+    /** A target that is explored has one exploration for this many other runs, which is about a fifth of its time. */
+    private static final int EXPLORE_PERIOD = 4;
 
     /**
      * The faults of the first runs on each target: repeated leader loss, loss of all nodes, and restarts that force
@@ -59,6 +63,7 @@ final class RunChooser {
 
     private final Map<String, Long> campaignRuns = new HashMap<>();
     private long totalRuns;
+    private Optional<PlannedRun> dueExploration = Optional.empty();
 
     /**
      * What earlier campaigns have covered. Its size depends on the targets, and not on the number of campaigns.
@@ -101,9 +106,15 @@ final class RunChooser {
 
     /**
      * Returns the next run. It uses the target with the fewest runs relative to its weight, and covers the
-     * workload-fault and fault-family pairs that were covered least recently.
+     * workload-fault and fault-family pairs that were covered least recently, or it explores the previous run's target.
      */
     PlannedRun next() {
+        Optional<PlannedRun> exploration = dueExploration;
+        dueExploration = Optional.empty();
+        return exploration.orElseGet(this::nextTest);
+    }
+
+    private PlannedRun nextTest() {
         Random random = new Random(seed + totalRuns * 0x9E3779B97F4A7C15L);
         CampaignTarget target = targets.stream()
                 .min(Comparator.comparingDouble(this::weightedRuns))
@@ -148,7 +159,8 @@ final class RunChooser {
         return plan(target, workload, faults, random);
     }
 
-    private static List<String> general(CampaignTarget target) {
+    /** Returns the workloads of a target that reach the most failure conditions; may be empty. */
+    static List<String> general(CampaignTarget target) {
         return target.workloads().contains(GENERAL)
                 ? List.of(GENERAL)
                 : FALLBACK_WORKLOADS.stream()
@@ -158,8 +170,12 @@ final class RunChooser {
 
     private PlannedRun plan(CampaignTarget target, String workload, List<String> faults, Random random) {
         remember(target.name(), workload, faults);
-        campaignRuns.merge(target.name(), 1L, Long::sum);
-        return PlannedRun.of(plugins, target, workload, faults, random.nextInt(1_000_000));
+        long count = campaignRuns.merge(target.name(), 1L, Long::sum);
+        int runSeed = random.nextInt(1_000_000);
+        if (target.explores() && count % EXPLORE_PERIOD == EXPLORE_PERIOD / 2) {
+            dueExploration = Optional.of(PlannedRun.exploring(target, runSeed));
+        }
+        return PlannedRun.of(plugins, target, workload, faults, runSeed);
     }
 
     private double weightedRuns(CampaignTarget target) {

@@ -23,8 +23,10 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
@@ -47,6 +49,9 @@ final class RunExecutor {
     private final TimeBudget time;
     private final DiskBudget disk;
     private final Consumer<String> progress;
+
+    /** Why {@code schism explore} has rejected a target, by its name in lock-step. */
+    private final Map<String, String> unexplorable = new HashMap<>();
 
     RunExecutor(
             Matrix matrix,
@@ -90,7 +95,8 @@ final class RunExecutor {
     /**
      * Executes a planned run, and repeats it once if the harness or the machine kept it from a conclusion.
      *
-     * @return false if the end of the campaign interrupted the run, which then does not count
+     * @return false if the run does not count, because the end of the campaign interrupted it or its target turned out
+     *     to be {@linkplain #unexplorableReason unexplorable}
      */
     boolean executeWithRetry(int number, PlannedRun planned, Gate gate) {
         if (executeAndRecord(number, planned, gate).isEmpty()) {
@@ -101,6 +107,11 @@ final class RunExecutor {
             executeAndRecord(number, planned, gate);
         }
         return true;
+    }
+
+    /** Returns why this machine or the settings of a target rule out lock-step, once a run has shown that they do. */
+    Optional<String> unexplorableReason(String exploredAs) {
+        return Optional.ofNullable(unexplorable.get(exploredAs));
     }
 
     /** Returns the numbers of the planned runs that need no further attempt. */
@@ -118,7 +129,16 @@ final class RunExecutor {
         CampaignRun run = execute(
                 number,
                 planned.lengthenedFor(time.total()).withAdaptedRate(matrix.plugins(), campaignDirectory.runs()),
-                started);
+                started,
+                gate);
+        if (planned.exploration() && process.rejectedArguments()) {
+            process.recorded();
+            // The rest of a usage error is advice for those who typed the command.
+            String reason = run.reason().replaceFirst("; .*", "");
+            unexplorable.put(planned.target(), reason);
+            progress.accept("skipped explore on " + planned.target() + ": " + reason);
+            return Optional.empty();
+        }
         if (time.stopped() && run.inconclusive() && run.failures().isEmpty()) {
             // The interruption must not leave an inconclusive run in a campaign that is resumed later.
             process.recorded();
@@ -169,14 +189,19 @@ final class RunExecutor {
                 .anyMatch(Incident.Inconclusive.class::isInstance);
     }
 
-    /** Executes the run with the limits of {@code nightly.yaml}, which do not apply to the canary. */
-    private CampaignRun execute(int number, PlannedRun planned, Instant started) {
-        List<String> arguments =
-                number == 0 ? planned.arguments() : matrix.limits().applyTo(planned.arguments());
+    /** Executes the run with the limits of {@code nightly.yaml}, which apply neither to the canary nor in lock-step. */
+    private CampaignRun execute(int number, PlannedRun planned, Instant started, Gate gate) {
+        List<String> arguments = number == 0 || planned.exploration()
+                ? planned.arguments()
+                : matrix.limits().applyTo(planned.arguments());
         Outcome outcome;
         try {
             List<String> command = new ArrayList<>(arguments);
             command.addAll(planned.sweepOptions(campaignDirectory.path()));
+            if (planned.exploration()) {
+                // A search ends at its first failure, so an accepted one would hide all others.
+                command.addAll(BaselineFile.export(matrix.plugins(), gate.baseline(), campaignDirectory));
+            }
             outcome = process.run(command);
         } catch (EnvironmentException | RunStoreException e) {
             // A full disk or a lack of memory ends this run, but not the campaign.

@@ -5,6 +5,7 @@ import io.schism.checkers.CheckResult;
 import io.schism.checkers.Verdict;
 import io.schism.core.spi.verdict.StoredRun;
 import io.schism.nemesis.schedule.Durations;
+import io.schism.nightly.internal.report.CampaignRun;
 import io.schism.results.spi.store.AtomicFile;
 import io.schism.results.spi.store.Json;
 import io.schism.results.spi.store.JsonLines;
@@ -37,12 +38,16 @@ public final class RunProcess {
     private static final Duration GRACE = Duration.ofSeconds(30);
     private static final String PLUGIN_OPTION = "--plugin";
 
+    /** The exit code of a command that rejects its arguments. */
+    private static final int USAGE_ERROR = 64;
+
     private final List<String> schism;
     private final Path baseDirectory;
     private volatile @Nullable ProcessHandle running;
     private boolean failFast = true;
     private Optional<Duration> stopAfter = Optional.empty();
     private boolean cutShort;
+    private @Nullable Process child;
 
     /**
      * The outcome of a run. Immutable.
@@ -118,9 +123,20 @@ public final class RunProcess {
         return cutShort;
     }
 
+    /** Returns whether the last run ended with a usage error, which is then the reason of its outcome. */
+    boolean rejectedArguments() {
+        // The handle reports the exit before the process does.
+        return child != null
+                && !child.toHandle().isAlive()
+                && child.onExit().join().exitValue() == USAGE_ERROR;
+    }
+
     /** Returns the options for failing fast. Data is not kept, because there can be hundreds of failing runs. */
     private List<String> failFastOptions(List<String> arguments) {
-        if (!failFast || arguments.contains("--fail-fast") || arguments.contains("--no-fail-fast")) {
+        if (!failFast
+                || arguments.indexOf(CampaignRun.EXPLORE) == 0
+                || arguments.contains("--fail-fast")
+                || arguments.contains("--no-fail-fast")) {
             return List.of();
         }
         return arguments.contains("--keep-data") ? List.of("--fail-fast") : List.of("--fail-fast", "--no-keep-data");
@@ -132,11 +148,12 @@ public final class RunProcess {
     }
 
     /**
-     * Runs {@code schism} with arguments that start at {@code test}. If an earlier parent process started the same run
+     * Runs {@code schism} with arguments that start at the subcommand. If an earlier parent process started the same run
      * and was then killed, returns the outcome of that run instead. Call {@link #recorded} once the outcome is stored.
      */
     public Outcome run(List<String> arguments) {
         cutShort = false;
+        child = null;
         List<String> command = new ArrayList<>(schism);
         command.addAll(withoutPlugin(arguments));
         command.addAll(failFastOptions(arguments));
@@ -164,12 +181,12 @@ public final class RunProcess {
     private StartedRun start(List<String> command) {
         try {
             Files.createDirectories(baseDirectory);
-            ProcessHandle process = new ProcessBuilder(command)
+            child = new ProcessBuilder(command)
                     .redirectOutput(out().toFile())
                     .redirectError(err().toFile())
                     .redirectInput(ProcessBuilder.Redirect.from(new File("/dev/null")))
-                    .start()
-                    .toHandle();
+                    .start();
+            ProcessHandle process = child.toHandle();
             running = process;
             StartedRun startedRun = new StartedRun(process.pid(), Instant.now(), command);
             try {

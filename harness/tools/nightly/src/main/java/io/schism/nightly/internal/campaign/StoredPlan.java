@@ -44,7 +44,9 @@ record StoredPlan(
         EarlierCampaigns earlier =
                 seed.isPresent() ? new EarlierCampaigns(List.of()) : EarlierCampaigns.before(campaign);
         RunChooser chooser = new RunChooser(plugins, targets, 0);
-        earlier.runs().forEach(run -> chooser.remember(run.target(), run.workload(), run.faults()));
+        earlier.runs().stream()
+                .filter(run -> !run.exploration())
+                .forEach(run -> chooser.remember(run.target(), run.workload(), run.faults()));
         List<Rerun> reruns = earlier.unresolvedFailures(gate).stream()
                 .flatMap(run -> Rerun.of(run).stream())
                 .filter(rerun -> rerun.targetAmong(targets).isPresent())
@@ -106,7 +108,8 @@ record StoredPlan(
                         target.workloads(),
                         target.faults(),
                         target.weight(),
-                        target.allowsTargetedFaults()))
+                        target.allowsTargetedFaults(),
+                        target.exploredAs()))
                 .toList();
         byte[] content = Json.line(List.of(name, seed, usable, reruns, history)).getBytes(StandardCharsets.UTF_8);
         try {

@@ -124,7 +124,7 @@ final class CampaignJunit {
     }
 
     /** Creates a case that links to the reports of the {@code shown} runs, or to that of its last run. */
-    private static Case testCase(
+    private Case testCase(
             String result,
             List<CampaignRun> runs,
             Duration time,
@@ -167,8 +167,8 @@ final class CampaignJunit {
                         .replace(' ', '_');
     }
 
-    private static String links(CampaignRun run) {
+    private String links(CampaignRun run) {
         String report = CampaignReport.report(run);
-        return (report.isEmpty() ? "" : "report: " + report + "\n") + "repeat: " + CampaignReport.command(run) + "\n\n";
+        return (report.isEmpty() ? "" : "report: " + report + "\n") + "repeat: " + campaign.command(run) + "\n\n";
     }
 }

@@ -9,6 +9,7 @@ import io.schism.results.Assessment.Result;
 import io.schism.results.Failure;
 import io.schism.results.spi.page.Page;
 import io.schism.results.spi.report.CommandLine;
+import java.nio.file.Path;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
@@ -18,6 +19,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -31,6 +33,7 @@ public final class CampaignReport {
             DateTimeFormatter.ofPattern("HH:mm:ss", Locale.ROOT).withZone(ZoneOffset.UTC);
 
     private final String name;
+    private final Path directory;
     private final List<CampaignRun> all;
     private final List<CampaignRun> runs;
     private final Gate gate;
@@ -42,6 +45,7 @@ public final class CampaignReport {
     /** Creates the report of the runs that are now in the campaign's directory. */
     public CampaignReport(CampaignDirectory campaign, EarlierCampaigns earlier, Scope scope, Gate gate) {
         this.name = campaign.name();
+        this.directory = campaign.path();
         this.all = campaign.runs().stream().map(gate::assess).toList();
         this.runs = all.stream().filter(run -> !run.canary()).toList();
         this.gate = gate;
@@ -53,7 +57,7 @@ public final class CampaignReport {
 
     /**
      * Returns, by fingerprint, one run to shrink for each violation that is new in this campaign, is neither accepted
-     * nor a known bug, and has not been shrunk yet.
+     * nor a known bug, and has not been shrunk yet. An exploration shrinks its own failure.
      */
     public Map<String, CampaignRun> toShrink() {
         Map<String, CampaignRun> selected = new LinkedHashMap<>();
@@ -61,6 +65,7 @@ public final class CampaignReport {
             if (kind.isNew()
                     && kind.bug().isEmpty()
                     && kind.steps().isEmpty()
+                    && !kind.representative().exploration()
                     && !kind.failure().exceedsLimit()) {
                 Stream.concat(Stream.of(kind.representative()), runs.stream())
                         .filter(run -> !run.canary() && run.hasFailure() && FailureKind.isShrunkFor(run, kind.id()))
@@ -71,8 +76,28 @@ public final class CampaignReport {
         return selected;
     }
 
-    static String command(CampaignRun run) {
-        return CommandLine.schism(run.arguments());
+    String command(CampaignRun run) {
+        return command(directory, run);
+    }
+
+    /** Returns the command that repeats a run of the campaign in a directory, or replays its reproducer if it has one. */
+    static String command(Path directory, CampaignRun run) {
+        List<String> arguments = run.arguments();
+        Optional<Path> reproducer = run.reproducer().map(directory::resolve);
+        if (reproducer.isEmpty()) {
+            return CommandLine.schism(arguments);
+        }
+        Path here = Path.of("").toAbsolutePath();
+        Path file = reproducer.get().startsWith(here) ? here.relativize(reproducer.get()) : reproducer.get();
+        int subcommand = Math.max(0, arguments.indexOf(CampaignRun.EXPLORE));
+        List<String> replay = new ArrayList<>(arguments.subList(0, subcommand));
+        replay.addAll(List.of("replay", file.toString()));
+        for (int i = subcommand; i + 1 < arguments.size(); i++) {
+            if (List.of("--binary", "--set").contains(arguments.get(i))) {
+                replay.addAll(arguments.subList(i, i + 2));
+            }
+        }
+        return CommandLine.schism(replay);
     }
 
     static String report(CampaignRun run) {
@@ -152,7 +177,8 @@ public final class CampaignReport {
     List<StaleEntry> staleEntries() {
         List<StaleEntry> stale = new ArrayList<>();
         for (Baseline.Entry entry : gate.baseline().entries()) {
-            boolean occurred = kinds.stream().anyMatch(kind -> kind.id().equals(entry.id()));
+            boolean occurred = kinds.stream().anyMatch(kind -> kind.id().equals(entry.id()))
+                    || runs.stream().anyMatch(run -> run.passedOver(entry.id()));
             List<String> seen = sightings.getOrDefault(entry.id(), List.of());
             String absence = "did not occur"
                     + (seen.isEmpty()

@@ -39,7 +39,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param number its 1-based number in the campaign's plan; 0 for a canary
  * @param target the system and environment under test: {@code etcd 3.4.23, local}
- * @param workload the workload name
+ * @param workload the workload name, or {@value #EXPLORE}
  * @param faults the requested faults, in {@code --faults} syntax
  * @param arguments the command line that repeats the run, starting at the subcommand; untrusted, so never execute it
  * @param started the start time
@@ -105,6 +105,9 @@ public record CampaignRun(
     /** The value stored in {@code campaign.jsonl} in place of the verdict if the run ended without one. */
     private static final String FAILED = "failed";
 
+    /** The command that searches in lock-step. It also stands for the workload of such a run. */
+    public static final String EXPLORE = "explore";
+
     /** The number of successful operations. */
     public static final String OK = "ok";
 
@@ -126,6 +129,12 @@ public record CampaignRun(
 
     /** The prefix of the metrics that count the checked cases of a guarantee. The guarantee's id follows it. */
     private static final String CHECKED = "checked.";
+
+    /** The prefix of the metrics that count the episodes which an exploration passed over. A baseline id follows it. */
+    private static final String ACCEPTED = "accepted.";
+
+    /** The part of an exploration's result that a campaign needs. */
+    private record SearchDetails(Map<String, Long> accepted) {}
 
     public CampaignRun {
         faults = List.copyOf(faults);
@@ -198,6 +207,23 @@ public record CampaignRun(
         return number == 0;
     }
 
+    /** Returns whether this is a run of {@code schism explore}. */
+    public boolean exploration() {
+        return workload.equals(EXPLORE) && faults.isEmpty();
+    }
+
+    /** Returns the schedule of a failed exploration, relative to the campaign's directory. */
+    Optional<Path> reproducer() {
+        return Optional.of(Path.of(directory))
+                .filter(path -> exploration() && hasFailure() && !directory.isEmpty())
+                .map(path -> path.resolve("reproducer.schedule"));
+    }
+
+    /** Returns whether an exploration continued past a failure with this id, which is then not among its failures. */
+    boolean passedOver(String id) {
+        return metrics.containsKey(ACCEPTED + id);
+    }
+
     /** Returns whether this is a canary with a consistency anomaly. A crash or a stall says nothing about the checkers. */
     public boolean detectedCanary() {
         return canary()
@@ -259,6 +285,10 @@ public record CampaignRun(
         if (result != null) {
             result.allGuarantees()
                     .forEach(guarantee -> metrics.put(CHECKED + guarantee.id(), (double) guarantee.checked()));
+            result.find("search")
+                    .flatMap(search -> search.details(SearchDetails.class))
+                    .ifPresent(search ->
+                            search.accepted().forEach((id, episodes) -> metrics.put(ACCEPTED + id, (double) episodes)));
         }
         return metrics;
     }

@@ -28,6 +28,7 @@ import org.jspecify.annotations.Nullable;
  * @param violations the number of violations in these runs
  * @param totalRuns the number of all runs of these workloads on this target
  * @param before the first campaign that found this failure, or empty if it is new in this campaign
+ * @param command the command that repeats the failure
  * @param steps the steps to reproduce the failure manually, or empty
  * @param picture the diagram of the violation as a data URI, or empty
  * @param entry the entry in the baseline; null if there is none
@@ -43,6 +44,7 @@ record FailureKind(
         long violations,
         long totalRuns,
         String before,
+        String command,
         String steps,
         String picture,
         Baseline.@Nullable Entry entry,
@@ -105,6 +107,7 @@ record FailureKind(
                             .sum(),
                     totalRuns,
                     sightings.getOrDefault(id, List.of("")).get(0),
+                    CampaignReport.command(directory, representative),
                     steps(
                             directory,
                             group.stream().filter(run -> isShrunkFor(run, id)).toList()),
@@ -200,8 +203,9 @@ record FailureKind(
         return failure.message();
     }
 
-    String command() {
-        return CampaignReport.command(representative);
+    /** Returns the link to the schedule that replays the failure; empty if there is none. */
+    String reproducer() {
+        return representative.reproducer().map(Path::toString).orElse("");
     }
 
     String acceptCommand() {

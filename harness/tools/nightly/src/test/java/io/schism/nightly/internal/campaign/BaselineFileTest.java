@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 
 import io.schism.core.spi.plugin.Plugins;
 import io.schism.core.spi.verdict.Baseline;
+import io.schism.nightly.internal.report.CampaignDirectory;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -22,6 +23,22 @@ class BaselineFileTest {
     @BeforeEach
     void choosePath(@TempDir Path directory) {
         file = directory.resolve("baseline.yaml");
+    }
+
+    @Test
+    void exportsWhatARunCanReadBack(@TempDir Path runs) {
+        Plugins plugins = Plugins.installed();
+        CampaignDirectory campaign = CampaignDirectory.named(runs, "a");
+        Baseline.Entry own = new Baseline.Entry("012345e7", "a \"quote\"", "", "2027-01-31", List.of("kill"), 3, false);
+        Baseline shipped = BaselineFile.load(plugins, List.of(BaselineFile.KNOWN_BUGS));
+        Baseline all = shipped.plus(List.of(own, new Baseline.Entry("never-recognized", "listed", "", "", false)));
+
+        List<String> options = BaselineFile.export(plugins, all, campaign);
+
+        assertThat(BaselineFile.load(plugins, options.subList(1, 2)).entries())
+                .hasSize(shipped.entries().size() + 1)
+                .contains(own);
+        assertThat(BaselineFile.export(plugins, Baseline.EMPTY, campaign)).isEmpty();
     }
 
     @Test

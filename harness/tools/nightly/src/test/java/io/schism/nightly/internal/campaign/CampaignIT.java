@@ -252,6 +252,69 @@ class CampaignIT {
     }
 
     @Test
+    void previewExploresOnlyLocalTargetsThatSupportItAndThatTheMatrixLeavesOpen() throws IOException {
+        String etcd = "targets: [{system: etcd, version: /absent/etcd}]\n";
+
+        assertThat(preview(etcd)).anyMatch(line -> line.matches(" +3 +etcd /absent/etcd, lock-step +explore"));
+        assertThat(preview(etcd + "faults: [kill]\nexplore: true")).anyMatch(line -> line.endsWith(" explore"));
+        for (String yaml : List.of(
+                etcd + "explore: false",
+                etcd + "faults: [kill]",
+                etcd + "workloads: [store]",
+                "targets: [{system: etcd, environment: ssh, hosts: [a.invalid]}]",
+                "targets: [{system: ratis, set: {read: logged}}]")) {
+            assertThat(preview(yaml)).as(yaml).noneMatch(line -> line.contains("explore"));
+        }
+    }
+
+    private List<String> preview(String yaml) throws IOException {
+        return Campaign.preview(
+                Plugins.installed(),
+                directory(),
+                BUDGET,
+                Optional.of(Files.writeString(matrix, yaml)),
+                PlanOptions.shard(1, 1),
+                Baseline.EMPTY,
+                lines::add);
+    }
+
+    @Test
+    void replacesExplorationsThatAreRejectedAsUsageErrorsAndSaysSoOnce() throws IOException {
+        CampaignReport report = campaignWhoseExplorationsExitWith(64);
+
+        assertThat(report.verdict()).as(report.reason()).isEqualTo(Verdict.VALID);
+        assertThat(lines)
+                .filteredOn(line -> line.contains("explore"))
+                .singleElement()
+                .asString()
+                .matches("skipped explore on etcd .*, lock-step: no lock-step here");
+        assertThat(directory().runs()).hasSize(9).noneMatch(CampaignRun::exploration);
+        assertThat(directory().page()).content().contains("no lock-step here");
+    }
+
+    @Test
+    void isUnknownWhenExplorationsFailForAnotherReason() throws IOException {
+        CampaignReport report = campaignWhoseExplorationsExitWith(70);
+
+        assertThat(report.verdict()).isEqualTo(Verdict.UNKNOWN);
+        assertThat(report.reason()).containsPattern("no conclusive run on etcd .*, lock-step");
+    }
+
+    /** Runs the first eight runs of a plan for etcd, two of which are explorations. */
+    private CampaignReport campaignWhoseExplorationsExitWith(int exitCode) throws IOException {
+        Path etcd = Files.writeString(runs.resolve("etcd"), "#!/bin/sh\necho etcd Version: 3.5.1\n");
+        assertThat(etcd.toFile().setExecutable(true)).isTrue();
+        Files.writeString(matrix, "targets: [{system: etcd, version: " + etcd + "}]\n");
+        planOptions = new PlanOptions(Optional.empty(), Optional.empty(), 8, 1, 1);
+        String rejection =
+                "[ $1 != explore ] || { echo 'schism: no lock-step here; use test' >&2; exit " + exitCode + "; }\n";
+        return fullCampaign(
+                rejection
+                        + FAKE_SCHISM.replace("read=stale", "read=serializable").formatted("valid", "invalid"),
+                Duration.ofDays(1));
+    }
+
+    @Test
     void isUnknownWhenNamedFaultIsUnavailable() throws IOException {
         Files.writeString(matrix, "targets: [{system: ratis}]\nfaults: [kill, \"packet:reorder\"]\n");
 

@@ -14,6 +14,7 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -57,6 +58,35 @@ class RequirementsTest {
     }
 
     @Test
+    void steersARunWithRandomFaultsTowardAnUnmetCondition() throws IOException {
+        CampaignRun missing = run(Map.of("coverage.stale-leader-read", 0.0, "coverage.disk-fault", 0.0));
+        CampaignRun met = run(Map.of("coverage.stale-leader-read", 1.0));
+
+        assertThat(steered("", "kill@one", missing, missing, missing)).isEqualTo("store disk:full,pause@leader");
+        assertThat(steered("", "kill@one", missing, missing, met)).isEqualTo("store disk:full");
+        assertThat(steered("waive: [disk-fault]", "kill@one", missing, missing, met))
+                .isEqualTo("set kill@one");
+        assertThat(steered("", "kill@one", missing, missing)).as("too early").isEqualTo("set kill@one");
+        assertThat(steered("", "targeted", missing, missing, missing)).isEqualTo("set targeted");
+    }
+
+    @Test
+    void stopsSteeringTowardAConditionThatItsFaultDoesNotProvoke() throws IOException {
+        CampaignRun tried = run(List.of("pause@leader"), Map.of("coverage.stale-leader-read", 0.0));
+
+        assertThat(steered("", "kill@one", tried, tried, tried)).isEqualTo("store pause@leader");
+        assertThat(steered("", "kill@one", tried, tried, tried, tried)).isEqualTo("set kill@one");
+    }
+
+    @Test
+    void requiresAnExplorationOnlyIfTheMatrixAsksForOne() throws IOException {
+        CampaignRun run = run(Map.of("ok", 2e4));
+
+        assertThat(unmet("explore: true", Map.of(), run)).contains("not tested: explore (not available on any target");
+        assertThat(unmet("", Map.of(), run)).isEmpty();
+    }
+
+    @Test
     void rejectsAnUnknownWaiver() {
         assertThatThrownBy(() -> unmet("waive: [disks]", Map.of()))
                 .hasMessageContaining("line 2: waive (disks) must be one of work, ");
@@ -76,16 +106,31 @@ class RequirementsTest {
     private String unmet(String yaml, Map<String, String> leftOut, CampaignRun... runs) throws IOException {
         Path file = Files.writeString(directory.resolve("nightly.yaml"), "max-unknown: 5%\n" + yaml);
         CampaignTarget target =
-                new CampaignTarget(TARGET, List.of(), List.of("store"), List.of("pause@leader"), 1, leftOut);
+                new CampaignTarget(TARGET, List.of(), List.of("store"), List.of("pause@leader"), 1, leftOut, "");
         return MatrixFile.read(Plugins.installed(), file).untested(List.of(target), List.of(runs));
     }
 
+    /** Returns the workload and the faults of the run that is executed in place of one of {@code set} with a fault. */
+    private String steered(String yaml, String fault, CampaignRun... runs) throws IOException {
+        Path file = Files.writeString(directory.resolve("nightly.yaml"), "max-unknown: 5%\n" + yaml);
+        CampaignTarget target = new CampaignTarget(
+                TARGET, List.of(), List.of("set", "store"), List.of("kill@one", "pause@leader", "disk:full"), 1);
+        PlannedRun run = new Steering(
+                        MatrixFile.read(Plugins.installed(), file), List.of(target), name -> Optional.empty())
+                .adjust(PlannedRun.of(Plugins.installed(), target, "set", List.of(fault), 1), List.of(runs));
+        return run.workload() + " " + String.join(",", run.faults());
+    }
+
     private static CampaignRun run(Map<String, Double> metrics) {
+        return run(List.of(), metrics);
+    }
+
+    private static CampaignRun run(List<String> faults, Map<String, Double> metrics) {
         return new CampaignRun(
                 1,
                 TARGET,
                 "store",
-                List.of(),
+                faults,
                 List.of(),
                 Instant.EPOCH,
                 1,

@@ -17,6 +17,7 @@ import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 class RunChooserTest {
@@ -189,7 +190,8 @@ class RunChooserTest {
                 WORKLOADS,
                 others,
                 1,
-                needFuse.stream().collect(Collectors.toMap(fault -> fault, fault -> reason)));
+                needFuse.stream().collect(Collectors.toMap(fault -> fault, fault -> reason)),
+                "");
 
         assertThat(target.apply("no /dev/fuse").allowsTargetedFaults()).isTrue();
         assertThat(target.apply(CampaignTarget.NOT_SELECTED).allowsTargetedFaults())
@@ -224,5 +226,29 @@ class RunChooserTest {
                 .isEqualTo(sweeps.get(1).sweepOptions(Path.of("campaigns/tuesday")));
         assertThat(new CampaignTarget("a", List.of(), WORKLOADS, List.of("power@one"), 1).allowsCrashPoints())
                 .isFalse();
+    }
+
+    @Test
+    void exploresInEveryFifthRunOfATargetThatSupportsIt() {
+        List<String> options = List.of("--system", "etcd", "--env", "local", "--binary", "3.7");
+        CampaignTarget explored = new CampaignTarget("a", options, WORKLOADS, FAULTS, 1, Map.of(), "a, lock-step");
+        RunChooser chooser = new RunChooser(Plugins.installed(), List.of(explored, target("b", 1)), 7);
+
+        List<PlannedRun> runs = Stream.generate(chooser::next).limit(90).toList();
+
+        assertThat(runs).filteredOn(run -> run.target().equals("a")).hasSize(40);
+        assertThat(runs)
+                .filteredOn(PlannedRun::exploration)
+                .hasSize(10)
+                .doesNotHaveDuplicates()
+                .allSatisfy(run -> {
+                    assertThat(run.target()).isEqualTo("a, lock-step");
+                    assertThat(String.join(
+                                    " ", run.lengthenedFor(Duration.ofHours(8)).arguments()))
+                            .matches("explore --system etcd --binary 3.7 --seed \\d+ --time-limit 120s");
+                    assertThat(new Rerun(run.target(), run.workload(), run.faults(), run.seed())
+                                    .plan(Plugins.installed(), List.of(explored)))
+                            .contains(run);
+                });
     }
 }

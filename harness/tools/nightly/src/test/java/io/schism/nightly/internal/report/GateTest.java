@@ -2,6 +2,7 @@ package io.schism.nightly.internal.report;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.schism.checkers.CheckResult;
 import io.schism.checkers.Verdict;
 import io.schism.core.spi.verdict.Baseline;
 import io.schism.core.spi.verdict.Fingerprint;
@@ -126,6 +127,34 @@ class GateTest {
         assertThat(report().staleEntries())
                 .extracting(entry -> entry.id() + " " + entry.note())
                 .containsExactly(LOST_ID + " did not occur; last seen in campaign 2026-12-17");
+    }
+
+    @Test
+    void doesNotCallAnEntryUnusedThatAnExplorationPassedOver() {
+        accept(LOST_ID, "");
+        accept("00000000", "");
+        CheckResult search = CheckResult.of("search", Verdict.VALID, "", Map.of("accepted", Map.of(LOST_ID, 2L)));
+        campaign.add(new CampaignRun(
+                1,
+                target,
+                CampaignRun.EXPLORE,
+                List.of(),
+                List.of(),
+                Instant.EPOCH,
+                1,
+                Verdict.VALID,
+                "",
+                List.of(),
+                "",
+                false,
+                "",
+                CampaignRun.metrics(CheckResult.compose("explore", List.of(search))),
+                List.of(),
+                CampaignRun.Explanation.NONE));
+
+        assertThat(report().staleEntries())
+                .extracting(CampaignReport.StaleEntry::id)
+                .containsExactly("00000000");
     }
 
     @Test

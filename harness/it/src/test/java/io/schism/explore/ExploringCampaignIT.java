@@ -1,0 +1,67 @@
+package io.schism.explore;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import io.schism.cli.CommandRun;
+import io.schism.linux.Requires;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Runs the shard of a campaign whose only planned run is an exploration of an etcd that serves stale reads. */
+@Timeout(900)
+class ExploringCampaignIT {
+    @TempDir
+    Path directory;
+
+    @Test
+    void reportsAFailureWithTheIdOfExploreAndACommandThatReplaysIt() throws IOException {
+        Requires.etcd();
+        Path matrix = Files.writeString(
+                directory.resolve("nightly.yaml"),
+                "targets: [{system: etcd, nodes: 3, time-limit: 5m, set: {read: serializable}}]");
+
+        CommandRun shard = CommandRun.of(
+                "nightly",
+                "--matrix=" + matrix,
+                "--name=a",
+                "--seed=1",
+                "--max-runs=3",
+                "--shard=3/3",
+                "--runs=" + directory);
+        CommandRun merge = CommandRun.of(
+                "nightly",
+                "merge",
+                directory.resolve("campaigns/a").toString(),
+                "--runs=" + directory.resolve("whole"));
+
+        assertThat(shard.exit()).as(shard.out() + shard.err()).isEqualTo(1);
+        assertThat(merge.exit()).as(merge.out() + merge.err()).isEqualTo(1);
+        Path campaign = directory.resolve("whole/campaigns/a");
+        JsonNode failures = new ObjectMapper()
+                .readTree(campaign.resolve("summary.json").toFile())
+                .get("failures");
+        JsonNode failure = failures.get(0);
+        String reproducer = failure.get("report").asText().replace("report.html", "reproducer.schedule");
+        assertThat(campaign.resolve("campaign.html")).content().contains("href=\"" + reproducer + "\"");
+        assertThat(campaign.resolve("summary.md")).content().contains(" replay ", reproducer);
+        assertThat(campaign.resolve("junit.xml")).content().contains("explore: safety", reproducer);
+
+        String replay = failure.get("repeat").asText().replaceFirst(".* replay ", "replay ");
+        CommandRun replayed = CommandRun.of((replay + " --runs=" + directory).split(" "));
+        assertThat(replayed.exit()).as(replayed.out() + replayed.err()).isEqualTo(1);
+
+        Path baseline = Files.write(
+                directory.resolve("baseline.yaml"),
+                failures.findValuesAsText("id").stream()
+                        .map(id -> "- {id: '" + id + "', reason: a test}")
+                        .toList());
+        CommandRun accepted = CommandRun.of((replay + " --runs=" + directory + " --baseline=" + baseline).split(" "));
+        assertThat(accepted.out()).as(accepted.err()).contains("ACCEPTED");
+    }
+}

@@ -1,0 +1,88 @@
+package io.schism.nightly.internal.campaign;
+
+import io.schism.nemesis.Coverage;
+import io.schism.nightly.internal.report.CampaignRun;
+import java.util.List;
+import java.util.Optional;
+import java.util.Random;
+import java.util.function.Function;
+
+/**
+ * Replaces planned runs in the light of a campaign's results so far, which its plan cannot know. A run with random
+ * faults gives way to one that provokes the unmet {@link Requirements} of its target, and an impossible exploration to
+ * a run with a random fault. A replacement keeps the number, the target and the seed, so shards need not agree on it.
+ */
+final class Steering {
+    /** The runs that a target has before it is steered. Most conditions occur in them anyway. */
+    private static final int UNSTEERED_RUNS = 3;
+
+    /** The runs with a fault after which steering gives it up, so that a hopeless condition cannot use up the budget. */
+    private static final int MAX_ATTEMPTS = 4;
+
+    private final Matrix matrix;
+    private final List<CampaignTarget> targets;
+    private final Function<String, Optional<String>> unexplorableReason;
+
+    /** Creates the steering for the targets of a plan. See {@link RunExecutor#unexplorableReason}. */
+    Steering(Matrix matrix, List<CampaignTarget> targets, Function<String, Optional<String>> unexplorableReason) {
+        this.matrix = matrix;
+        this.targets = targets.stream().filter(CampaignTarget::usable).toList();
+        this.unexplorableReason = unexplorableReason;
+    }
+
+    /** Returns the run to execute in place of a planned one, which is usually that run itself. */
+    PlannedRun adjust(PlannedRun planned, List<CampaignRun> runs) {
+        CampaignTarget target = targets.stream()
+                .filter(candidate ->
+                        planned.target().equals(planned.exploration() ? candidate.exploredAs() : candidate.name()))
+                .findFirst()
+                .orElseThrow();
+        Random random = new Random(planned.seed());
+        if (unexplorableReason.apply(planned.target()).isPresent()) {
+            return PlannedRun.of(
+                    matrix.plugins(),
+                    target,
+                    draw(target.workloads(), random),
+                    List.of(draw(target.faults(), random)),
+                    planned.seed());
+        }
+        boolean randomFaults = !planned.exploration() && target.faults().containsAll(planned.faults());
+        List<CampaignRun> own =
+                runs.stream().filter(run -> run.target().equals(target.name())).toList();
+        if (!randomFaults || own.size() < UNSTEERED_RUNS) {
+            return planned;
+        }
+        List<String> faults = provokingFaults(target, own, random);
+        if (faults.isEmpty()) {
+            return planned;
+        }
+        List<String> general = RunChooser.general(target);
+        String workload = general.isEmpty() ? planned.workload() : draw(general, random);
+        return PlannedRun.of(matrix.plugins(), target, workload, faults, planned.seed());
+    }
+
+    /** Returns faults of the target that provoke the most significant conditions that its runs have not met. */
+    private List<String> provokingFaults(CampaignTarget target, List<CampaignRun> runs, Random random) {
+        return matrix.requirements().unmetConditions(runs).stream()
+                .map(Coverage::provokedBy)
+                .flatMap(Optional::stream)
+                .distinct()
+                .filter(fault -> Matrix.selectsAny(fault, target.faults()))
+                .filter(fault -> runs.stream()
+                                .filter(run -> Matrix.selectsAny(fault, run.faults()))
+                                .count()
+                        < MAX_ATTEMPTS)
+                .limit(RunChooser.FAULTS)
+                .map(fault -> draw(
+                        target.faults().stream()
+                                .filter(variant -> Matrix.selectsAny(fault, List.of(variant)))
+                                .toList(),
+                        random))
+                .sorted()
+                .toList();
+    }
+
+    private static String draw(List<String> choices, Random random) {
+        return choices.get(random.nextInt(choices.size()));
+    }
+}
