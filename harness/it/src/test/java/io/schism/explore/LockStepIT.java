@@ -150,6 +150,11 @@ class LockStepIT {
     }
 
     @Test
+    void startsWithALearner() throws IOException {
+        run(0, "replay " + schedule("voters=3 learners=1", "read-local n4\nheal"));
+    }
+
+    @Test
     void isUnknownIfAStepDoesNotApply() throws IOException {
         JsonNode result = run(2, "replay " + schedule("voters=3", "write n1\ndeliver vote n1>n2"));
 

@@ -13,12 +13,17 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Map;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
-/** One HTTP exchange per connection. Schism speaks HTTP/1.0, so a response has no chunks and ends with its connection. */
+/** One HTTP exchange per connection. Schism speaks HTTP/1.0, so a response has no chunks. */
 final class PlainHttp {
     private static final UnpooledByteBufAllocator HEAP = new UnpooledByteBufAllocator(false, true);
     private static final int MAX_REQUEST_BYTES = 64 << 20;
     private static final String END_OF_HEAD = "\r\n\r\n";
+
+    private static final Pattern HEAD_WITH_LENGTH =
+            Pattern.compile("(?:.+\r\n)+?Content-Length: (\\d{1,9})\r\n(?:.+\r\n)*\r\n");
 
     private PlainHttp() {}
 
@@ -78,8 +83,14 @@ final class PlainHttp {
         ByteArrayOutputStream response = new ByteArrayOutputStream();
         return new Receiver() {
             @Override
-            public void received(Connection connection, ByteBuffer bytes) {
+            public void received(Connection connection, ByteBuffer bytes) throws IOException {
                 response.write(bytes.array(), bytes.arrayOffset() + bytes.position(), bytes.remaining());
+                // The peer port of etcd 3.4 closes a connection only after a timeout.
+                Matcher head = HEAD_WITH_LENGTH.matcher(response.toString(StandardCharsets.ISO_8859_1));
+                if (head.lookingAt() && response.size() >= head.end() + Long.parseLong(head.group(1))) {
+                    connection.close();
+                    ended();
+                }
             }
 
             @Override

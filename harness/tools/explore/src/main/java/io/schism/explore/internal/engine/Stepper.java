@@ -80,7 +80,7 @@ public final class Stepper {
             var unused = cluster.log.endStep(ScheduleStep.of(StepKind.HEAL));
             Episode episode = stepper.check();
             if (episode.failures().isEmpty()) {
-                throw new IOException("the cluster did not elect its first leader in lock-step; try schism test");
+                throw new IOException("the cluster did not form in lock-step; try schism test");
             }
             return episode;
         }
