@@ -37,6 +37,10 @@
       <groupId>io.schism</groupId>
       <artifactId>schism-linux</artifactId>
     </dependency>
+    <dependency>
+      <groupId>com.github.jnr</groupId>
+      <artifactId>jnr-ffi</artifactId>
+    </dependency>
   </dependencies>
 
   <build>

@@ -20,10 +20,6 @@
       <groupId>io.schism</groupId>
       <artifactId>schism-api</artifactId>
     </dependency>
-    <dependency>
-      <groupId>com.github.jnr</groupId>
-      <artifactId>jnr-ffi</artifactId>
-    </dependency>
   </dependencies>
 
   <profiles>
