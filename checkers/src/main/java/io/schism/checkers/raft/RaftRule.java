@@ -60,8 +60,22 @@ public enum RaftRule {
      * circumstances are still reported as new.
      *
      * @param name the name of the known bug or of its report
+     * @param excused whether its violations leave the verdict alone; see {@link #suspected}
      */
-    public record Deviation(String name, RaftRule rule, Circumstance circumstance) {
+    public record Deviation(String name, RaftRule rule, Circumstance circumstance, boolean excused) {
+        /** Creates a deviation that is excused. */
+        public Deviation(String name, RaftRule rule, Circumstance circumstance) {
+            this(name, rule, circumstance, true);
+        }
+
+        /**
+         * Returns this deviation for a build that is not known to have it, such as a patched release. Its violations
+         * are named after it, but fail the run unless a baseline accepts them.
+         */
+        public Deviation suspected() {
+            return new Deviation(name, rule, circumstance, false);
+        }
+
         /** Returns one deviation for each of the rules. */
         public static List<Deviation> of(String name, Circumstance circumstance, RaftRule... rules) {
             return Stream.of(rules)

@@ -102,20 +102,33 @@ public final class RuleTally {
     }
 
     void report(RaftRule rule, Circumstance circumstance, String message, Proof proof) {
-        Key key = new Key(rule, deviation(rule, circumstance));
+        Optional<Deviation> known = deviation(rule, circumstance);
+        Key key = new Key(rule, known.map(Deviation::name));
         if (counts.merge(key, 1L, Long::sum) == 1) {
             List<SequenceDiagram.Step> steps = proof.events.stream()
                     .map(traced -> SequenceDiagram.Step.of(traced.event()))
                     .toList();
-            firstViolations.put(key, new Finding(rule.id(), rule.describe(), key.deviation(), 1, message, steps));
+            boolean excusedByDeviation = known.filter(Deviation::excused).isPresent();
+            String caveat = known.filter(deviation -> !deviation.excused())
+                    .map(deviation -> " (as in " + deviation.name() + ", which is not excused for this build)")
+                    .orElse("");
+            firstViolations.put(
+                    key,
+                    new Finding(
+                            rule.id(),
+                            rule.describe(),
+                            key.deviation(),
+                            excusedByDeviation,
+                            1,
+                            message + caveat,
+                            steps));
         }
     }
 
-    Optional<String> deviation(RaftRule rule, Circumstance circumstance) {
+    Optional<Deviation> deviation(RaftRule rule, Circumstance circumstance) {
         return deviations.stream()
                 .filter(known -> known.rule() == rule)
                 .filter(known -> known.circumstance() == Circumstance.ANY || known.circumstance() == circumstance)
-                .map(Deviation::name)
                 .findFirst();
     }
 

@@ -40,6 +40,7 @@ public record ProtocolReport(
     /**
      * The violations of one rule that are all new, or all belong to one known deviation.
      *
+     * @param excused whether that deviation is known of the tested build
      * @param message describes the first violation
      * @param steps the events that prove it; the last one completes it
      */
@@ -47,11 +48,12 @@ public record ProtocolReport(
             String rule,
             String statement,
             Optional<String> deviation,
+            boolean excused,
             long count,
             String message,
             List<SequenceDiagram.Step> steps) {
         public Finding withCount(long total) {
-            return new Finding(rule, statement, deviation, total, message, steps);
+            return new Finding(rule, statement, deviation, excused, total, message, steps);
         }
 
         /** Returns when the first violation was complete, in nanoseconds since the start of the run. */
@@ -67,7 +69,7 @@ public record ProtocolReport(
 
         /** Returns whether the finding makes a run invalid. */
         public boolean fails(ProtocolMode mode) {
-            return mode == ProtocolMode.STRICT || (mode != ProtocolMode.ADVISORY && deviation.isEmpty());
+            return mode == ProtocolMode.STRICT || (mode != ProtocolMode.ADVISORY && !excused);
         }
 
         /** Returns the steps as a standalone SVG image. */
@@ -78,12 +80,17 @@ public record ProtocolReport(
         private Evidence evidence() {
             String events = steps.stream().map(SequenceDiagram.Step::describe).collect(Collectors.joining("\n"));
             return new Evidence(
-                    rule, describe(), statement + "\n" + events, List.of(), new Details(deviation, time()), svg());
+                    rule,
+                    describe(),
+                    statement + "\n" + events,
+                    List.of(),
+                    new Details(deviation, count, time()),
+                    svg());
         }
     }
 
-    /** The details of a violation's evidence. */
-    public record Details(Optional<String> deviation, long firstViolationNanos) {}
+    /** The details of a finding's evidence, which stands for all {@code count} of its violations. */
+    public record Details(Optional<String> deviation, long count, long firstViolationNanos) {}
 
     private record Setting(String mode) {}
 
@@ -141,9 +148,8 @@ public record ProtocolReport(
     /** Describes a result that does not fail the run. */
     private String describe(ProtocolMode mode) {
         List<String> parts = new ArrayList<>();
-        Optional<Finding> alarm = findings.stream()
-                .filter(finding -> finding.deviation().isEmpty())
-                .findFirst();
+        Optional<Finding> alarm =
+                findings.stream().filter(finding -> !finding.excused()).findFirst();
         if (alarm.isPresent()) {
             parts.add(alarm.get().describe() + " With --protocol advisory, this leaves the verdict alone");
         } else if (elections > 0) {
@@ -153,6 +159,7 @@ public record ProtocolReport(
                     + (excused == 0 ? "" : ", " + Formats.count(excused, "case") + " excused"));
         }
         List<String> known = findings.stream()
+                .filter(Finding::excused)
                 .flatMap(finding -> finding.deviation().stream())
                 .distinct()
                 .toList();

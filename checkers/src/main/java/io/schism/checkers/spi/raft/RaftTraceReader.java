@@ -109,7 +109,8 @@ public final class RaftTraceReader {
         return new Deviation(
                 fields.text("name"),
                 fields.choice("rule", RaftRule.values(), RaftRule::id),
-                fields.choice("circumstance", Circumstance.values(), Circumstance::id));
+                fields.choice("circumstance", Circumstance.values(), Circumstance::id),
+                fields.take("excused", Boolean.class).orElse(true));
     }
 
     private static RaftMessage message(Fields line) {

@@ -74,6 +74,7 @@ public final class RaftTraceWriter implements AutoCloseable {
             json.writeStringField("name", deviation.name());
             json.writeStringField("rule", deviation.rule().id());
             json.writeStringField("circumstance", deviation.circumstance().id());
+            json.writeBooleanField("excused", deviation.excused());
             json.writeEndObject();
         }
         json.writeEndArray();

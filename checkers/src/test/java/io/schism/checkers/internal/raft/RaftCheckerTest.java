@@ -236,6 +236,17 @@ final class RaftCheckerTest {
     }
 
     @Test
+    void suspectedDeviationIsNamedButFailsTheRun() {
+        RaftScript read = new RaftScript(
+                        new Deviation("known", RaftRule.READ_INDEX_CONFIRMED, Circumstance.ANY).suspected())
+                .firstTerm()
+                .read("a", "b", 1, 1, false);
+
+        assertThat(verdicts(read)).containsExactly(Verdict.VALID, Verdict.INVALID, Verdict.INVALID, Verdict.INVALID);
+        assertThat(read.report().result(ProtocolMode.AUTO).reason()).contains("as in known, which is not excused");
+    }
+
+    @Test
     void deviationInTruncationHidesNoOtherUnsyncedAck() {
         RaftScript truncated = withUnsyncedEntry(Circumstance.TRUNCATED)
                 .elect("c", "a", 2, 1, 1)

@@ -56,7 +56,7 @@ public final class ViolationReplay implements Consumer<RaftEvent> {
                 : Headline.checkers(result).stream()
                         .flatMap(checker -> checker.details(ProtocolReport.class).stream())
                         .flatMap(report -> report.findings().stream())
-                        .filter(finding -> finding.deviation().isEmpty())
+                        .filter(finding -> !finding.excused())
                         .mapToLong(ProtocolReport.Finding::time)
                         .min();
     }

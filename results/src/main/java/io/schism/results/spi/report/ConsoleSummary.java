@@ -186,8 +186,7 @@ public final class ConsoleSummary {
     private void protocol(CheckResult result) {
         boolean routine = result.details(ProtocolReport.class)
                 .filter(report -> report.notChecked().isEmpty())
-                .filter(report -> report.findings().stream()
-                        .allMatch(finding -> finding.deviation().isPresent()))
+                .filter(report -> report.findings().stream().allMatch(ProtocolReport.Finding::excused))
                 .isPresent();
         paragraph(routine ? Priority.NOTE : Priority.ESSENTIAL, "raft", result.reason());
     }

@@ -203,6 +203,7 @@ class ConsoleSummaryTest {
     private static Finding finding(Optional<String> deviation) {
         Map<String, Object> stored = new HashMap<>(Map.of("rule", "one-vote-per-term", "statement", "", "count", 1L));
         stored.put("message", "n1 voted twice");
+        stored.put("excused", deviation.isPresent());
         stored.put("steps", List.of(Map.of("time", 1L, "from", "n1", "to", "n2", "label", "vote")));
         deviation.ifPresent(name -> stored.put("deviation", name));
         return Records.fromJson(stored, Finding.class).orElseThrow();

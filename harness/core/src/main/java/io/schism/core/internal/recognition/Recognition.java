@@ -17,6 +17,7 @@ import io.schism.checkers.history.History;
 import io.schism.checkers.history.HistoryArchive;
 import io.schism.checkers.linear.Linearizable;
 import io.schism.checkers.spi.Formats;
+import io.schism.checkers.spi.raft.ProtocolReport;
 import io.schism.core.internal.cause.Causes;
 import io.schism.results.Assessment;
 import io.schism.results.BugLabel;
@@ -234,21 +235,28 @@ public final class Recognition {
                     .filter(evidence -> evidence.anomaly().equals(total.anomaly()))
                     .toList();
             Map<String, Failure> byBug = new LinkedHashMap<>();
+            long examined = 0;
             for (Evidence evidence : violations) {
                 meter.checkTime();
                 Violation violation = surroundings.of(evidence);
+                Optional<ProtocolReport.Details> finding = evidence.details(ProtocolReport.Details.class);
+                // The protocol check has matched each violation of a finding with its deviation.
+                Optional<String> deviation = finding.flatMap(ProtocolReport.Details::deviation);
+                long count = deviation.isPresent() ? finding.orElseThrow().count() : 1;
+                examined += count;
                 String bug = candidates.stream()
-                        .filter(each -> each.signature()
-                                .symptom()
-                                .missingEvidence(violation, (int) Math.min(total.count(), Integer.MAX_VALUE))
-                                .isEmpty())
+                        .filter(each -> deviation.equals(Optional.of(each.id()))
+                                || each.signature()
+                                        .symptom()
+                                        .missingEvidence(violation, (int) Math.min(total.count(), Integer.MAX_VALUE))
+                                        .isEmpty())
                         .map(Recognizable::id)
                         .findFirst()
                         .orElse("");
                 String message = evidence.message();
-                byBug.merge(bug, new Failure(total.checker(), total.anomaly(), bug, 1, message), Failure::plus);
+                byBug.merge(bug, new Failure(total.checker(), total.anomaly(), bug, count, message), Failure::plus);
             }
-            long hidden = total.count() - violations.size();
+            long hidden = total.count() - examined;
             if (hidden > 0) {
                 String message = byBug.isEmpty() ? total.message() : total.anomaly() + " (counted, but not examined)";
                 byBug.merge("", new Failure(total.checker(), total.anomaly(), "", hidden, message), Failure::plus);

@@ -10,6 +10,9 @@ import io.schism.core.spi.options.RunConfiguration;
 import io.schism.core.spi.options.RunOptions;
 import io.schism.core.spi.verdict.RunOutcome;
 import io.schism.linux.Requires;
+import io.schism.process.spi.SearchPath;
+import io.schism.process.spi.Sha256;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
@@ -24,14 +27,17 @@ final class ProtocolIT {
     Path directory;
 
     @Test
-    void strictModeDetectsMissingSyncsWithoutAnyDiskFault() {
+    void strictModeDetectsMissingSyncsWithoutAnyDiskFault() throws IOException {
         Requires.etcd();
         Requires.fuse();
-        RunOptions strict = configuration("etcd").protocol(ProtocolMode.STRICT);
+        RunOptions strict = configuration().protocol(ProtocolMode.STRICT);
 
         RunOutcome control = WholeRun.of(strict);
         assertThat(control.result().verdict()).as(control.result().reason()).isEqualTo(Verdict.VALID);
         assertThat(protocol(control).cases().get("ack-synced")).isPositive();
+
+        assertThat(control.record().info().versions())
+                .containsEntry("sha256", Sha256.of(SearchPath.find("etcd").orElseThrow()));
 
         RunOutcome unsynced = WholeRun.of(strict.settings(Map.of("unsafe-no-fsync", "on")));
         assertThat(unsynced.result().verdict()).as(unsynced.result().reason()).isEqualTo(Verdict.INVALID);
@@ -48,9 +54,9 @@ final class ProtocolIT {
         return result.details(ProtocolReport.class).orElseThrow();
     }
 
-    private RunOptions configuration(String system) {
+    private RunOptions configuration() {
         return RunConfiguration.builder()
-                .system(system)
+                .system("etcd")
                 .nodes(3)
                 .workload("register")
                 .faults("none")

@@ -215,7 +215,8 @@ final class EtcdBugs {
                             A restarted member reads its last WAL records from the page cache, and relies on them \
                             without syncing them. It can thus send a term, a vote or an acknowledgement that a power \
                             failure would undo. The control run kills the member just after the fsync""")
-                    .recognizedBy(Signature.of(Symptom.deviation("etcd-unsynced-recovery"), Map.of()))
+                    .recognizedBy(Signature.of(Symptom.deviation("etcd-unsynced-recovery"), Map.of())
+                            .seenIn("3.4", "3.5", "3.6", "3.7"))
                     .reproduction(STRICT + " --plan builtin:restart-while-syncing")
                     .control(STRICT + " --plan builtin:restart-after-syncing")
                     .reproduced(2, 2, 27),

@@ -53,6 +53,19 @@ public final class EtcdReleases {
         return SearchPath.resolve(program).isPresent();
     }
 
+    /**
+     * Returns whether a binary was fetched into this cache, or installed by the system's package manager. Any other may
+     * be a patched build, whatever version it reports.
+     */
+    boolean isRelease(String program) {
+        try {
+            Path binary = SearchPath.resolve(program).orElse(Path.of(program)).toRealPath();
+            return binary.startsWith("/usr/bin") || binary.startsWith(directory.toRealPath());
+        } catch (IOException missing) {
+            return false;
+        }
+    }
+
     /** Returns the cache directory. */
     public Path directory() {
         return directory;

@@ -275,8 +275,13 @@ final class EtcdSystem
 
     @Override
     public List<Deviation> raftDeviations() {
-        return EtcdDecoder.deviations(settings.get(EtcdSettings.UNSAFE_NO_FSYNC)
-                || settings.get(EtcdSettings.FLAG).matches(".*--unsafe-no-fsync(=true)?( .*)?"));
+        // A later release may have fixed the bugs, and a regression must then be noticed.
+        boolean knownRelease =
+                !newest.atLeast(3, 8) && EtcdReleases.ofThisMachine().isRelease(release.program());
+        return EtcdDecoder.deviations(
+                settings.get(EtcdSettings.UNSAFE_NO_FSYNC)
+                        || settings.get(EtcdSettings.FLAG).matches(".*--unsafe-no-fsync(=true)?( .*)?"),
+                knownRelease);
     }
 
     @Override

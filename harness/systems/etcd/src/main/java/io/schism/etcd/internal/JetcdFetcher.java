@@ -2,6 +2,7 @@ package io.schism.etcd.internal;
 
 import io.schism.api.environment.EnvironmentException;
 import io.schism.api.system.ReleaseFetcher;
+import io.schism.process.spi.Sha256;
 import io.schism.results.spi.file.ResourceText;
 import io.schism.results.spi.report.CommandLine;
 import java.io.IOException;
@@ -33,7 +34,7 @@ public final class JetcdFetcher implements ReleaseFetcher {
         }
 
         boolean matches(Path file) throws IOException {
-            return Files.isReadable(file) && ReleaseArchive.sha256(file).equals(sha256);
+            return Files.isReadable(file) && Sha256.of(file).equals(sha256);
         }
     }
 

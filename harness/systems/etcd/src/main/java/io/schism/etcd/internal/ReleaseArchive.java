@@ -1,17 +1,13 @@
 package io.schism.etcd.internal;
 
 import io.schism.api.environment.EnvironmentException;
+import io.schism.process.spi.Sha256;
 import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.OutputStream;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.security.DigestInputStream;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
-import java.util.HexFormat;
 import java.util.zip.GZIPInputStream;
 import org.apache.commons.compress.archivers.ArchiveEntry;
 import org.apache.commons.compress.archivers.ArchiveInputStream;
@@ -59,7 +55,7 @@ record ReleaseArchive(String version, String platform) {
         URI uri = sums.resolve(fileName());
         Path archive = directory.resolve(fileName());
         downloads.save(uri, archive);
-        String actual = sha256(archive);
+        String actual = Sha256.of(archive);
         if (!actual.equalsIgnoreCase(expected)) {
             throw new EnvironmentException("checksum mismatch: " + uri + " has SHA-256 " + actual
                     + ", but SHA256SUMS lists " + expected + "; nothing was installed; check your proxy or mirror");
@@ -80,16 +76,6 @@ record ReleaseArchive(String version, String platform) {
                     }
                 }
             }
-        }
-    }
-
-    static String sha256(Path file) throws IOException {
-        try (DigestInputStream in =
-                new DigestInputStream(Files.newInputStream(file), MessageDigest.getInstance("SHA-256"))) {
-            in.transferTo(OutputStream.nullOutputStream());
-            return HexFormat.of().formatHex(in.getMessageDigest().digest());
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("every JDK provides SHA-256", e);
         }
     }
 

@@ -56,6 +56,16 @@ class EtcdReleasesTest {
     }
 
     @Test
+    void takesNeitherACopyNorALinkToOneForARelease(@TempDir Path elsewhere) throws IOException {
+        Path copy = Files.copy(Path.of(releases.program("3.5")), elsewhere.resolve("etcd"));
+        Path link = Files.createSymbolicLink(directory.resolve("3.5.99/etcd"), copy);
+
+        assertThat(releases.isRelease(releases.program("3.5.16"))).isTrue();
+        assertThat(releases.isRelease(copy.toString())).isFalse();
+        assertThat(releases.isRelease(link.toString())).isFalse();
+    }
+
+    @Test
     void resolvesMinimumVersionToNewestPatch() {
         assertThat(releases.program("3.5.9+"))
                 .isEqualTo(directory.resolve("3.5.16/etcd").toString());

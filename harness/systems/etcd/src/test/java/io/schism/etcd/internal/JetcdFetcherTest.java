@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.sun.net.httpserver.HttpServer;
+import io.schism.process.spi.Sha256;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
@@ -30,7 +31,7 @@ class JetcdFetcherTest {
         fetcher = new JetcdFetcher(
                 Map.of("XDG_CACHE_HOME", home.toString()),
                 home,
-                List.of(new JetcdFetcher.Jar(ReleaseArchive.sha256(local), "g/a.jar")));
+                List.of(new JetcdFetcher.Jar(Sha256.of(local), "g/a.jar")));
     }
 
     @Test

@@ -142,12 +142,29 @@ final class RatisBugs {
     private RatisBugs() {}
 
     /** Returns the known ways in which Ratis breaks the rules of Raft with these settings. */
-    static List<Deviation> deviations(Settings settings) {
+    static List<Deviation> deviations(Settings settings, RatisBuild build) {
         List<Deviation> known = new ArrayList<>();
         if (settings.get(RatisSettings.FLUSH) == RatisSettings.Flush.UNSAFE) {
             known.addAll(
                     Deviation.of("ratis-unsafe-flush", Circumstance.ANY, RaftRule.ACK_SYNCED, RaftRule.LEADER_SYNCED));
         }
+        if (settings.text(RatisSettings.READ).equals("lease")) {
+            known.add(new Deviation("read=lease", RaftRule.READ_INDEX_CONFIRMED, Circumstance.ANY));
+        }
+        for (Deviation bug : protocolBugs(settings)) {
+            if (build.equals(RatisBuild.BUNDLED)) {
+                known.add(bug);
+            } else if (bug.circumstance() != Circumstance.ANY) {
+                // Without a circumstance, only the digest tells a known bug from a worse one.
+                known.add(bug.suspected());
+            }
+        }
+        return known;
+    }
+
+    /** Returns the deviations of the bundled release that no setting asks for. */
+    private static List<Deviation> protocolBugs(Settings settings) {
+        List<Deviation> known = new ArrayList<>();
         boolean direct = settings.get(RatisSettings.APPEND) == RatisSettings.Append.DIRECT;
         known.add(new Deviation(
                 direct ? "ratis-unwritten-acks" : "ratis-composed-appends",
@@ -162,10 +179,8 @@ final class RatisBugs {
                 RaftRule.VOTE_SURVIVES_RESTART,
                 RaftRule.TERM_SURVIVES_RESTART,
                 RaftRule.ONE_VOTE_PER_TERM));
-        boolean lease = settings.text(RatisSettings.READ).equals("lease");
-        known.add(new Deviation(
-                lease ? "read=lease" : "ratis-linearizable-reads", RaftRule.READ_INDEX_CONFIRMED, Circumstance.ANY));
-        if (!lease) {
+        if (!settings.text(RatisSettings.READ).equals("lease")) {
+            known.add(new Deviation("ratis-linearizable-reads", RaftRule.READ_INDEX_CONFIRMED, Circumstance.ANY));
             known.add(
                     new Deviation("ratis-linearizable-reads", RaftRule.READ_INDEX_CURRENT, Circumstance.STALE_LEADER));
         }

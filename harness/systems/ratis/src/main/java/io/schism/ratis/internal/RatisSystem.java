@@ -117,6 +117,7 @@ final class RatisSystem
         Map<String, String> description = new LinkedHashMap<>();
         description.put("software", "Apache Ratis");
         description.put("version", version());
+        description.put("sha256", RatisBuild.current().sha256());
         description.put("java", System.getProperty("java.version"));
         description.putAll(settings.all());
         return description;
@@ -178,7 +179,7 @@ final class RatisSystem
 
     @Override
     public List<Deviation> raftDeviations() {
-        return RatisBugs.deviations(settings);
+        return RatisBugs.deviations(settings, RatisBuild.current());
     }
 
     @Override

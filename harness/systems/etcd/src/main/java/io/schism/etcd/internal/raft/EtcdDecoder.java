@@ -24,22 +24,28 @@ public final class EtcdDecoder implements RaftProtocol.Decoder {
         this.raft = raft;
     }
 
-    /** Returns the known deviations of etcd, with or without {@code --unsafe-no-fsync}. */
-    public static List<Deviation> deviations(boolean unsafeNoFsync) {
-        return unsafeNoFsync
-                ? Deviation.of(
-                        "etcd-unsafe-no-fsync",
-                        Circumstance.ANY,
-                        RaftRule.TERM_SYNCED,
-                        RaftRule.VOTE_SYNCED,
-                        RaftRule.ACK_SYNCED,
-                        RaftRule.LEADER_SYNCED)
-                : Deviation.of(
-                        "etcd-unsynced-recovery",
-                        Circumstance.RECOVERED,
-                        RaftRule.TERM_SYNCED,
-                        RaftRule.VOTE_SYNCED,
-                        RaftRule.ACK_SYNCED);
+    /**
+     * Returns the known deviations of etcd, with or without {@code --unsafe-no-fsync}.
+     *
+     * @param knownRelease whether the binary is a release that is known to have etcd's protocol bugs
+     */
+    public static List<Deviation> deviations(boolean unsafeNoFsync, boolean knownRelease) {
+        if (unsafeNoFsync) {
+            return Deviation.of(
+                    "etcd-unsafe-no-fsync",
+                    Circumstance.ANY,
+                    RaftRule.TERM_SYNCED,
+                    RaftRule.VOTE_SYNCED,
+                    RaftRule.ACK_SYNCED,
+                    RaftRule.LEADER_SYNCED);
+        }
+        List<Deviation> bugs = Deviation.of(
+                "etcd-unsynced-recovery",
+                Circumstance.RECOVERED,
+                RaftRule.TERM_SYNCED,
+                RaftRule.VOTE_SYNCED,
+                RaftRule.ACK_SYNCED);
+        return knownRelease ? bugs : bugs.stream().map(Deviation::suspected).toList();
     }
 
     @Override
