@@ -147,6 +147,11 @@ public final class Stepper {
         return cluster.nodes().size();
     }
 
+    /** Returns whether a node has a request that it has not responded to. */
+    public boolean hasOpenRequest(SteppedNode node) {
+        return cluster.clients.openAt(node.name()) > 0;
+    }
+
     /** Returns the messages that can be delivered. */
     public HeldMessages messages() {
         return cluster.messages;

@@ -17,6 +17,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.random.RandomGenerator;
+import java.util.stream.Collectors;
 
 /**
  * Chooses the steps of one episode at random. Each episode draws its own weights, and leaves some kinds of step out
@@ -24,6 +25,7 @@ import java.util.random.RandomGenerator;
  */
 abstract sealed class Policy permits SingleSteps, Rounds {
     private static final int MAX_LARGE_WRITES = 3;
+    private static final int RECENT = 12;
     private static final int MAX_ADDITIONS = 2;
 
     final Stepper cluster;
@@ -37,6 +39,9 @@ abstract sealed class Policy permits SingleSteps, Rounds {
 
     private final Map<StepKind, Double> weights = new EnumMap<>(StepKind.class);
     private final double crashesOnChange;
+    private final double staleResponses;
+    private final double requestLoss;
+    private final double responseLoss;
 
     private record Channel(Node from, Node to, boolean appends) {
         static Channel of(Held held) {
@@ -53,13 +58,13 @@ abstract sealed class Policy permits SingleSteps, Rounds {
         double crashes = oneOf(0, 0.1, 0.5);
         double changes = oneOf(0, 0, 0, 0.3);
         boolean disks = cluster.shape().disks();
-        weights.put(StepKind.TIMEOUT, cluster.shape().voters() == 1 ? 0.2 : oneOf(1, 2.5, 5));
+        weights.put(StepKind.TIMEOUT, cluster.shape().voters() == 1 ? 0.2 : oneOf(0.2, 2, 4, 6));
         weights.put(StepKind.WAIT, oneOf(0, 0.2));
         weights.put(StepKind.TICK, oneOf(0.2, 0.6));
-        weights.put(StepKind.PAUSE, oneOf(0, 0.5));
-        weights.put(StepKind.WRITE, oneOf(0.7, 2));
+        weights.put(StepKind.PAUSE, oneOf(0, 0.5, 2));
+        weights.put(StepKind.WRITE, oneOf(0.2, 1, 2.5));
         weights.put(StepKind.WRITE_LARGE, oneOf(0, 0, 0, 1.5));
-        weights.put(StepKind.READ, oneOf(0, 1, 3));
+        weights.put(StepKind.READ, oneOf(0, 1, 4));
         weights.put(StepKind.READ_LOCAL, 0.1);
         weights.put(StepKind.TRANSFER, oneOf(0, 0, 0.4));
         weights.put(StepKind.CRASH, disks ? crashes / 2 : crashes);
@@ -69,12 +74,15 @@ abstract sealed class Policy permits SingleSteps, Rounds {
         weights.put(StepKind.ADD_LEARNER, changes / 2);
         weights.put(StepKind.PROMOTE, changes);
         weights.put(StepKind.REMOVE, changes);
+        staleResponses = oneOf(0.05, 0.3, 0.6);
+        requestLoss = oneOf(0, 0.03, 0.12);
+        responseLoss = oneOf(0.02, 0.15, 0.35);
         crashesOnChange = crashes / 4;
     }
 
     /** Applies random steps until the episode has the given length, and then heals the cluster. */
     static void play(Stepper cluster, RandomGenerator random, int length) throws IOException {
-        Policy policy = random.nextInt(3) == 0 ? new SingleSteps(cluster, random) : new Rounds(cluster, random);
+        Policy policy = random.nextInt(5) < 2 ? new SingleSteps(cluster, random) : new Rounds(cluster, random);
         // Steps that do not apply are not counted, so bound the attempts too.
         for (int i = 0; i < 2 * length && cluster.length() < length && !cluster.ended(); i++) {
             policy.next();
@@ -163,6 +171,14 @@ abstract sealed class Policy permits SingleSteps, Rounds {
         return heads;
     }
 
+    /** Returns the latest messages on open links, whatever precedes them. */
+    final List<Held> recent() {
+        List<Held> open = cluster.messages().all().stream()
+                .filter(held -> !blocked.contains(Channel.of(held)))
+                .toList();
+        return open.subList(Math.max(0, open.size() - RECENT), open.size());
+    }
+
     /** Delivers one of the latest messages to a node that were passed over, if there is any. */
     final void deliverLate(Node receiver) throws IOException {
         List<Held> late = cluster.messages().all().stream()
@@ -170,7 +186,7 @@ abstract sealed class Policy permits SingleSteps, Rounds {
                         && (delayed.contains(held.id()) || blocked.contains(Channel.of(held))))
                 .toList();
         if (!late.isEmpty()) {
-            var unused = deliver(anyOf(late.subList(Math.max(0, late.size() - 10), late.size())));
+            var unused = deliver(anyOf(late.subList(Math.max(0, late.size() - RECENT), late.size())));
         }
     }
 
@@ -183,7 +199,7 @@ abstract sealed class Policy permits SingleSteps, Rounds {
                 .filter(node -> node.name().equals(held.message().to()))
                 .findFirst();
         Optional<SteppedNode.RaftState> before = receiver.map(SteppedNode::state);
-        cluster.apply(cluster.messages().stepFor(held));
+        apply(cluster.messages().stepFor(held), held.message().to());
         boolean changed = !before.equals(receiver.map(SteppedNode::state));
         if (changed && chance(crashesOnChange)) {
             apply(
@@ -194,7 +210,37 @@ abstract sealed class Policy permits SingleSteps, Rounds {
     }
 
     final void apply(StepKind kind, Node... nodes) throws IOException {
-        cluster.apply(ScheduleStep.of(kind, nodes));
+        apply(ScheduleStep.of(kind, nodes), nodes[0]);
+    }
+
+    /** If the step makes a node send a request, it may get the response to an earlier one before any other. */
+    private void apply(ScheduleStep step, Node actor) throws IOException {
+        List<Held> all = cluster.messages().all();
+        long newest = all.isEmpty() ? -1 : all.get(all.size() - 1).id();
+        cluster.apply(step);
+        if (!chance(staleResponses)) {
+            return;
+        }
+        Set<String> awaited = all.stream()
+                .filter(held -> held.id() > newest)
+                .map(held -> held.message().kind() + "-response")
+                .collect(Collectors.toSet());
+        List<Held> stale = all.stream()
+                .filter(held -> held.message().to().equals(actor)
+                        && awaited.contains(held.message().kind()))
+                .toList();
+        if (!stale.isEmpty()) {
+            var unused = deliver(anyOf(stale.subList(Math.max(0, stale.size() - RECENT / 2), stale.size())));
+        }
+    }
+
+    /** Delays the message instead of delivering it, at the episode's rate, and returns whether it did. */
+    final boolean loses(Held held) {
+        boolean lost = chance(held.message().kind().endsWith("-response") ? responseLoss : requestLoss);
+        if (lost) {
+            delay(held);
+        }
+        return lost;
     }
 
     /** Draws a kind of step by its weight. */
@@ -210,7 +256,7 @@ abstract sealed class Policy permits SingleSteps, Rounds {
         return StepKind.TICK;
     }
 
-    /** Draws the node for a kind of step. Leaders get most requests and ticks, and few timeouts. */
+    /** Draws the node for a kind of step. Leaders get most requests and ticks, and few timeouts. Pauses go to nodes that wait for something, so that they retry. */
     final SteppedNode drawNode(StepKind kind) {
         return switch (kind) {
             case TIMEOUT, WAIT -> {
@@ -218,6 +264,12 @@ abstract sealed class Policy permits SingleSteps, Rounds {
                         .filter(node -> !node.leads() && reachesMajority(node))
                         .toList();
                 yield !promising.isEmpty() && chance(0.75) ? anyOf(promising) : anyNode(0);
+            }
+            case PAUSE -> {
+                List<SteppedNode> waiting = cluster.running().stream()
+                        .filter(cluster::hasOpenRequest)
+                        .toList();
+                yield !waiting.isEmpty() && chance(0.75) ? anyOf(waiting) : anyNode(0);
             }
             case TICK, TRANSFER, PROMOTE -> anyNode(0.9);
             case WRITE, WRITE_LARGE, ADD_VOTER, ADD_LEARNER, REMOVE -> anyNode(0.75);

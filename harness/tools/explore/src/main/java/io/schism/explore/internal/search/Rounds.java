@@ -22,7 +22,7 @@ final class Rounds extends Policy {
     /** How often the messages that a round has left are lost, so that logs differ and requests stay open. */
     private final double abandonment = oneOf(0.2, 0.7);
 
-    private final double loss = oneOf(0, 0.05, 0.15);
+    private final double overlap = oneOf(0, 0.4);
     private final double lateness = oneOf(0.1, 0.3, 0.6);
 
     Rounds(Stepper cluster, RandomGenerator random) {
@@ -49,7 +49,7 @@ final class Rounds extends Policy {
         for (boolean late = chance(lateness); late; late = chance(0.6)) {
             deliverLate(node.name());
         }
-        if (!flow() && chance(abandonment)) {
+        if (!chance(overlap) && !flow() && chance(abandonment)) {
             cluster.messages().all().forEach(this::delay);
         }
     }
@@ -79,10 +79,9 @@ final class Rounds extends Policy {
                 return true;
             }
             Held next = anyOf(heads);
-            if (chance(loss)) {
-                delay(next);
-            } else if (chance(next.message().kind().contains("vote") ? interruptions / 4 : interruptions)
-                    || (deliver(next) && chance(interruptionsOnChange))) {
+            // Elections are interrupted less often, because all that follows depends on them.
+            boolean interrupted = chance(next.message().kind().contains("vote") ? interruptions / 4 : interruptions);
+            if (interrupted || (!loses(next) && deliver(next) && chance(interruptionsOnChange))) {
                 return false;
             }
         }

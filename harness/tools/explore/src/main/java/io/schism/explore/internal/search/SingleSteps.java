@@ -10,9 +10,11 @@ import java.util.random.RandomGenerator;
 /** Draws every step on its own, so that requests, timeouts and crashes land in the middle of any exchange. */
 final class SingleSteps extends Policy {
     /** How many deliverable messages weigh as much as all other steps. */
-    private final double actions = oneOf(0.4, 0.8, 1.5);
+    private final double actions = oneOf(0.5, 1.5, 3);
 
-    private final double loss = oneOf(0, 0.03, 0.1);
+    /** Whether links keep their order, except for late messages. */
+    private final boolean inOrder = chance(0.5);
+
     private final double lateness = oneOf(0, 0.03, 0.1);
     private final double repartitions = oneOf(0.01, 0.04);
     private final double repartitionsOnChange = oneOf(0, 0.15, 0.4);
@@ -24,17 +26,16 @@ final class SingleSteps extends Policy {
     @Override
     void next() throws IOException {
         followUp(0.08);
-        List<Held> heads = deliverable();
+        List<Held> heads = inOrder ? deliverable() : recent();
         boolean changed = false;
         if (chance(lateness)) {
             deliverLate(anyNode(0.5).name());
         } else if (chance(actions / (actions + heads.size()))) {
             StepKind kind = drawKind();
             act(kind, drawNode(kind).name());
-        } else if (chance(loss)) {
-            delay(anyOf(heads));
         } else {
-            changed = deliver(anyOf(heads));
+            Held next = anyOf(heads);
+            changed = !loses(next) && deliver(next);
         }
         if (chance(changed ? repartitionsOnChange : repartitions)) {
             resetBlockedLinks();
