@@ -13,14 +13,12 @@ import io.schism.checkers.spi.Formats;
 import io.schism.core.internal.load.Preload;
 import io.schism.core.spi.options.RunConfiguration;
 import io.schism.nemesis.control.Node;
-import io.schism.process.spi.SearchPath;
 import io.schism.process.spi.Sha256;
 import io.schism.results.RunInfo;
 import io.schism.workloads.Workload;
 import io.schism.workloads.WorkloadOptions;
 import io.schism.workloads.client.KeyValue;
 import io.schism.workloads.client.RevisionedStore.Feature;
-import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -162,22 +160,12 @@ public final class RunFacts {
                 info.versions());
     }
 
-    /** Returns the digest of a program on this machine; empty if there is no such file, or it cannot be read. */
-    private static Optional<String> digest(String program) {
-        try {
-            Optional<Path> file = SearchPath.resolve(program);
-            return file.isPresent() ? Optional.of(Sha256.of(file.get())) : Optional.empty();
-        } catch (IOException unreadable) {
-            return Optional.empty();
-        }
-    }
-
     /** Returns the initial content of {@code run.json}. */
     public static RunInfo of(RunConfiguration configuration, Database system, int concurrency) {
         Map<String, String> versions = new LinkedHashMap<>(system.description());
         Optional.ofNullable(versions.get("binary"))
                 .or(configuration::program)
-                .flatMap(RunFacts::digest)
+                .flatMap(Sha256::ofProgram)
                 .ifPresent(digest -> versions.putIfAbsent("sha256", digest));
         versions.put("schism", Version.ofSchism());
         versions.put("machine", Version.ofMachine());

@@ -10,6 +10,7 @@ import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Optional;
 
 /** Computes the digests that identify programs and libraries. Stateless. */
 public final class Sha256 {
@@ -32,6 +33,16 @@ public final class Sha256 {
             return HexFormat.of().formatHex(out.getMessageDigest().digest());
         } catch (NoSuchAlgorithmException e) {
             throw new IllegalStateException("every JDK provides SHA-256", e);
+        }
+    }
+
+    /** Returns the digest of a program on this machine; empty if there is no such file, or it cannot be read. */
+    public static Optional<String> ofProgram(String program) {
+        try {
+            Optional<Path> file = SearchPath.resolve(program);
+            return file.isPresent() ? Optional.of(of(file.get())) : Optional.empty();
+        } catch (IOException unreadable) {
+            return Optional.empty();
         }
     }
 }

@@ -2,6 +2,7 @@ package io.schism.explore.internal.engine;
 
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Checker;
+import io.schism.checkers.Evidence;
 import io.schism.checkers.history.History;
 import io.schism.checkers.raft.RaftEvent;
 import io.schism.checkers.spi.raft.ProtocolReport;
@@ -73,23 +74,30 @@ public record Episode(
         return Failure.in(result);
     }
 
-    /** Returns this episode's failure of the same checker and anomaly as another's, if it has one. */
+    /** Returns this episode's failure of the same anomaly as another's. A known deviation matches only itself. */
     public Optional<Failure> find(Failure other) {
-        return failures().stream()
-                .filter(own ->
-                        own.checker().equals(other.checker()) && own.anomaly().equals(other.anomaly()))
-                .findFirst();
+        return evidenceOf(other)
+                .map(evidence -> new Failure(other.checker(), other.anomaly(), other.bug(), 1, evidence.message()));
     }
 
     /** Returns the number of the step that completed a failure, or that of the last step if it is not known. */
     public int stepOf(Failure failure) {
-        return result.allEvidence()
-                .filter(evidence -> evidence.anomaly().equals(failure.anomaly()))
+        return evidenceOf(failure).stream()
                 .flatMapToLong(evidence -> evidence.details(CheckResult.FirstViolation.class)
                         .map(first -> LongStream.of(first.firstViolationNanos()))
                         .orElseGet(() -> evidence.completedAt().stream()))
                 .mapToInt(Episode::stepAt)
                 .findFirst()
                 .orElse(lines.size());
+    }
+
+    private Optional<Evidence> evidenceOf(Failure failure) {
+        return result.allEvidence()
+                .filter(evidence -> evidence.anomaly().equals(failure.anomaly()))
+                .filter(evidence -> evidence.details(ProtocolReport.Details.class)
+                        .flatMap(ProtocolReport.Details::deviation)
+                        .map(failure.bug()::equals)
+                        .orElse(true))
+                .findFirst();
     }
 }

@@ -44,6 +44,10 @@ public final class Exploration {
     private final Map<String, Long> accepted = new TreeMap<>();
     private Optional<Episode> shown = Optional.empty();
     private Optional<Found> found = Optional.empty();
+
+    /** The first failure that a known bug explains, and the baseline does not accept. */
+    private Optional<Hit> known = Optional.empty();
+
     private Duration searchTime = Duration.ZERO;
     private volatile boolean stopped;
     private volatile String phase = "starting";
@@ -123,7 +127,7 @@ public final class Exploration {
             try {
                 pool.open(Optional.of(servers.raftDecoder().files()));
                 RandomSearch search = new RandomSearch(pool, options.seed());
-                Optional<Hit> hit = search(search, variants, run);
+                Optional<Hit> hit = search(search, variants, run).or(() -> known);
                 if (hit.isPresent()) {
                     investigate(hit.get(), search, pool, run);
                 }
@@ -165,7 +169,7 @@ public final class Exploration {
         }
     }
 
-    /** Returns the earliest failure of an episode that the baseline does not accept. */
+    /** Returns the earliest failure of an episode that the baseline does not accept. A known bug must not hide a new one, so it ends no search, and is reported only if nothing else is found. */
     private Optional<Failure> newFailure(Episode episode, LockStepRun run) {
         totals.add(episode);
         if (episode.result().verdict() != Verdict.INVALID) {
@@ -174,7 +178,12 @@ public final class Exploration {
         }
         RunVerdict verdict = run.verdictOf(episode);
         verdict.accepted().forEach(decision -> accepted.merge(decision.id(), 1L, Long::sum));
-        return verdict.rejected().stream().map(Decision::failure).min(Comparator.comparingInt(episode::stepOf));
+        List<Failure> rejected = verdict.rejected().stream()
+                .map(Decision::failure)
+                .sorted(Comparator.comparingInt(episode::stepOf))
+                .toList();
+        known = known.or(() -> rejected.stream().findFirst().map(failure -> new Hit(episode, failure)));
+        return rejected.stream().filter(failure -> failure.bug().isEmpty()).findFirst();
     }
 
     private void investigate(Hit original, RandomSearch search, EpisodePool pool, LockStepRun run) throws IOException {
@@ -182,8 +191,8 @@ public final class Exploration {
         int length = original.episode().lines().size();
         // Save the schedule at once, so that it survives whatever happens to this process.
         keep(original, new Found(save(run, "reproducer", original, length), 0, Optional.empty()));
-        progress.accept("found " + original.failure().anomaly() + " in episode " + totals.episodes() + "; shrinking "
-                + Formats.count(length, "step"));
+        progress.accept("found " + original.failure().anomaly() + " after "
+                + Formats.count(totals.episodes(), "episode") + "; shrinking " + Formats.count(length, "step"));
 
         phase = "shrinking";
         Hit shrunk = ScheduleShrinker.shrink(

@@ -18,6 +18,7 @@ import io.schism.core.spi.verdict.RunVerdict;
 import io.schism.explore.internal.engine.Episode;
 import io.schism.explore.internal.schedule.Reproducer;
 import io.schism.nemesis.control.Node;
+import io.schism.process.spi.Sha256;
 import io.schism.results.RunInfo;
 import io.schism.results.RunRecord;
 import io.schism.results.spi.store.Json;
@@ -54,6 +55,9 @@ final class LockStepRun {
         configuration.put("set", target.settings());
         configuration.put("models", List.of());
         Map<String, String> versions = new LinkedHashMap<>(software);
+        Optional.ofNullable(software.get("binary"))
+                .flatMap(Sha256::ofProgram)
+                .ifPresent(digest -> versions.put("sha256", digest));
         versions.put("schism", Doctor.version());
         info = new RunInfo(
                 command,

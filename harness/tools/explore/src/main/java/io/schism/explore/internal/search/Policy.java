@@ -303,7 +303,7 @@ abstract sealed class Policy permits SingleSteps, Rounds {
         }
     }
 
-    /** Sometimes starts a new member, or ends the hold of a sync in either way. */
+    /** Sometimes starts a new member, or ends the hold of a sync with a crash or without. */
     final void followUp(double probability) throws IOException {
         for (Node node : cluster.joining()) {
             if (chance(probability)) {
@@ -312,7 +312,7 @@ abstract sealed class Policy permits SingleSteps, Rounds {
         }
         for (SteppedNode node : cluster.running()) {
             if (node.holdsSyncs() && chance(probability)) {
-                apply(chance(0.3) ? StepKind.POWER : StepKind.SYNC, node.name());
+                apply(anyOf(List.of(StepKind.SYNC, StepKind.SYNC, StepKind.POWER, StepKind.CRASH)), node.name());
             }
         }
     }
