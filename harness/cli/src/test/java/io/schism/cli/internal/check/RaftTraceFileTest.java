@@ -120,6 +120,6 @@ final class RaftTraceFileTest {
     }
 
     private CheckResult check(String trace) throws IOException {
-        return RaftTraceReader.check(store(trace)).result(ProtocolMode.ENFORCE);
+        return new RaftTraceFile(store(trace)).resultWithoutHistory().orElseThrow();
     }
 }
