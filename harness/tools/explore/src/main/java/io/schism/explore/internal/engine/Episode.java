@@ -24,6 +24,7 @@ import java.util.stream.LongStream;
  * step.
  *
  * @param lines the steps that applied, with their recordings
+ * @param causes for the number of each delivery, the number of the step that sent its message
  * @param counts the number of steps of each kind, including those within {@code heal}
  * @param elections the number of elections that produced a leader, after the first
  * @param milestones the events that tell its story
@@ -33,6 +34,7 @@ import java.util.stream.LongStream;
 public record Episode(
         ClusterShape shape,
         List<Line> lines,
+        Map<Integer, Integer> causes,
         Map<StepKind, Long> counts,
         int elections,
         List<Milestone> milestones,

@@ -9,8 +9,10 @@ import io.schism.explore.internal.schedule.ScheduleStep;
 import io.schism.explore.internal.schedule.StepKind;
 import io.schism.results.RoleChange;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
@@ -24,6 +26,7 @@ final class EpisodeLog {
     private static final long EVENT_NANOS = 1_000;
 
     final List<Line> lines = new ArrayList<>();
+    final Map<Integer, Integer> causes = new HashMap<>();
     final List<RaftEvent> trace = new ArrayList<>();
     final List<RoleChange> roles = new ArrayList<>();
     final List<Episode.Milestone> milestones = new ArrayList<>();
@@ -59,6 +62,15 @@ final class EpisodeLog {
     /** Adds to the recording of the current step. */
     void reacted(String reaction) {
         reactions.add(reaction);
+    }
+
+    /** Records the delivery of a message. */
+    void delivered(HeldMessages.Held held) {
+        held.message().raft().ifPresent(raft -> trace.add(new RaftEvent.Delivered(now(), raft, held.sentTime())));
+        // A heal delivers messages too, but only its own.
+        if (Episode.stepAt(held.sentTime()) < step) {
+            causes.put(step, Episode.stepAt(held.sentTime()));
+        }
     }
 
     /** Adds a clause, such as {@code n1 crashed}, to the story of the episode. */

@@ -31,10 +31,14 @@ public final class HeldMessages {
         Message message = held.message();
         ScheduleStep newest =
                 new ScheduleStep(StepKind.DELIVER, List.of(message.from(), message.to()), message.kind(), 0);
-        long newer = waiting.stream()
-                .filter(other -> other.id() > held.id() && matches(newest, other))
-                .count();
+        long newer =
+                like(newest).stream().filter(other -> other.id() > held.id()).count();
         return new ScheduleStep(StepKind.DELIVER, newest.nodes(), message.kind(), (int) newer);
+    }
+
+    /** Returns the waiting messages of the kind and link that a delivery names, oldest first. */
+    public List<Held> like(ScheduleStep delivery) {
+        return waiting.stream().filter(held -> matches(delivery, held)).toList();
     }
 
     void add(Message message, long sentTime) {
@@ -43,13 +47,13 @@ public final class HeldMessages {
 
     /** Removes and returns the message that a step names. */
     Optional<Held> take(ScheduleStep delivery) {
-        int newer = 0;
-        for (int i = waiting.size() - 1; i >= 0; i--) {
-            if (matches(delivery, waiting.get(i)) && newer++ == delivery.newer()) {
-                return Optional.of(waiting.remove(i));
-            }
+        List<Held> candidates = like(delivery);
+        if (delivery.newer() >= candidates.size()) {
+            return Optional.empty();
         }
-        return Optional.empty();
+        Held held = candidates.get(candidates.size() - 1 - delivery.newer());
+        waiting.remove(held);
+        return Optional.of(held);
     }
 
     void clear() {

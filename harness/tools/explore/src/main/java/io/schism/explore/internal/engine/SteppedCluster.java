@@ -33,6 +33,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.regex.Pattern;
 
 /**
@@ -65,7 +66,8 @@ final class SteppedCluster implements LockStep.Host, AutoCloseable {
     /** The output of the node that is reacting, which is recorded after the writes and syncs that preceded it. */
     private final List<Message> sent = new ArrayList<>();
 
-    private final Map<Invocation, LockStep.Response> responses = new LinkedHashMap<>();
+    private final Map<Invocation, LockStep.Response> responses =
+            new TreeMap<>(Comparator.comparingInt(call -> call.process));
 
     SteppedCluster(LockStep.Servers servers, ClusterShape shape, Workspace workspace) throws IOException {
         this.workspace = workspace;
@@ -156,7 +158,7 @@ final class SteppedCluster implements LockStep.Host, AutoCloseable {
 
     void deliver(HeldMessages.Held held) throws IOException {
         Message message = held.message();
-        message.raft().ifPresent(raft -> log.trace.add(new RaftEvent.Delivered(log.now(), raft, held.sentTime())));
+        log.delivered(held);
         message.raft().ifPresent(find(message.to()).orElseThrow()::received);
         driver.deliver(message);
         settle(message.to());
@@ -243,9 +245,7 @@ final class SteppedCluster implements LockStep.Host, AutoCloseable {
             });
         }
         sent.clear();
-        responses.keySet().stream()
-                .sorted(Comparator.comparingInt(call -> call.process))
-                .forEach(call -> clients.complete(call, responses.get(call)));
+        responses.forEach(clients::complete);
         responses.clear();
     }
 

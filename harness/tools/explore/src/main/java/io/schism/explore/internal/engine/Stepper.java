@@ -336,6 +336,7 @@ public final class Stepper {
         return new Episode(
                 shape,
                 log.lines,
+                log.causes,
                 counts,
                 log.elections(),
                 log.milestones,

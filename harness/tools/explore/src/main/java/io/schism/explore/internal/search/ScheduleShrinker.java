@@ -6,6 +6,7 @@ import io.schism.explore.internal.schedule.ClusterShape;
 import io.schism.explore.internal.schedule.ScheduleStep;
 import io.schism.explore.internal.schedule.StepKind;
 import io.schism.explore.internal.search.RandomSearch.Hit;
+import io.schism.explore.internal.search.ShrinkTrial.Item;
 import io.schism.nemesis.control.Node;
 import io.schism.results.Failure;
 import io.schism.results.RoleChange;
@@ -17,9 +18,9 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BiFunction;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
-import java.util.function.UnaryOperator;
 
 /**
  * Shrinks a failing schedule with delta debugging (Zeller and Hildebrandt, 2002), after trying whole classes of steps.
@@ -29,43 +30,9 @@ import java.util.function.UnaryOperator;
 public final class ScheduleShrinker {
     private final EpisodePool pool;
     private final BooleanSupplier proceed;
-    private final Set<Trial> tried = new HashSet<>();
+    private final Set<ShrinkTrial> tried = new HashSet<>();
     private Hit best;
-    private Trial current;
-
-    private record Trial(ClusterShape shape, List<ScheduleStep> steps) {
-        Trial with(List<ScheduleStep> newSteps) {
-            return new Trial(shape, newSteps);
-        }
-
-        Trial without(Predicate<ScheduleStep> unwanted) {
-            return with(steps.stream().filter(unwanted.negate()).toList());
-        }
-
-        Trial without(int from, int to) {
-            List<ScheduleStep> rest = new ArrayList<>(steps);
-            rest.subList(Math.max(0, from), to).clear();
-            return with(rest);
-        }
-
-        Trial replacing(StepKind kind, StepKind simpler) {
-            return with(steps.stream()
-                    .map(step -> step.kind() == kind ? new ScheduleStep(simpler, step.nodes(), "", 0) : step)
-                    .toList());
-        }
-
-        Trial swapping(Node one, Node other) {
-            UnaryOperator<Node> swap = node -> node.equals(one) ? other : node.equals(other) ? one : node;
-            return with(steps.stream()
-                    .map(step -> new ScheduleStep(
-                            step.kind(), step.nodes().stream().map(swap).toList(), step.message(), step.newer()))
-                    .toList());
-        }
-
-        Trial on(int voters, int learners, boolean disks) {
-            return new Trial(new ClusterShape(voters, learners, disks, shape.settings()), steps);
-        }
-    }
+    private ShrinkTrial current;
 
     private ScheduleShrinker(EpisodePool pool, Hit hit, BooleanSupplier proceed) {
         this.pool = pool;
@@ -84,7 +51,7 @@ public final class ScheduleShrinker {
     }
 
     private Hit shrink() throws IOException {
-        for (Trial before = null; !current.equals(before) && proceed.getAsBoolean(); ) {
+        for (ShrinkTrial before = null; !current.equals(before) && proceed.getAsBoolean(); ) {
             before = current;
             var unused = indexOfFailing(withoutPrefix());
             int simplified;
@@ -92,10 +59,9 @@ public final class ScheduleShrinker {
                 simplified = indexOfFailing(simplerClusters());
             } while (simplified >= 0);
             removeClasses();
-            for (int chunk = Integer.highestOneBit(current.steps().size()) / 4; chunk > 0; chunk /= 2) {
-                removeChunks(chunk);
-            }
-            removeChunks(1);
+            removeInChunks(item -> item.cause() == 0);
+            removeInChunks(item -> item.cause() > 0);
+            removeChunks(item -> current.causesDelivery(item), ShrinkTrial::without, 1);
         }
         // The best episode may have gone on after its failure.
         if (!best.episode().steps().equals(current.steps())) {
@@ -104,31 +70,30 @@ public final class ScheduleShrinker {
         return best;
     }
 
-    private static Trial trialOf(Hit hit) {
-        List<ScheduleStep> steps = hit.episode().steps();
+    private static ShrinkTrial trialOf(Hit hit) {
         // A schedule has at least one step, even if setting up the cluster suffices.
-        int end = Math.min(steps.size(), Math.max(1, hit.episode().stepOf(hit.failure())));
-        return new Trial(hit.episode().shape(), steps.subList(0, end));
+        return ShrinkTrial.of(hit.episode(), Math.max(1, hit.episode().stepOf(hit.failure())));
     }
 
     /** Starts at one of the last elections, whose winner takes the place of the first leader. */
-    private List<Trial> withoutPrefix() {
-        List<Trial> trials = new ArrayList<>();
+    private List<ShrinkTrial> withoutPrefix() {
+        List<ShrinkTrial> trials = new ArrayList<>();
         for (RoleChange change : best.episode().roles()) {
             int step = Episode.stepAt(change.time());
             if (change.role() == RoleChange.Role.LEADER
                     && step > 0
                     && step < current.steps().size()) {
-                trials.add(current.without(0, step).swapping(new Node(change.node()), ClusterShape.node(1)));
+                trials.add(current.without(item -> item.number() <= step)
+                        .swapping(new Node(change.node()), ClusterShape.node(1)));
             }
         }
         Collections.reverse(trials);
         return trials;
     }
 
-    private List<Trial> simplerClusters() {
+    private List<ShrinkTrial> simplerClusters() {
         ClusterShape shape = current.shape();
-        List<Trial> trials = new ArrayList<>();
+        List<ShrinkTrial> trials = new ArrayList<>();
         trials.add(current.replacing(StepKind.WRITE_LARGE, StepKind.WRITE));
         trials.add(current.replacing(StepKind.POWER, StepKind.CRASH).on(shape.voters(), shape.learners(), false));
         trials.add(current.on(shape.voters(), 0, shape.disks()));
@@ -142,52 +107,65 @@ public final class ScheduleShrinker {
     }
 
     private void removeClasses() throws IOException {
-        List<Predicate<ScheduleStep>> classes = new ArrayList<>();
-        classes.add(step -> step.kind().isRequest());
-        for (String prefix : List.of("read", "heartbeat", "propose", "append")) {
-            classes.add(step ->
-                    step.message().startsWith(prefix) || step.kind().id().startsWith(prefix));
-        }
+        List<Predicate<Item>> classes = new ArrayList<>();
+        classes.add(item -> item.step().kind().isRequest());
         for (StepKind kind : StepKind.values()) {
-            if (kind != StepKind.DELIVER && kind != StepKind.TIMEOUT) {
-                classes.add(step -> step.kind() == kind);
+            if (kind != StepKind.DELIVER) {
+                classes.add(item -> item.step().kind() == kind);
             }
         }
         for (Node node : ClusterShape.nodes(ScheduleStep.MAX_NODES)) {
-            classes.add(step -> step.nodes().contains(node));
+            classes.add(item -> item.step().nodes().contains(node));
+        }
+        for (String message :
+                current.steps().stream().map(ScheduleStep::message).distinct().toList()) {
+            classes.add(item -> item.step().message().equals(message) && !current.causesDelivery(item));
         }
         while (!classes.isEmpty()) {
-            int failing = indexOfFailing(classes.stream().map(current::without).toList());
+            int last = current.items().size();
+            int failing = indexOfFailing(classes.stream()
+                    .map(unwanted -> current.withoutEffectsOf(unwanted.and(item -> item.number() < last)))
+                    .toList());
             classes.subList(0, failing < 0 ? classes.size() : failing + 1).clear();
         }
     }
 
-    /** Goes from the end to the start, because a step can matter only to later ones. The last step always does. */
-    private void removeChunks(int chunk) throws IOException {
-        int end = current.steps().size() - 1;
-        while (end > 0 && proceed.getAsBoolean()) {
-            List<Trial> trials = new ArrayList<>();
-            for (int to = end; to > 0 && trials.size() < pool.size(); to -= chunk) {
-                trials.add(current.without(to - chunk, to));
+    private void removeInChunks(Predicate<Item> eligible) throws IOException {
+        int count = (int) current.items().stream().filter(eligible).count();
+        for (int chunk = Math.max(1, Integer.highestOneBit(count) / 4); chunk > 0; chunk /= 2) {
+            removeChunks(eligible, ShrinkTrial::withoutEffectsOf, chunk);
+        }
+    }
+
+    /** Goes from the end to the start, so that a removal leaves the numbers of the steps that are still to be tried. */
+    private void removeChunks(
+            Predicate<Item> eligible, BiFunction<ShrinkTrial, Predicate<Item>, ShrinkTrial> removal, int chunk)
+            throws IOException {
+        List<Integer> numbers = new ArrayList<>(
+                current.items().stream().filter(eligible).map(Item::number).toList());
+        while (!numbers.isEmpty()) {
+            List<ShrinkTrial> trials = new ArrayList<>();
+            for (int end = numbers.size(); end > 0; end -= chunk) {
+                Set<Integer> unwanted = Set.copyOf(numbers.subList(Math.max(0, end - chunk), end));
+                trials.add(removal.apply(current, item -> unwanted.contains(item.number())));
             }
             int failing = indexOfFailing(trials);
-            end = Math.min(
-                    end - chunk * (failing < 0 ? trials.size() : failing + 1),
-                    current.steps().size() - 1);
+            numbers.subList(failing < 0 ? 0 : Math.max(0, numbers.size() - chunk * (failing + 1)), numbers.size())
+                    .clear();
         }
     }
 
     /** Runs the trials that are new, a few at a time. Accepts the first that fails, and returns its index, or -1. */
-    private int indexOfFailing(List<Trial> trials) throws IOException {
+    private int indexOfFailing(List<ShrinkTrial> trials) throws IOException {
         int next = 0;
         while (next < trials.size() && proceed.getAsBoolean()) {
             List<Integer> indexes = new ArrayList<>();
             List<CompletableFuture<Episode>> episodes = new ArrayList<>();
             for (; next < trials.size() && episodes.size() < pool.size(); next++) {
-                Trial trial = trials.get(next);
-                if (!trial.equals(current) && !trial.steps().isEmpty() && tried.add(trial)) {
+                ShrinkTrial trial = trials.get(next);
+                if (isPromising(trial)) {
                     indexes.add(next);
-                    episodes.add(pool.submit(trial.shape(), Stepper.Script.of(trial.steps())));
+                    episodes.add(pool.submit(trial.shape(), trial));
                 }
             }
             for (int i = 0; i < episodes.size(); i++) {
@@ -197,6 +175,15 @@ public final class ScheduleShrinker {
             }
         }
         return -1;
+    }
+
+    /** The last step has completed the failure, so a trial without it is not worth its time. */
+    private boolean isPromising(ShrinkTrial trial) {
+        List<Item> items = trial.items();
+        return !items.isEmpty()
+                && items.get(items.size() - 1).number() == current.items().size()
+                && !trial.equals(current)
+                && tried.add(trial);
     }
 
     private boolean accept(Episode episode) {
