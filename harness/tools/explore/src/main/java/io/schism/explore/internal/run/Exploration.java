@@ -133,6 +133,9 @@ public final class Exploration {
                 }
             } catch (IOException e) {
                 problem = Optional.of(String.valueOf(e.getMessage()));
+                if (found.isEmpty() && known.isPresent()) {
+                    keepUnshrunk(known.get(), run);
+                }
             }
             List<String> notes = new ArrayList<>(List.of(Replaying.TIME_NOTE));
             CheckResult result;
@@ -141,7 +144,7 @@ public final class Exploration {
                 problem.ifPresent(reason -> notes.add("the failure was not examined to the end: " + reason));
             } else {
                 result = resultOfAllEpisodes(problem);
-                notes.add("The files and charts show the last episode only.");
+                notes.add("The files and charts show only the last episode without a failure.");
             }
             return new Result(
                     run.conclude(shown, result, notes),
@@ -189,8 +192,7 @@ public final class Exploration {
     private void investigate(Hit original, RandomSearch search, EpisodePool pool, LockStepRun run) throws IOException {
         BooleanSupplier inTime = within(options.shrinkLimit());
         int length = original.episode().lines().size();
-        // Save the schedule at once, so that it survives whatever happens to this process.
-        keep(original, new Found(save(run, "reproducer", original, length), 0, Optional.empty()));
+        keepUnshrunk(original, run);
         progress.accept("found " + original.failure().anomaly() + " after "
                 + Formats.count(totals.episodes(), "episode") + "; shrinking " + Formats.count(length, "step"));
 
@@ -214,6 +216,11 @@ public final class Exploration {
                 keep(shrunk, new Found(reproducer, confirmed, Optional.of(save(run, "harm", shrunkHarm, harmLength))));
             }
         }
+    }
+
+    /** Saves a schedule at once, so that it survives whatever happens to this process. */
+    private void keepUnshrunk(Hit hit, LockStepRun run) throws IOException {
+        keep(hit, new Found(save(run, "reproducer", hit, hit.episode().lines().size()), 0, Optional.empty()));
     }
 
     private void keep(Hit hit, Found failure) {
@@ -247,8 +254,7 @@ public final class Exploration {
 
     private CheckResult resultOfAllEpisodes(Optional<String> problem) {
         Optional<String> doubt = problem.or(totals::undecided)
-                .or(() -> stopped ? Optional.of("the search was stopped before its time limit") : Optional.empty())
-                .or(() -> shown.isEmpty() ? Optional.of("every episode had an accepted failure") : Optional.empty());
+                .or(() -> stopped ? Optional.of("the search was stopped before its time limit") : Optional.empty());
         String summary = "no " + (accepted.isEmpty() && totals.deviations().isEmpty() ? "" : "new ") + "violation in "
                 + Formats.count(totals.episodes(), "episode") + ", " + Formats.count(totals.steps(), "step") + " and "
                 + Formats.count(totals.elections(), "election");

@@ -113,6 +113,8 @@ final class LockStepRun {
         directory.writeInfo(ended);
         if (episode.isPresent()) {
             store(episode.get());
+        } else {
+            Files.write(directory.historyFile(), List.of());
         }
         return checked(episode, result, notes, ended).conclude(directory, target.baseline(), line -> {});
     }
