@@ -28,8 +28,7 @@ public abstract class PairedCheck implements IncrementalCheck {
     private static final class Held {
         final Operation operation;
 
-        @Nullable
-        OperationPair call;
+        @Nullable OperationPair call;
 
         Held(Operation operation) {
             this.operation = operation;

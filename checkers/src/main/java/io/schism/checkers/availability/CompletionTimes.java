@@ -122,8 +122,7 @@ final class CompletionTimes {
     }
 
     /** Ends the history, and returns the {@link ErrorRate}. Call once. */
-    @Nullable
-    Double errorsWithoutFault() {
+    @Nullable Double errorsWithoutFault() {
         pending.remaining().stream()
                 .filter(invocation -> OperationKind.of(invocation) != OperationKind.BOOKKEEPING)
                 .forEach(invocation -> errors.add(invocation.time(), Long.MAX_VALUE, true));

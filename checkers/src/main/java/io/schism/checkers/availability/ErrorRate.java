@@ -42,8 +42,7 @@ final class ErrorRate {
     }
 
     /** Returns the rate among the settled calls, from 0 to 1, or null if there are too few. */
-    @Nullable
-    Double rate() {
+    @Nullable Double rate() {
         return calls < MIN_CALLS ? null : (Double) ((double) unserved / calls);
     }
 }

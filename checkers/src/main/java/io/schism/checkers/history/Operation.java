@@ -37,11 +37,9 @@ public record Operation(
         @Nullable Object value,
         @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Object error,
 
-        @JsonInclude(JsonInclude.Include.NON_NULL) @JsonSetter(nulls = Nulls.SET) @Nullable
-        String node,
+        @JsonInclude(JsonInclude.Include.NON_NULL) @JsonSetter(nulls = Nulls.SET) @Nullable String node,
 
-        @JsonProperty("errorKind") @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable
-        ErrorKind declaredErrorKind) {
+        @JsonProperty("errorKind") @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable ErrorKind declaredErrorKind) {
     /** The process number of the nemesis. Its operations are never paired or checked. */
     public static final int NEMESIS = -1;
 

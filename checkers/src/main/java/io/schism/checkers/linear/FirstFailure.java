@@ -54,8 +54,7 @@ record FirstFailure(History history, Model model, Object initial, NullRead nullR
      * Returns the action of the invocation at the given history index, as if its response were unknown; null if the
      * call had no effect.
      */
-    @Nullable
-    Action pendingAction(int index) {
+    @Nullable Action pendingAction(int index) {
         if (history.get(history.pairOf(index)).failedPrecondition()) {
             return null;
         }

@@ -39,8 +39,7 @@ public interface Model {
      * @return null if the call neither observes nor changes the state, such as an indeterminate read
      * @throws NotInModelException if the function is unsupported or the value is malformed
      */
-    @Nullable
-    Action toAction(Call call);
+    @Nullable Action toAction(Call call);
 
     /**
      * Converts a call whose precondition definitely failed to what it observed. The call had no effect, so the action

@@ -98,8 +98,7 @@ final class ChangeLog {
     // ---- the state of keys
 
     /** Returns the entry of a key at a revision, or null if the key did not exist. */
-    @Nullable
-    Entry get(String key, long revision) {
+    @Nullable Entry get(String key, long revision) {
         requireState(revision);
         Version version = last(keys.getOrDefault(key, List.of()), revision);
         return version == null || version.entry.deleted() ? null : version.entry;
@@ -130,15 +129,13 @@ final class ChangeLog {
     }
 
     /** Returns the revision of a key's last change up to a revision, including deletions, if it is in memory. */
-    @Nullable
-    Revision lastChange(String key, long revision) {
+    @Nullable Revision lastChange(String key, long revision) {
         Version version = last(keys.getOrDefault(key, List.of()), revision);
         return version == null ? null : version.revision;
     }
 
     /** Returns the revision of a key's first change after a revision, if it is in memory. */
-    @Nullable
-    Revision nextChange(String key, long revision) {
+    @Nullable Revision nextChange(String key, long revision) {
         List<Version> all = keys.getOrDefault(key, List.of());
         int count = countUpTo(all, revision);
         return count == all.size() ? null : all.get(count).revision;
@@ -258,8 +255,7 @@ final class ChangeLog {
     }
 
     /** Returns the revision after the end if a watch has delivered it, otherwise null. */
-    @Nullable
-    Revision next() {
+    @Nullable Revision next() {
         return revisions.get(end + 1);
     }
 

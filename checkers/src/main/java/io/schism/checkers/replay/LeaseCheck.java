@@ -72,8 +72,7 @@ final class LeaseCheck {
 
     private static final class Lease {
         /** The first acknowledged grant or keep-alive. */
-        @Nullable
-        Extension grant;
+        @Nullable Extension grant;
 
         final List<Extension> keepAlives = new ArrayList<>();
         int keepAlivesInFlight;
@@ -85,8 +84,7 @@ final class LeaseCheck {
 
         final List<StoreCall> revokes = new ArrayList<>();
 
-        @Nullable
-        StoreCall revocation;
+        @Nullable StoreCall revocation;
 
         /** The history index at which a request or a change last named this lease. */
         long lastUse;
@@ -259,8 +257,7 @@ final class LeaseCheck {
     // ---- checking
 
     /** Returns the revoke of a lease if it was acknowledged before a call was sent, or else null. */
-    @Nullable
-    StoreCall revocationBefore(long id, StoreCall call) {
+    @Nullable StoreCall revocationBefore(long id, StoreCall call) {
         Lease lease = leases.get(id);
         StoreCall revoke = lease == null ? null : lease.revocation;
         return revoke != null && revoke.completion().index() < call.invocation().index() ? revoke : null;
@@ -295,8 +292,7 @@ final class LeaseCheck {
     }
 
     /** Returns since when a lease had been idle at a time, or null if it was being kept alive or is unknown. */
-    @Nullable
-    IdleLease idleAt(long id, long time) {
+    @Nullable IdleLease idleAt(long id, long time) {
         Lease lease = leases.get(id);
         if (lease == null || lease.grant == null || isForgotten(id)) {
             return null;
@@ -313,8 +309,7 @@ final class LeaseCheck {
      * Returns the expiration of a lease whose keys a revision deleted, to be {@linkplain #decide decided} later. Returns
      * null if the lease was revoked or its TTL had run out.
      */
-    @Nullable
-    Expiry expiry(long id, Revision revision) {
+    @Nullable Expiry expiry(long id, Revision revision) {
         Lease lease = leases.get(id);
         if (lease == null || lease.grant == null || isForgotten(id)) {
             return null; // No TTL was acknowledged, or the history will be read again.

@@ -157,8 +157,7 @@ final class AnomalyEvidence {
         }
 
         /** Returns the value that a micro-operation read or wrote. */
-        @Nullable
-        Object valueOf(int mop) {
+        @Nullable Object valueOf(int mop) {
             int transaction = transactions.owner()[mop];
             return ((List<?>) value(transaction).get(mop - transactions.first()[transaction])).get(2);
         }

@@ -70,11 +70,9 @@ public record FaultEvent(
             long seed,
             @JsonInclude(JsonInclude.Include.NON_EMPTY) Map<String, String> parameters,
 
-            @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable
-            Trigger on,
+            @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Trigger on,
 
-            @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable
-            Trigger until)
+            @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Trigger until)
             implements Details {
         @Override
         public String event() {

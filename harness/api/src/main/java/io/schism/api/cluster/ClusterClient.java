@@ -56,8 +56,7 @@ public interface ClusterClient {
      * @throws AssertionError if the client observed something that must not happen; the run is then invalid
      * @throws Exception on any other error; the outcome is then indeterminate
      */
-    @Nullable
-    Object invoke(String operation, List<Object> arguments) throws Exception;
+    @Nullable Object invoke(String operation, List<Object> arguments) throws Exception;
 
     /** Disconnects. Does nothing by default. */
     default void close() throws Exception {}

@@ -316,8 +316,7 @@ public final class Report {
             List<Tables.Setting> versions,
             String repeat,
             String checkAgain) {
-        @Nullable
-        String notTested() {
+        @Nullable String notTested() {
             return guarantees.notTested().orElse(null);
         }
 

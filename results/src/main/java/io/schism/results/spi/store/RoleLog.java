@@ -20,8 +20,7 @@ public final class RoleLog implements AutoCloseable {
             @Nullable Role role,
             long term,
 
-            @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable
-            Long snapshots) {}
+            @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Long snapshots) {}
 
     private final JsonLines lines;
 

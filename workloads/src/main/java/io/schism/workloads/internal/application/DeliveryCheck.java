@@ -176,8 +176,7 @@ final class DeliveryCheck extends ApplicationCheck<DeliveryCheck.Watch> {
     }
 
     @Override
-    @Nullable
-    Watch subscribed(OperationPair call, Value request) {
+    @Nullable Watch subscribed(OperationPair call, Value request) {
         if (!request.is("to", "keys")) {
             return null;
         }

@@ -70,14 +70,11 @@ public final class KeepAlives implements IncrementalChecker {
         /** The earlier keep-alive of the same lease, if it had ended. */
         long endedPredecessor = -1;
 
-        @Nullable
-        OperationPair closedPredecessor;
+        @Nullable OperationPair closedPredecessor;
 
-        @Nullable
-        OperationPair lastHeard;
+        @Nullable OperationPair lastHeard;
         /** The inspection that found the lease gone. */
-        @Nullable
-        OperationPair expiry;
+        @Nullable OperationPair expiry;
 
         long silentNanos;
         long unrenewedNanos;
@@ -115,8 +112,7 @@ public final class KeepAlives implements IncrementalChecker {
         }
 
         @Override
-        @Nullable
-        KeepAlive subscribed(OperationPair call, Value request) {
+        @Nullable KeepAlive subscribed(OperationPair call, Value request) {
             if (!request.is("to", "lease")) {
                 return null;
             }

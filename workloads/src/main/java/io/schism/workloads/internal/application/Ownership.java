@@ -68,14 +68,11 @@ public final class Ownership implements IncrementalChecker {
         final String key;
         String value;
         /** The latest inspection before the release, which proves that the lease existed at its invocation. */
-        @Nullable
-        OperationPair proof;
+        @Nullable OperationPair proof;
 
-        @Nullable
-        OperationPair release;
+        @Nullable OperationPair release;
         /** A response that is wrong unless the leader had lost its key. */
-        @Nullable
-        OperationPair suspect;
+        @Nullable OperationPair suspect;
 
         /** The running time at which the call completed. */
         long completedAt;
@@ -121,11 +118,9 @@ public final class Ownership implements IncrementalChecker {
     private static final class Subscription {
         final long lease;
 
-        @Nullable
-        Entry leader;
+        @Nullable Entry leader;
 
-        @Nullable
-        OperationPair heardIn;
+        @Nullable OperationPair heardIn;
 
         Subscription(long lease) {
             this.lease = lease;
@@ -157,8 +152,7 @@ public final class Ownership implements IncrementalChecker {
         }
 
         @Override
-        @Nullable
-        Subscription subscribed(OperationPair call, Value request) {
+        @Nullable Subscription subscribed(OperationPair call, Value request) {
             return request.is("to", "keys")
                     ? null
                     : new Subscription(request.is("to", "lease") ? request.number("lease") : 0);

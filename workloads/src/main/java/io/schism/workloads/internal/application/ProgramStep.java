@@ -73,8 +73,7 @@ record ProgramStep(Task task, long delayMillis, Function<Reply, @Nullable Progra
             return random.nextInt(times) == 0;
         }
 
-        @Nullable
-        Object field(String name) {
+        @Nullable Object field(String name) {
             return completion.value() instanceof Map<?, ?> value ? value.get(name) : null;
         }
 

@@ -144,8 +144,7 @@ public final class Deployment implements AutoCloseable {
     }
 
     /** Starts polling the status of the nodes. Returns null if the system does not support {@link Replica}. */
-    @Nullable
-    public ReplicaWatch watchReplicas() {
+    @Nullable public ReplicaWatch watchReplicas() {
         return system.capabilities().contains(Replica.class)
                 ? ReplicaWatch.start(
                         system, environment(), events, configuration.soak().preload(), configuration.sweeps())

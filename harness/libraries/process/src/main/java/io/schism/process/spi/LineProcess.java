@@ -50,8 +50,7 @@ public final class LineProcess {
         return receive(RESPONSE_TIMEOUT);
     }
 
-    @Nullable
-    String receive(Duration timeout) throws IOException {
+    @Nullable String receive(Duration timeout) throws IOException {
         if (!timedOut) {
             // A read from a pipe has no timeout, so it runs on a thread of its own, which ends with the read.
             CompletableFuture<Optional<String>> line = CompletableFuture.supplyAsync(

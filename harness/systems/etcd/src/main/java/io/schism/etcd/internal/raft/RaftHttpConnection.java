@@ -59,8 +59,7 @@ final class RaftHttpConnection implements RaftProtocol.ConnectionDecoder {
     private static final class Half {
         final EmbeddedChannel http;
 
-        @Nullable
-        FrameBuffer body;
+        @Nullable FrameBuffer body;
 
         boolean skipped;
 

@@ -17,8 +17,7 @@ public final class SteppedNode {
     private final Node name;
     final SyncGate gate;
 
-    @Nullable
-    SteppedProcess process;
+    @Nullable SteppedProcess process;
 
     /** The reading of its clocks, in nanoseconds since the epoch. */
     long clock;
