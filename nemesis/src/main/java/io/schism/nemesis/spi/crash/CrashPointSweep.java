@@ -446,12 +446,10 @@ public final class CrashPointSweep {
     }
 
     /**
-     * Describes what a sweep has left undone. It must hit a point, and try each one that it has discovered. Not all
-     * need be hit, because some cannot be provoked.
-     *
-     * @param partial whether the run is one part of a longer sweep, which leaves the other points to later runs
+     * Returns why a sweep has tested nothing, or empty if it has hit a point. It need not try them all, because few runs
+     * have the time for that; {@link #describe} says how many are left.
      */
-    public static Optional<String> missing(List<CrashPointEntry> entries, boolean partial) {
+    public static Optional<String> missing(List<CrashPointEntry> entries) {
         if (entries.isEmpty()) {
             return Optional.of(
                     "no crash point was discovered; make the nodes store their state in their data directories");
@@ -460,15 +458,21 @@ public final class CrashPointSweep {
                 .noneMatch(entry -> entry.attempt() != null && entry.attempt().outcome() != Outcome.MISSED)) {
             return Optional.of("no crash point was hit; increase --time-limit");
         }
+        return Optional.empty();
+    }
+
+    /** Returns how many points a sweep has hit and how many it has not tried, in one line. */
+    public static String describe(List<CrashPointEntry> entries) {
         long found = entries.stream().map(CrashPointEntry::point).distinct().count();
         long tried = entries.stream()
                 .filter(entry -> entry.attempt() != null)
                 .map(CrashPointEntry::point)
                 .distinct()
                 .count();
-        return partial || tried == found
-                ? Optional.empty()
-                : Optional.of("only " + tried + " of " + found + " crash points were tried; increase --time-limit,"
-                        + " or sweep in parts with --crash-points FILE");
+        String hits = CrashPointTable.of(entries, Set.of()).describe();
+        return tried == found
+                ? hits
+                : hits + "; this run did not try " + (found - tried)
+                        + " of the points; increase --time-limit, or sweep in parts with --crash-points FILE";
     }
 }

@@ -197,7 +197,7 @@ final class CrashPointSweepTest implements ClusterView {
     }
 
     @Test
-    void requiresATryAtEachCrashPointUnlessTheSweepIsInParts() {
+    void requiresAHitAndSaysHowManyPointsWereNotTried() {
         CrashPoint sync = new CrashPoint(Situation.LOAD, new CrashPoint.Step(Kind.SYNC, "log"));
         CrashPoint rename = new CrashPoint(Situation.LOAD, new CrashPoint.Step(Kind.RENAME, "log"));
         CrashPointEntry hit = new CrashPointEntry(sync, new Attempt(CrashMode.KILL_BEFORE, "n1", 1, Outcome.RECOVERED));
@@ -205,13 +205,11 @@ final class CrashPointSweepTest implements ClusterView {
                 new CrashPointEntry(rename, new Attempt(CrashMode.KILL_BEFORE, "n1", 2, Outcome.MISSED));
         CrashPointEntry untried = new CrashPointEntry(rename, null);
 
-        assertThat(CrashPointSweep.missing(List.of(hit, untried), false))
-                .get()
-                .asString()
-                .startsWith("only 1 of 2 crash points");
-        assertThat(CrashPointSweep.missing(List.of(hit, untried), true)).isEmpty();
-        assertThat(CrashPointSweep.missing(List.of(hit, missed, untried), false))
-                .isEmpty();
-        assertThat(CrashPointSweep.missing(List.of(missed), true)).isPresent();
+        assertThat(CrashPointSweep.missing(List.of(hit, untried))).isEmpty();
+        assertThat(CrashPointSweep.missing(List.of(missed))).isPresent();
+        assertThat(CrashPointSweep.describe(List.of(hit, untried)))
+                .startsWith("hit 1 of 2 crash points")
+                .contains("did not try 1 of the points");
+        assertThat(CrashPointSweep.describe(List.of(hit, missed, untried))).doesNotContain("did not try");
     }
 }

@@ -8,7 +8,6 @@ import io.schism.core.spi.options.RunConfiguration;
 import io.schism.nemesis.control.Control;
 import io.schism.nemesis.spi.crash.CrashPointEntry;
 import io.schism.nemesis.spi.crash.CrashPointSweep;
-import io.schism.nemesis.spi.crash.CrashPointTable;
 import io.schism.nemesis.spi.run.FaultSource;
 import io.schism.nemesis.spi.run.Nemesis;
 import io.schism.nemesis.spi.run.NemesisSummary;
@@ -67,7 +66,7 @@ final class CrashPointRun implements FaultSource {
         events.subscribeDirect(RestartFailed.class, event -> sweep.restartFailed(event.node()));
         nemesis.drive(() -> {
             sweep.run();
-            events.note(CrashPointTable.of(entries, Set.of()).describe());
+            events.note(CrashPointSweep.describe(entries));
         });
     }
 
@@ -81,6 +80,6 @@ final class CrashPointRun implements FaultSource {
 
     @Override
     public Optional<String> missing(NemesisSummary summary) {
-        return CrashPointSweep.missing(entries, configuration.crashPoints().isPresent());
+        return CrashPointSweep.missing(entries);
     }
 }
