@@ -95,6 +95,16 @@ record CampaignTarget(
         return !exploredAs.isEmpty();
     }
 
+    /** Returns the options without {@code --env}. They select the system, its version and its settings. */
+    List<String> optionsWithoutEnvironment() {
+        List<String> rest = new ArrayList<>(options);
+        int environment = rest.indexOf("--env");
+        if (environment >= 0) {
+            rest.subList(environment, environment + 2).clear();
+        }
+        return rest;
+    }
+
     /** Returns a copy that is not explored, and lists the reason among what it leaves out. */
     CampaignTarget unexplored(String reason) {
         Map<String, String> reasons = new TreeMap<>(leftOut);

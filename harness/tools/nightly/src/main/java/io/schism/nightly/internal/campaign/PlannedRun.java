@@ -86,11 +86,7 @@ record PlannedRun(String target, String workload, List<String> faults, List<Stri
     /** Returns a run of {@code schism explore} on a target that {@linkplain CampaignTarget#explores is explored}. */
     static PlannedRun exploring(CampaignTarget target, long seed) {
         List<String> arguments = new ArrayList<>(List.of(CampaignRun.EXPLORE));
-        arguments.addAll(target.options());
-        int environment = arguments.indexOf("--env");
-        if (environment >= 0) {
-            arguments.subList(environment, environment + 2).clear();
-        }
+        arguments.addAll(target.optionsWithoutEnvironment());
         arguments.addAll(List.of("--seed", Long.toString(seed)));
         if (!arguments.contains("--time-limit")) {
             arguments.addAll(List.of("--time-limit", EXPLORE_TIME_LIMIT));

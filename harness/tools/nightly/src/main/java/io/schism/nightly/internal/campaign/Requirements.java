@@ -48,7 +48,7 @@ record Requirements(List<String> waived) {
     Optional<String> unmet(List<CampaignTarget> targets, List<CampaignRun> runs) {
         String unmet = targets.stream()
                 .filter(CampaignTarget::usable)
-                .flatMap(target -> unmet(target, runs).stream())
+                .flatMap(target -> unmet(target, targets, runs).stream())
                 .collect(Collectors.joining("; "));
         return unmet.isEmpty()
                 ? Optional.empty()
@@ -63,7 +63,7 @@ record Requirements(List<String> waived) {
                 .toList();
     }
 
-    private Optional<String> unmet(CampaignTarget target, List<CampaignRun> all) {
+    private Optional<String> unmet(CampaignTarget target, List<CampaignTarget> targets, List<CampaignRun> all) {
         List<CampaignRun> runs = all.stream()
                 .filter(run -> !run.canary() && run.target().equals(target.name()))
                 .toList();
@@ -72,7 +72,7 @@ record Requirements(List<String> waived) {
             String fault = condition.provokedBy().orElseThrow();
             if (Matrix.selectsAny(fault, target.faults())) {
                 unmet.add(condition.id());
-            } else if (condition == Coverage.DISK_FAULT) {
+            } else if (condition == Coverage.DISK_FAULT && !requiredElsewhere(fault, target, targets)) {
                 target.unavailableReason(fault).ifPresent(reason -> unmet.add(condition.id() + " (" + reason + ")"));
             }
         }
@@ -84,5 +84,15 @@ record Requirements(List<String> waived) {
                     + Formats.count(MIN_OPERATIONS, "successful operation") + ")");
         }
         return unmet.isEmpty() ? Optional.empty() : Optional.of(String.join(", ", unmet) + " on " + target.name());
+    }
+
+    /**
+     * Returns whether the target's system gets a fault in another environment. Without root, containers usually have no
+     * disk faults although local nodes do.
+     */
+    private static boolean requiredElsewhere(String fault, CampaignTarget target, List<CampaignTarget> targets) {
+        return targets.stream()
+                .filter(other -> other.usable() && Matrix.selectsAny(fault, other.faults()))
+                .anyMatch(other -> other.optionsWithoutEnvironment().equals(target.optionsWithoutEnvironment()));
     }
 }

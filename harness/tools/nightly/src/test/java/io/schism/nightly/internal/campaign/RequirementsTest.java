@@ -48,6 +48,30 @@ class RequirementsTest {
     }
 
     @Test
+    void requiresNoDiskFaultsInContainersIfTheSameSystemGetsThemLocally() {
+        Requirements requirements = new Requirements(List.of("work"));
+        List<CampaignRun> runs = List.of(run(Map.of("coverage.disk-fault", 0.0)));
+        CampaignTarget docker = new CampaignTarget(
+                TARGET,
+                List.of("--system", "ratis", "--env", "docker"),
+                List.of("store"),
+                List.of("kill@one"),
+                1,
+                Map.of("disk:full", "not root"),
+                "");
+
+        assertThat(requirements.unmet(List.of(docker, localWithDisks("ratis")), runs))
+                .isEmpty();
+        assertThat(requirements.unmet(List.of(docker, localWithDisks("etcd")), runs))
+                .hasValueSatisfying(unmet -> assertThat(unmet).contains("disk-fault (not root)"));
+    }
+
+    private static CampaignTarget localWithDisks(String system) {
+        return new CampaignTarget(
+                "other", List.of("--system", system, "--env", "local"), List.of("store"), List.of("disk:full"), 1);
+    }
+
+    @Test
     void requiresAMinimumOfWorkOnEachTarget() throws IOException {
         CampaignRun slow = run(Map.of("ok", 5e3));
 
