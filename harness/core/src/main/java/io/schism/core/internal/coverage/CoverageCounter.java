@@ -170,18 +170,19 @@ final class CoverageCounter {
 
     /**
      * Returns how often each condition occurred, given the tally of all calls. The count is null if this run lacks the
-     * data to detect the condition. Conditions that need leases, watches or listeners are omitted if the workload used
-     * none.
+     * data to detect the condition, or has only one node and the condition takes several. Conditions that need leases,
+     * watches or listeners are omitted if the workload used none.
      */
     Map<Coverage, @Nullable Long> counts(Tally tally) {
-        boolean leaders = !events.roles().isEmpty();
+        boolean peers = info.nodes().size() != 1;
+        boolean leaders = peers && !events.roles().isEmpty();
         boolean nodes = info.hasPinnedClients();
         Map<Coverage, @Nullable Long> counts = new EnumMap<>(Coverage.class);
         BiConsumer<Coverage, Boolean> fromTally =
                 (item, observable) -> counts.put(item, countIfObservable(observable, () -> tally.get(item)));
         fromTally.accept(Coverage.STALE_LEADER_READ, leaders && nodes);
         fromTally.accept(Coverage.WRITE_IN_FLIGHT, leaders);
-        fromTally.accept(Coverage.ISOLATED_NODE_READ, nodes);
+        fromTally.accept(Coverage.ISOLATED_NODE_READ, peers && nodes);
         fromTally.accept(Coverage.WRITE_BEFORE_POWER_FAILURE, true);
         if (tally.counts.containsKey(Coverage.LEASE_ACROSS_LEADERS)) {
             fromTally.accept(Coverage.LEASE_ACROSS_LEADERS, leaders);

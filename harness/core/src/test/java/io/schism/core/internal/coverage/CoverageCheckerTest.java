@@ -17,6 +17,7 @@ import io.schism.results.RoleChange;
 import io.schism.results.RoleChange.Role;
 import io.schism.results.RunInfo;
 import io.schism.results.spi.CoverageSummary;
+import io.schism.results.spi.Thoroughness;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -299,6 +300,19 @@ class CoverageCheckerTest {
         assertThat(check().details())
                 .containsEntry(Coverage.MEMBERSHIP_CHANGE.id(), 0L)
                 .containsEntry(Coverage.CLOCK_FAULT.id(), 0L);
+    }
+
+    @Test
+    void aSingleNodeMissesNoConditionThatTakesSeveral() {
+        RunInfo alone =
+                new RunInfo("w", "s", "local", List.of("n1"), 3, 1, Instant.EPOCH, null, List.of(), Map.of(), Map.of());
+        roles.add(new RoleChange("n1", 0, 0, Role.LEADER, 2));
+
+        CheckResult result = new CoverageChecker(alone, faults, roles, snapshots).check(history(), Budget.ofDefaults());
+
+        assertThat(Thoroughness.of(CheckResult.compose("run", List.of(result))).conditions())
+                .contains(Coverage.FULL_CLUSTER_STOP)
+                .doesNotContain(Coverage.STALE_LEADER, Coverage.LEADER_CHANGE, Coverage.ISOLATED_NODE_READ);
     }
 
     @Test
