@@ -113,6 +113,9 @@ final class EtcdSystem
     private static final Duration START_STAGGER = Duration.ofMillis(150);
 
     private final EtcdRelease release;
+    /** The binary that members change to during this run, if any. */
+    private final Optional<EtcdRelease> upgradeTarget;
+
     private final Settings settings;
     private static final Pattern ROLE_CHANGE =
             Pattern.compile("[0-9a-f]+ became (leader|follower|candidate|pre-candidate) at term (\\d+)");
@@ -156,10 +159,9 @@ final class EtcdSystem
                 .map(ReleasedJetcd::new);
         this.roster = new EtcdRoster(release);
         this.checkedIssues = EtcdIssue.checkedIssues(release.version(), settings.get(EtcdSettings.KNOWN_BUGS));
-        Optional<EtcdVersion> other = versionsChange
-                ? EtcdUpgrades.target(release, settings.get(EtcdSettings.UPGRADE_TO))
-                        .map(EtcdRelease::version)
-                : Optional.empty();
+        this.upgradeTarget =
+                versionsChange ? EtcdUpgrades.target(release, settings.get(EtcdSettings.UPGRADE_TO)) : Optional.empty();
+        Optional<EtcdVersion> other = upgradeTarget.map(EtcdRelease::version);
         other.ifPresent(version ->
                 checkedIssues.retainAll(EtcdIssue.checkedIssues(version, settings.get(EtcdSettings.KNOWN_BUGS))));
         List<EtcdVersion> versions = Stream.concat(Stream.of(release.version()), other.stream())
@@ -276,8 +278,10 @@ final class EtcdSystem
     @Override
     public List<Deviation> raftDeviations() {
         // A later release may have fixed the bugs, and a regression must then be noticed.
-        boolean knownRelease =
-                !newest.atLeast(3, 8) && EtcdReleases.ofThisMachine().isRelease(release.program());
+        boolean knownRelease = !newest.atLeast(3, 8)
+                && Stream.concat(Stream.of(release), upgradeTarget.stream())
+                        .map(EtcdRelease::program)
+                        .allMatch(EtcdReleases.ofThisMachine()::isRelease);
         return EtcdDecoder.deviations(
                 settings.get(EtcdSettings.UNSAFE_NO_FSYNC)
                         || settings.get(EtcdSettings.FLAG).matches(".*--unsafe-no-fsync(=true)?( .*)?"),

@@ -12,6 +12,8 @@ import io.grpc.netty.NettyServerBuilder;
 import io.grpc.stub.StreamObserver;
 import io.schism.api.environment.Endpoint;
 import io.schism.api.environment.EnvironmentException;
+import io.schism.api.system.Settings;
+import io.schism.checkers.raft.RaftRule.Deviation;
 import io.schism.workloads.client.RevisionedStore.StreamingStore;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -20,6 +22,7 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -62,6 +65,17 @@ class ProbesTest {
 
         assertThat(etcd(downgrade, true).capabilities()).doesNotContain(StreamingStore.class);
         assertThat(etcd(Map.of(), false).capabilities()).contains(StreamingStore.class);
+    }
+
+    @Test
+    void excusesNoDeviationIfTheRunUpgradesToAnUnknownBuild() throws IOException {
+        EtcdRelease packaged = new EtcdRelease("/usr/bin/env", new EtcdVersion(3, 6, "3.6.18"), Optional.empty());
+        Settings upgrade = EtcdSettings.of(Map.of(EtcdSettings.UPGRADE_TO.name(), program("3.7.5")));
+
+        assertThat(new EtcdSystem(packaged, upgrade, false).raftDeviations()).allMatch(Deviation::excused);
+        assertThat(new EtcdSystem(packaged, upgrade, true).raftDeviations())
+                .isNotEmpty()
+                .noneMatch(Deviation::excused);
     }
 
     private EtcdSystem etcd(Map<String, String> settings, boolean versionsChange) throws IOException {
