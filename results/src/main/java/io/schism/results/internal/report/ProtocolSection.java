@@ -23,8 +23,8 @@ public record ProtocolSection(
     private static ProtocolSection of(ProtocolReport.Finding finding) {
         return new ProtocolSection(
                 finding.rule(),
-                finding.deviation().isPresent(),
-                finding.deviation().map(name -> "known: " + name).orElse("advisory"),
+                finding.excused(),
+                finding.excused() ? "known: " + finding.deviation().orElseThrow() : "advisory",
                 Formats.count(finding.count(), "violation"),
                 finding.describe(),
                 finding.statement(),
