@@ -69,7 +69,7 @@ final class EtcdSettings {
     static final Parameter<Set<EtcdIssue>> KNOWN_BUGS = Parameter.enumSet(
             "known-bugs",
             EtcdIssue.class,
-            "Known bugs to check for anyway, by etcd issue number. By default, the `store` and `kubernetes` workloads avoid"
+            "Known bugs to check for anyway, by etcd issue number. By default, `store` and its narrower mixes avoid"
                     + " known bugs of the tested version, so that they do not hide new ones.");
     static final Parameter<String> FEATURE_GATES = Parameter.text(
             "feature-gates",
