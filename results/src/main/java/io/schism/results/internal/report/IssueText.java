@@ -49,7 +49,11 @@ public final class IssueText {
         issue.outcome(bug, diagram);
         issue.logs(logs);
         issue.setup();
-        issue.steps();
+        if (RunDescription.inLockStep(run.info())) {
+            issue.lockStepCommand();
+        } else {
+            issue.steps();
+        }
         bug.filter(BugLabel::confirmed)
                 .map(BugLabel::standalone)
                 .filter(file -> !file.isEmpty())
@@ -67,7 +71,9 @@ public final class IssueText {
         bug.ifPresent(label -> paragraph(escape(label.summary())));
         if (!diagram.table().isEmpty()) {
             paragraph("## Evidence");
-            paragraph("Times are in seconds since the cluster became ready"
+            paragraph((RunDescription.inLockStep(info)
+                            ? "A time in whole seconds is the number of a step"
+                            : "Times are in seconds since the cluster became ready")
                     + (info.origin() == null ? "" : ", at " + info.origin())
                     + ". ✗ marks the response that no correct system could have returned.");
             code("text", leaseIds.printedIn(String.join("\n", diagram.fullTable())));
@@ -142,6 +148,14 @@ public final class IssueText {
         if (!info.commandLine().isEmpty()) {
             paragraph("This Schism command repeats the requests and faults. Thread and network timing will differ.");
             code("sh", CommandLine.of(paths.portableCommand()));
+        }
+    }
+
+    private void lockStepCommand() {
+        paragraph("## Steps to reproduce");
+        code("sh", CommandLine.of(paths.portableCommand()));
+        if (RunDescription.hasReproducer(run)) {
+            paragraph("The search wrote the steps to `reproducer.schedule`, which `schism replay` plays again.");
         }
     }
 

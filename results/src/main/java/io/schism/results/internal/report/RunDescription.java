@@ -31,7 +31,36 @@ public final class RunDescription {
 
     private RunDescription() {}
 
+    /**
+     * Returns whether the run is one of {@code explore} or {@code replay}. Its times count steps, and its faults are
+     * steps of a schedule, so durations, rates and the list of faults say nothing about it.
+     */
+    public static boolean inLockStep(RunInfo info) {
+        return info.environment().equals("lock-step");
+    }
+
+    /** Returns whether the run is a search that failed, and so has a {@code reproducer.schedule}. */
+    public static boolean hasReproducer(RunRecord run) {
+        return inLockStep(run.info())
+                && run.info().workload().equals("explore")
+                && run.result() != null
+                && run.result().verdict() == Verdict.INVALID;
+    }
+
+    /** Returns the arguments that replay a schedule on the build and with the settings of a run. */
+    public static List<String> replayArguments(RunInfo info, String schedule) {
+        List<String> arguments = new ArrayList<>(List.of("replay", schedule));
+        if (info.configuration().get("binary") instanceof String binary) {
+            arguments.addAll(List.of("--binary", binary));
+        }
+        info.settings().forEach((name, value) -> arguments.addAll(List.of("--set", name + "=" + value)));
+        return arguments;
+    }
+
     public static List<String> of(RunRecord run, RunMetrics metrics) {
+        if (inLockStep(run.info())) {
+            return caveats(run);
+        }
         List<String> sentences = new ArrayList<>();
         sentences.add(load(run.info(), metrics));
         sentences.add(faults(run.faults()));

@@ -170,7 +170,10 @@ public final class Report {
                 new EvidenceSection.Context(run.history(), focus.faults(), info, MAX_SURROUNDING_CALLS),
                 maxSections);
         RunDiagram cluster = RunDiagram.of(run, end(run));
-        Headline headline = Headline.of(run.result()).withWeaknessWarning(metrics, availability.longestGapMs());
+        boolean lockStep = RunDescription.inLockStep(info);
+        Headline headline = lockStep
+                ? Headline.of(run.result())
+                : Headline.of(run.result()).withWeaknessWarning(metrics, availability.longestGapMs());
         // The stored label does not apply if the history was checked again with another result.
         Optional<BugLabel> bug = label.filter(unused -> headline.verdict().equals(Verdict.INVALID.id()));
         String heading = heading(info, headline, evidence);
@@ -186,6 +189,7 @@ public final class Report {
                 logs,
                 leaseIds,
                 info.origin() == null,
+                lockStep,
                 RunDescription.of(run, metrics),
                 evidence,
                 !charts.empty(),
@@ -212,6 +216,9 @@ public final class Report {
                         .map(version -> new Tables.Setting(version.getKey(), version.getValue()))
                         .toList(),
                 CommandLine.of(info.commandLine()),
+                RunDescription.hasReproducer(run)
+                        ? CommandLine.schism(RunDescription.replayArguments(info, directory))
+                        : null,
                 CommandLine.schism(List.of("check", directory)) + budgetOption(run.result()));
         Data data = new Data(
                 evidence.drawings(),
@@ -275,7 +282,8 @@ public final class Report {
     }
 
     private static String subheading(RunInfo info) {
-        return "Workload " + info.workload() + ", " + Formats.count(info.nodes().size(), "node")
+        return (RunDescription.inLockStep(info) ? "Command " : "Workload ") + info.workload() + ", "
+                + Formats.count(info.nodes().size(), "node")
                 + (info.settings().isEmpty() ? "" : " with " + info.describeSettings())
                 + ", environment " + info.environment() + ", seed " + info.seed() + ", "
                 + WALL_CLOCK.format(info.started()) + (info.ended() == null ? ", unfinished" : "");
@@ -293,6 +301,7 @@ public final class Report {
             MergedLog logs,
             LeaseIds leaseIds,
             boolean lacksOrigin,
+            boolean lockStep,
             List<String> summary,
             EvidenceSections evidence,
             boolean charts,
@@ -315,6 +324,7 @@ public final class Report {
             List<Tables.Setting> configuration,
             List<Tables.Setting> versions,
             String repeat,
+            @Nullable String replayCommand,
             String checkAgain) {
         @Nullable String notTested() {
             return guarantees.notTested().orElse(null);

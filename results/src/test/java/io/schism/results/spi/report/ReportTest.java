@@ -7,6 +7,7 @@ import io.schism.checkers.Evidence;
 import io.schism.checkers.history.History;
 import io.schism.checkers.history.Operation;
 import io.schism.checkers.history.Operation.Type;
+import io.schism.results.RunInfo;
 import io.schism.results.RunRecord;
 import io.schism.results.SampleRuns;
 import io.schism.results.spi.page.Page;
@@ -71,6 +72,34 @@ class ReportTest {
                 .contains("<h3>Stale read <span", "<p class=\"violation\">read ")
                 .contains("./schism test --system ratis --set read&#x3D;default --seed 42")
                 .contains("./schism check runs/register/latest");
+    }
+
+    @Test
+    void claimsNoDurationsOrAbsenceOfFaultsInLockStep() {
+        String valid = Report.html(explored(SampleRuns.valid(900)), "runs/x");
+        String invalid = Report.html(explored(SampleRuns.invalid(900)), "runs/x");
+
+        assertThat(valid + invalid)
+                .doesNotContain("none injected", "No fault was injected", "timing will differ", "with 0 clients")
+                .doesNotContain("Latency and throughput", "<h3>Unavailability", "href=\"faults.jsonl\"");
+        assertThat(valid).doesNotContain("reproducer.schedule");
+        assertThat(invalid).contains("./schism replay runs/x --binary 3.7");
+    }
+
+    private static RunRecord explored(RunRecord run) {
+        RunInfo info = new RunInfo(
+                "explore",
+                "etcd",
+                "lock-step",
+                run.info().nodes(),
+                0,
+                1,
+                run.info().started(),
+                run.info().ended(),
+                List.of("./schism", "explore"),
+                Map.of("binary", "3.7"),
+                Map.of());
+        return new RunRecord(info, run.history(), List.of(), run.result(), List.of(), List.of());
     }
 
     @Test
