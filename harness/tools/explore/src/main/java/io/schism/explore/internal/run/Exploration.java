@@ -122,7 +122,7 @@ public final class Exploration {
                 target.lockStep(), target.program(), Runtime.getRuntime().availableProcessors())) {
             variants.forEach(pool::servers);
             var servers = pool.servers(variants.get(0));
-            LockStepRun run = new LockStepRun(target, "explore", options.seed(), servers.description());
+            LockStepRun run = new LockStepRun(target, "explore", options.seed(), pool, variants.get(0));
             Optional<String> problem = Optional.empty();
             try {
                 pool.open(Optional.of(servers.raftDecoder().files()));
@@ -144,7 +144,7 @@ public final class Exploration {
                 problem.ifPresent(reason -> notes.add("the failure was not examined to the end: " + reason));
             } else {
                 result = resultOfAllEpisodes(problem);
-                notes.add("The files and charts show only the last episode without a failure.");
+                notes.add("The files show only the last episode without a failure.");
             }
             return new Result(
                     run.conclude(shown, result, notes),

@@ -17,6 +17,7 @@ import io.schism.core.spi.verdict.RunOutcome;
 import io.schism.core.spi.verdict.RunVerdict;
 import io.schism.explore.internal.engine.Episode;
 import io.schism.explore.internal.schedule.Reproducer;
+import io.schism.explore.internal.search.EpisodePool;
 import io.schism.nemesis.control.Node;
 import io.schism.process.spi.Sha256;
 import io.schism.results.RunInfo;
@@ -39,6 +40,7 @@ import org.jspecify.annotations.Nullable;
 /** The run directory of a search or a replay. It holds the files of one episode. Not thread-safe. */
 final class LockStepRun {
     private final LockStepTarget target;
+    private final EpisodePool pool;
     private final RunInfo info;
     private final RunDirectory directory;
 
@@ -46,10 +48,12 @@ final class LockStepRun {
      * Creates the directory.
      *
      * @param command names the directory, in place of a workload
-     * @param software the description of the servers
+     * @param settings the settings that describe the run until it has an episode
      */
-    LockStepRun(LockStepTarget target, String command, long seed, Map<String, String> software) {
+    LockStepRun(LockStepTarget target, String command, long seed, EpisodePool pool, Map<String, String> settings) {
         this.target = target;
+        this.pool = pool;
+        Map<String, String> software = pool.servers(settings).description();
         Map<String, @Nullable Object> configuration = new LinkedHashMap<>();
         configuration.put("binary", target.program().orElse(null));
         configuration.put("set", target.settings());
@@ -85,17 +89,32 @@ final class LockStepRun {
 
     /** Returns the verdict of an episode under the baseline, without storing anything. */
     RunVerdict verdictOf(Episode episode) {
-        return checked(Optional.of(episode), episode.result(), List.of(), info)
+        return checked(Optional.of(episode), episode.result(), List.of(), describe(Optional.of(episode)))
                 .verdict(target.baseline(), problem -> {});
     }
 
     /** Stores an episode, if there is one, with the result of the whole run, and reaches the verdict. */
     RunOutcome conclude(Optional<Episode> episode, CheckResult result, List<String> notes) throws IOException {
+        RunInfo ended = describe(episode);
+        directory.writeInfo(ended);
+        if (episode.isPresent()) {
+            store(episode.get());
+        } else {
+            Files.write(directory.historyFile(), List.of());
+        }
+        return checked(episode, result, notes, ended).conclude(directory, target.baseline(), line -> {});
+    }
+
+    /** Describes the run as ended, with the nodes and the settings of an episode, on which known bugs can depend. */
+    private RunInfo describe(Optional<Episode> episode) {
+        Map<String, String> versions = new LinkedHashMap<>(info.versions());
+        episode.ifPresent(
+                shown -> versions.putAll(pool.servers(shown.shape().settings()).description()));
         Map<String, @Nullable Object> configuration = new LinkedHashMap<>(info.configuration());
         if (episode.filter(Episode::hasHistoryToCheck).isPresent()) {
             configuration.put("models", List.of(Episode.MODEL));
         }
-        RunInfo ended = new RunInfo(
+        return new RunInfo(
                 info.workload(),
                 info.system(),
                 info.environment(),
@@ -109,14 +128,7 @@ final class LockStepRun {
                 Instant.now(),
                 info.commandLine(),
                 configuration,
-                info.versions());
-        directory.writeInfo(ended);
-        if (episode.isPresent()) {
-            store(episode.get());
-        } else {
-            Files.write(directory.historyFile(), List.of());
-        }
-        return checked(episode, result, notes, ended).conclude(directory, target.baseline(), line -> {});
+                versions);
     }
 
     private CheckedRun checked(Optional<Episode> episode, CheckResult result, List<String> notes, RunInfo described) {

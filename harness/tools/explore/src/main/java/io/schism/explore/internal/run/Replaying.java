@@ -88,7 +88,7 @@ public final class Replaying {
         ClusterShape shape = new ClusterShape(recorded.voters(), recorded.learners(), recorded.disks(), settings);
         try (EpisodePool pool = new EpisodePool(target.lockStep(), target.program(), 1)) {
             var servers = pool.servers(settings);
-            LockStepRun run = new LockStepRun(target, "replay", 0, servers.description());
+            LockStepRun run = new LockStepRun(target, "replay", 0, pool, settings);
             Optional<String> problem = Optional.empty();
             try {
                 pool.open(shape.disks() ? Optional.of(servers.raftDecoder().files()) : Optional.empty());
