@@ -197,8 +197,10 @@ public final class Exploration {
                 + Formats.count(totals.episodes(), "episode") + "; shrinking " + Formats.count(length, "step"));
 
         phase = "shrinking";
-        Hit shrunk = ScheduleShrinker.shrink(
+        Hit shortest = ScheduleShrinker.shrink(
                 pool, original, within(options.shrinkLimit().multipliedBy(3).dividedBy(4)));
+        // Shrinking keeps only the anomaly, so it can end at a failure that the baseline accepts.
+        Hit shrunk = run.verdictOf(shortest.episode()).rejected().isEmpty() ? original : shortest;
         Saved reproducer = save(run, "reproducer", shrunk, length);
         keep(shrunk, new Found(reproducer, 0, Optional.empty()));
         int confirmed = confirm(shrunk, pool);
