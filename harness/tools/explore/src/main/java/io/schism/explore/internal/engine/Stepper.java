@@ -134,6 +134,11 @@ public final class Stepper {
         return cluster.nodes().stream().filter(SteppedNode::running).toList();
     }
 
+    /** Returns the running nodes, or all nodes if the last one has crashed. No step applies then. */
+    public List<SteppedNode> runningOrAll() {
+        return running().isEmpty() ? List.copyOf(cluster.nodes()) : running();
+    }
+
     /** Returns the nodes that have been named in an addition, and have not joined. */
     public List<Node> joining() {
         return cluster.nodes().stream()

@@ -107,7 +107,7 @@ abstract sealed class Policy permits SingleSteps, Rounds {
 
     /** Returns a running node, which is a leader with at least the given probability if there is one. */
     final SteppedNode anyNode(double leader) {
-        List<SteppedNode> running = cluster.running();
+        List<SteppedNode> running = cluster.runningOrAll();
         List<SteppedNode> leaders = running.stream().filter(SteppedNode::leads).toList();
         return anyOf(!leaders.isEmpty() && chance(leader) ? leaders : running);
     }
@@ -293,11 +293,10 @@ abstract sealed class Policy permits SingleSteps, Rounds {
                     apply(kind, node, anyNode(0.3).name());
                 }
             }
-            case PROMOTE ->
-                apply(
-                        kind,
-                        node,
-                        cluster.running().get(cluster.running().size() - 1).name());
+            case PROMOTE -> {
+                List<SteppedNode> running = cluster.runningOrAll();
+                apply(kind, node, running.get(running.size() - 1).name());
+            }
             case TRANSFER -> apply(kind, node, anyNode(0).name());
             default -> apply(kind, node);
         }
