@@ -11,6 +11,10 @@ import java.util.Optional;
 /** The messages that have been sent and not delivered. Not thread-safe. */
 public final class HeldMessages {
     private final List<Held> waiting = new ArrayList<>();
+
+    /** The waiting messages and the discarded ones. A schedule records no discard, so its steps count both. */
+    private final List<Held> undelivered = new ArrayList<>();
+
     private long count;
 
     /**
@@ -36,17 +40,26 @@ public final class HeldMessages {
         return new ScheduleStep(StepKind.DELIVER, newest.nodes(), message.kind(), (int) newer);
     }
 
-    /** Returns the waiting messages of the kind and link that a delivery names, oldest first. */
+    /** Returns the undelivered messages of the kind and link that a delivery names, oldest first. */
     public List<Held> like(ScheduleStep delivery) {
-        return waiting.stream().filter(held -> matches(delivery, held)).toList();
+        return undelivered.stream().filter(held -> matches(delivery, held)).toList();
     }
 
     void add(Message message, long sentTime) {
-        waiting.add(new Held(count++, message, sentTime));
+        Held held = new Held(count++, message, sentTime);
+        waiting.add(held);
+        undelivered.add(held);
     }
 
     /** Removes and returns the message that a step names. */
     Optional<Held> take(ScheduleStep delivery) {
+        Optional<Held> held = discard(delivery);
+        held.ifPresent(undelivered::remove);
+        return held;
+    }
+
+    /** Like {@link #take}, for a message that cannot be delivered. The steps for the others stay the same. */
+    Optional<Held> discard(ScheduleStep delivery) {
         List<Held> candidates = like(delivery);
         if (delivery.newer() >= candidates.size()) {
             return Optional.empty();
@@ -58,6 +71,7 @@ public final class HeldMessages {
 
     void clear() {
         waiting.clear();
+        undelivered.clear();
     }
 
     private static boolean matches(ScheduleStep delivery, Held held) {

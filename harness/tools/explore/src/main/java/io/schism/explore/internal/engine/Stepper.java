@@ -232,9 +232,12 @@ public final class Stepper {
     }
 
     private boolean deliver(ScheduleStep step) throws IOException {
+        if (cluster.find(step.nodes().get(1)).filter(SteppedNode::running).isEmpty()) {
+            var unused = cluster.messages.discard(step);
+            return false;
+        }
         Optional<HeldMessages.Held> held = cluster.messages.take(step);
-        Optional<SteppedNode> receiver = cluster.find(step.nodes().get(1)).filter(SteppedNode::running);
-        if (held.isEmpty() || receiver.isEmpty()) {
+        if (held.isEmpty()) {
             return false;
         }
         if (step.message().equals("snapshot")) {

@@ -33,6 +33,18 @@ class HeldMessagesTest {
         assertThat(messages.take(step)).isEmpty();
     }
 
+    @Test
+    void countsADiscardedMessageAsAReplayWould() {
+        send("append", 2);
+        send("append", 2);
+        Held oldest = messages.all().get(0);
+
+        assertThat(messages.discard(ScheduleStep.parse("deliver append n1>n2"))).isPresent();
+
+        assertThat(messages.all()).containsExactly(oldest);
+        assertThat(messages.stepFor(oldest)).hasToString("deliver append n1>n2 newer=1");
+    }
+
     private void send(String kind, int to) {
         messages.add(new Message(kind, ClusterShape.node(1), ClusterShape.node(to), Optional.empty(), new byte[0]), 0);
     }
