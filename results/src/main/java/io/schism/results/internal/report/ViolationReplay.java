@@ -65,7 +65,10 @@ public final class ViolationReplay implements Consumer<RaftEvent> {
     public void accept(RaftEvent event) {
         // The times of disk events are estimates, so only a message marks the end.
         passed |= event instanceof RaftEvent.Sent && event.time() > violation;
-        if (!passed && event.time() <= violation) {
+        // In lock-step, a message from a node to itself stands for a client's read. It has no link to be drawn on.
+        boolean toItself = event instanceof RaftEvent.Sent sent
+                && sent.message().from().equals(sent.message().to());
+        if (!passed && !toItself && event.time() <= violation) {
             recorder.accept(event);
         }
     }
