@@ -4,6 +4,7 @@ import com.fasterxml.jackson.annotation.JsonInclude;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Verdict;
 import io.schism.cli.spi.console.HelpPosition;
+import io.schism.cli.spi.console.Interrupts;
 import io.schism.cli.spi.console.UsageException;
 import io.schism.core.spi.verdict.RunOutcome;
 import io.schism.explore.internal.run.FailureStory;
@@ -46,8 +47,11 @@ public final class ReplayCommand extends LockStepCommand {
             throw new UsageException("--repeat (" + repeat + ") must be at least 1");
         }
         Reproducer schedule = read(Files.isDirectory(path) ? path.resolve("reproducer.schedule") : path);
-        Replaying.Result result =
-                new Replaying(target(plugins().system(schedule.system()), List.of()), schedule).execute(repeat);
+        Replaying replaying = new Replaying(target(plugins().system(schedule.system()), List.of()), schedule);
+        Replaying.Result result;
+        try (Interrupts interrupts = Interrupts.handledBy(replaying::stop)) {
+            result = replaying.execute(repeat);
+        }
         if (json) {
             out().println(Json.line(JsonOutput.of(result)));
         } else {

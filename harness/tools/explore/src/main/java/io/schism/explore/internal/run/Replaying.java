@@ -28,6 +28,7 @@ public final class Replaying {
     private final LockStepTarget target;
     private final Reproducer schedule;
     private final List<Played> played = new ArrayList<>();
+    private volatile boolean stopped;
 
     /**
      * The first step at which an episode differs from the recording.
@@ -77,6 +78,11 @@ public final class Replaying {
         });
     }
 
+    /** Ends the replay after the current episode. Thread-safe. */
+    public void stop() {
+        stopped = true;
+    }
+
     /**
      * Plays the schedule. A failure of the harness makes the run unknown, unless it has found a violation.
      *
@@ -92,8 +98,11 @@ public final class Replaying {
             Optional<String> problem = Optional.empty();
             try {
                 pool.open(shape.disks() ? Optional.of(servers.raftDecoder().files()) : Optional.empty());
-                while (played.size() < times) {
+                while (played.size() < times && !stopped) {
                     played.add(play(pool, shape));
+                }
+                if (played.size() < times) {
+                    problem = Optional.of("stopped after " + played.size() + " of " + Formats.count(times, "replay"));
                 }
             } catch (IOException e) {
                 problem = Optional.of(String.valueOf(e.getMessage()));
