@@ -135,8 +135,11 @@ public final class ExploreCommand extends LockStepCommand {
         Saved reproducer = found.reproducer();
         row(
                 "steps",
-                Formats.count(reproducer.steps(), "step") + ", shrunk from " + reproducer.originalSteps() + "; "
-                        + found.confirmed() + " of " + Exploration.CONFIRMATIONS + " replays were the same");
+                Formats.count(reproducer.steps(), "step") + ", shrunk from " + reproducer.originalSteps()
+                        + (found.replays().isEmpty()
+                                ? "; not replayed"
+                                : "; " + found.confirmed() + " of "
+                                        + found.replays().size() + " replays were the same"));
         if (found.harm().isPresent()) {
             Saved harm = found.harm().get();
             row("harm", harm.story().violation());

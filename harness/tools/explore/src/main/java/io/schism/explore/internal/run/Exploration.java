@@ -20,6 +20,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -35,7 +36,7 @@ import java.util.function.Consumer;
  */
 public final class Exploration {
     /** How often the shrunk schedule is replayed. */
-    public static final int CONFIRMATIONS = 3;
+    private static final int CONFIRMATIONS = 3;
 
     private final LockStepTarget target;
     private final Options options;
@@ -71,10 +72,15 @@ public final class Exploration {
     /**
      * The failure of a search.
      *
-     * @param confirmed in how many of {@value #CONFIRMATIONS} replays the failure and the recording were the same
+     * @param replays for each replay of the reproducer, whether the failure and the recording were the same
      * @param harm the schedule that extends a broken rule to harm, if one was found
      */
-    public record Found(Saved reproducer, int confirmed, Optional<Saved> harm) {}
+    public record Found(Saved reproducer, List<Boolean> replays, Optional<Saved> harm) {
+        /** Returns the number of replays that were the same. */
+        public int confirmed() {
+            return Collections.frequency(replays, true);
+        }
+    }
 
     /**
      * The result of a search.
@@ -202,8 +208,8 @@ public final class Exploration {
         // Shrinking keeps only the anomaly, so it can end at a failure that the baseline accepts.
         Hit shrunk = run.verdictOf(shortest.episode()).rejected().isEmpty() ? original : shortest;
         Saved reproducer = save(run, "reproducer", shrunk, length);
-        keep(shrunk, new Found(reproducer, 0, Optional.empty()));
-        int confirmed = confirm(shrunk, pool);
+        keep(shrunk, new Found(reproducer, List.of(), Optional.empty()));
+        List<Boolean> confirmed = confirm(shrunk, pool);
         keep(shrunk, new Found(reproducer, confirmed, Optional.empty()));
 
         if (shrunk.failure().checker().equals(ProtocolReport.NAME)) {
@@ -222,7 +228,7 @@ public final class Exploration {
 
     /** Saves a schedule at once, so that it survives whatever happens to this process. */
     private void keepUnshrunk(Hit hit, LockStepRun run) throws IOException {
-        keep(hit, new Found(save(run, "reproducer", hit, hit.episode().lines().size()), 0, Optional.empty()));
+        keep(hit, new Found(save(run, "reproducer", hit, hit.episode().lines().size()), List.of(), Optional.empty()));
     }
 
     private void keep(Hit hit, Found failure) {
@@ -236,15 +242,13 @@ public final class Exploration {
         return new Saved(file, hit.episode().lines().size(), originalSteps, story);
     }
 
-    private int confirm(Hit hit, EpisodePool pool) throws IOException {
-        int same = 0;
+    private List<Boolean> confirm(Hit hit, EpisodePool pool) throws IOException {
+        List<Boolean> same = new ArrayList<>();
         for (int i = 0; i < CONFIRMATIONS && !stopped; i++) {
             Episode replay = pool.run(
                     hit.episode().shape(), Stepper.Script.of(hit.episode().steps()));
-            if (replay.find(hit.failure()).isPresent()
-                    && replay.lines().equals(hit.episode().lines())) {
-                same++;
-            }
+            same.add(replay.find(hit.failure()).isPresent()
+                    && replay.lines().equals(hit.episode().lines()));
         }
         return same;
     }
