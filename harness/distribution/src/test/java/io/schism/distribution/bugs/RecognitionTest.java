@@ -478,7 +478,12 @@ class RecognitionTest extends RecognitionFixture {
     private String storedCause(RunDirectory run, RunRecord checked) {
         DatabaseProvider etcd = PLUGINS.system("etcd");
         RunRecord record = run.readRecord(
-                checked.info(), checked.history(), checked.activity(), checked.result(), List.of(), LogFormat.of(etcd));
+                run.readInfo().orElseThrow(),
+                checked.history(),
+                checked.activity(),
+                checked.result(),
+                List.of(),
+                LogFormat.of(etcd));
         new CheckedRun(record, HistoryArchive.of(record.history()), Optional.of(etcd), List.of(checker), budget, false)
                 .conclude(run, Baseline.EMPTY, line -> {});
         return CampaignRun.Explanation.of(run).cause();

@@ -4,22 +4,25 @@ import io.schism.checkers.replica.Observation;
 import io.schism.nemesis.control.Node;
 import io.schism.nemesis.event.FaultEvent;
 import io.schism.results.FaultWindow;
+import io.schism.results.Resources;
 import io.schism.results.RoleChange;
 import io.schism.results.internal.store.FaultLog;
 import io.schism.results.internal.store.PolledRoles;
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 
-/** Remembers the faults, roles and progress of the nodes, so that a run never reads them from its files. Thread-safe. */
+/**
+ * Remembers the faults, and the roles, states and resource usage of the nodes, so that a run never reads them from its
+ * files. Thread-safe.
+ */
 public final class ClusterLog {
     private final FaultLog faults = new FaultLog();
     private final List<RoleChange> loggedRoles = new ArrayList<>();
     private final PolledRoles polledRoles = new PolledRoles();
-    private final Map<String, Long> highestApplied = new HashMap<>();
+    private final List<Observation> observations = new ArrayList<>();
+    private final List<Resources.Sample> samples = new ArrayList<>();
 
     /** Records a step in the life of a fault. */
     public synchronized void add(FaultEvent event) {
@@ -33,10 +36,23 @@ public final class ClusterLog {
 
     /** Records a node's response to a poll. */
     public synchronized void add(Observation observation) {
+        observations.add(observation);
         polledRoles.add(observation);
-        if (observation instanceof Observation.Status status) {
-            highestApplied.merge(status.node(), status.applied(), Math::max);
-        }
+    }
+
+    /** Records a measurement of resource usage. */
+    public synchronized void add(Resources.Sample sample) {
+        samples.add(sample);
+    }
+
+    /** Returns the nodes' responses so far, in order of arrival. */
+    public synchronized List<Observation> observations() {
+        return List.copyOf(observations);
+    }
+
+    /** Returns the resource usage so far. */
+    public synchronized Resources resources() {
+        return new Resources(List.copyOf(samples));
     }
 
     /** Returns the faults so far, ordered by id. */
@@ -52,6 +68,10 @@ public final class ClusterLog {
 
     /** Returns the highest index, because the last one hides the progress that a node made before a restart or a wipe. */
     public synchronized Optional<Long> highestApplied(Node node) {
-        return Optional.ofNullable(highestApplied.get(node.name()));
+        return observations.stream()
+                .filter(each ->
+                        each instanceof Observation.Status && each.node().equals(node.name()))
+                .map(each -> ((Observation.Status) each).applied())
+                .max(Long::compare);
     }
 }

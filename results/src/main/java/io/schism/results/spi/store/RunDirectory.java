@@ -28,6 +28,7 @@ import io.schism.results.logs.NodeEvents;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -119,14 +120,11 @@ public final class RunDirectory {
     }
 
     /** Returns the events in the node logs. They only serve to explain violations, so other results get none. */
-    public List<NodeEvent> readEvents(CheckResult result, LogFormat format) {
-        if (result.verdict() != Verdict.INVALID) {
-            return List.of();
-        }
-        return readInfo()
-                .map(RunInfo::origin)
-                .map(origin -> NodeEvents.read(path, origin, format))
-                .orElse(List.of());
+    public List<NodeEvent> readEvents(RunInfo info, CheckResult result, LogFormat format) {
+        Instant origin = info.origin();
+        return result.verdict() != Verdict.INVALID || origin == null
+                ? List.of()
+                : NodeEvents.read(path, origin, format);
     }
 
     /**
@@ -152,9 +150,9 @@ public final class RunDirectory {
      * Returns the messages between nodes from around the time that the first violation originated or, without a
      * violation, from around the first fault. There are none unless the harness routed the messages.
      */
-    public Traffic readTraffic(CheckResult result) {
+    public Traffic readTraffic(CheckResult result, List<FaultWindow> faults) {
         long moment = MessageFile.violationOrigin(result)
-                .orElseGet(() -> readFaults().stream()
+                .orElseGet(() -> faults.stream()
                         .map(FaultWindow::begun)
                         .filter(Objects::nonNull)
                         .findFirst()
@@ -163,7 +161,7 @@ public final class RunDirectory {
     }
 
     /**
-     * Returns the record of a run that has ended.
+     * Returns the record of a stored run.
      *
      * @param history the whole history, or an excerpt
      * @param activity the aggregates of the whole history
@@ -175,17 +173,18 @@ public final class RunDirectory {
             CheckResult result,
             List<String> notes,
             LogFormat format) {
+        List<FaultWindow> faults = readFaults();
         return new RunRecord(
                 info,
                 history,
-                readFaults(),
+                faults,
                 result,
                 notes,
                 readRoles(),
-                readTraffic(result),
+                readTraffic(result, faults),
                 activity,
                 readResources(),
-                readEvents(result, format),
+                readEvents(info, result, format),
                 null);
     }
 

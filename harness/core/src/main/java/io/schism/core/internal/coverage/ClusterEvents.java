@@ -45,7 +45,7 @@ public record ClusterEvents(
                 faults.stream().filter(fault -> fault.overlaps(from, to)).toList(), changes, snapshots);
     }
 
-    /** Returns a log that records the faults, roles and polls of a run from now on. */
+    /** Returns a log that records the faults, roles, polls and resource usage of a run from now on. */
     public static ClusterLog follow(EventStream events) {
         ClusterLog log = new ClusterLog();
         events.subscribeDirect(RunEvent.FaultChanged.class, event -> log.add(event.fault()));
@@ -54,6 +54,7 @@ public record ClusterEvents(
                 event -> log.add(
                         new RoleChange(event.node().name(), event.time(), event.time(), event.role(), event.term())));
         events.subscribeDirect(RunEvent.ReplicaObserved.class, event -> log.add(event.observation()));
+        events.subscribeDirect(RunEvent.ResourcesSampled.class, event -> log.add(event.sample()));
         return log;
     }
 }

@@ -9,7 +9,6 @@ import io.schism.checkers.replica.Observation;
 import io.schism.checkers.spi.replica.ReplicaConsistency;
 import io.schism.core.internal.event.ResultSource;
 import io.schism.core.spi.jvm.Heap;
-import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
@@ -30,7 +29,7 @@ public final class ReplicaCheck implements ResultSource {
 
     private final Supplier<History> faults;
     private final Deque<Observation> recent = new ArrayDeque<>();
-    private final Stored stored;
+    private final Supplier<List<Observation>> all;
     private final Budget budget;
     private boolean settled;
     private long nextCheck = DELAY;
@@ -40,11 +39,11 @@ public final class ReplicaCheck implements ResultSource {
      * Creates the check of one run.
      *
      * @param faults supplies the history of the faults so far
-     * @param stored reads the statuses, which are too many to keep in memory
+     * @param all supplies every status so far
      */
-    public ReplicaCheck(Supplier<History> faults, Stored stored, Budget budget) {
+    public ReplicaCheck(Supplier<History> faults, Supplier<List<Observation>> all, Budget budget) {
         this.faults = faults;
-        this.stored = stored;
+        this.all = all;
         this.budget = budget;
     }
 
@@ -77,9 +76,9 @@ public final class ReplicaCheck implements ResultSource {
     public List<CheckResult> results() {
         try {
             return settled
-                    ? List.of(CombinedChecker.checkSafely(new ReplicaConsistency(stored.read()), faults.get(), budget))
+                    ? List.of(CombinedChecker.checkSafely(new ReplicaConsistency(all.get()), faults.get(), budget))
                     : List.of();
-        } catch (IOException | RuntimeException | OutOfMemoryError e) {
+        } catch (RuntimeException | OutOfMemoryError e) {
             return List.of(CheckResult.unknown(
                     "harness",
                     "the replicas could not be compared: " + Heap.exhaustion(e).orElseGet(e::toString)));
@@ -88,10 +87,5 @@ public final class ReplicaCheck implements ResultSource {
 
     private static long time(Observation observation) {
         return observation.occasion().responseTime();
-    }
-
-    /** The responses that a run has stored. */
-    public interface Stored {
-        List<Observation> read() throws IOException;
     }
 }

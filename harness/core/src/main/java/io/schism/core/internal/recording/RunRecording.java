@@ -165,7 +165,7 @@ public final class RunRecording implements AutoCloseable {
                 Traffic.NONE,
                 totals,
                 Resources.NONE,
-                directory.readEvents(result, LogFormat.of(system)),
+                directory.readEvents(info, result, LogFormat.of(system)),
                 null);
         return new CheckedRun(run, prefix, Optional.of(system), options.checkers(), options.budget(), false);
     }

@@ -23,6 +23,7 @@ import io.schism.results.Classification;
 import io.schism.results.RunInfo;
 import io.schism.results.RunRecord;
 import io.schism.results.logs.LogFormat;
+import io.schism.results.spi.store.ClusterLog;
 import io.schism.results.spi.store.RunDirectory;
 import java.time.Duration;
 import java.time.Instant;
@@ -57,7 +58,7 @@ public final class RunConclusion {
         OnlineChecking checking = recording.checking;
         this.replicas = new ReplicaCheck(
                 recording.activity::nemesisHistory,
-                directory::readObservations,
+                recording.cluster::observations,
                 checking.options().budget());
         run.events().subscribe(RunEvent.ReplicaObserved.class, event -> replicas.onNodeStatus(event.observation()));
         checking.combineWith(List.of(
@@ -98,7 +99,7 @@ public final class RunConclusion {
                 .history()
                 .describeMissing()
                 .ifPresent(missing -> notes.add(missing + "; the run cannot be checked again"));
-        directory.readResources().describeGrowth().forEach(notes::add);
+        recording.cluster.resources().describeGrowth().forEach(notes::add);
         NodeLogScan.notes(directory.path()).forEach(notes::add);
     }
 
@@ -130,7 +131,19 @@ public final class RunConclusion {
             aggregates = recording.activity.build();
             history = excerpt(aggregates, result);
         }
-        return directory.readRecord(info, history, aggregates, result, notes, logFormat);
+        ClusterLog cluster = recording.cluster;
+        return new RunRecord(
+                info,
+                history,
+                cluster.faults(),
+                result,
+                notes,
+                cluster.roles(),
+                directory.readTraffic(result, cluster.faults()),
+                aggregates,
+                cluster.resources(),
+                directory.readEvents(info, result, logFormat),
+                null);
     }
 
     private History excerpt(Activity aggregates, CheckResult result) {

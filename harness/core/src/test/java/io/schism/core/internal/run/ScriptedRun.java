@@ -70,6 +70,10 @@ public final class ScriptedRun implements AutoCloseable {
         events.publish(new FaultChanged(event));
     }
 
+    void compareReplicas() {
+        conclusion.compareReplicas();
+    }
+
     RunOutcome conclude() {
         close();
 

@@ -9,6 +9,7 @@ import io.schism.results.spi.store.RunStore;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -29,7 +30,7 @@ class TrafficLogTest {
             log.lost(message(2, "n2", "lin-kv"), "cut");
         }
 
-        Traffic traffic = RunStore.open(run).readTraffic(CheckResult.valid("log", "no violations"));
+        Traffic traffic = RunStore.open(run).readTraffic(CheckResult.valid("log", "no violations"), List.of());
 
         assertThat(traffic.all()).isEqualTo(2);
         assertThat(traffic.messages()).extracting(Message::to).containsExactly("n2", "lin-kv");
