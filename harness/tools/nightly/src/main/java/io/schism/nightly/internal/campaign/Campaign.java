@@ -69,35 +69,12 @@ public final class Campaign {
      * @param baseline the failures that do not fail the campaign
      * @param keep the directory size in bytes above which valid runs are reduced to their summaries
      * @param progress receives a progress line for each run
+     * @param clock a monotonic clock in nanoseconds
      * @throws IllegalArgumentException if the matrix or the plan is invalid, or the campaign was started with another
      *     plan
      * @throws EnvironmentException if nothing can be tested on this machine
      */
     public Campaign(
-            Plugins plugins,
-            List<String> schism,
-            CampaignDirectory campaignDirectory,
-            Duration budget,
-            Optional<Path> matrix,
-            PlanOptions planOptions,
-            Baseline baseline,
-            long keep,
-            Consumer<String> progress) {
-        this(
-                plugins,
-                schism,
-                campaignDirectory,
-                budget,
-                matrix,
-                planOptions,
-                baseline,
-                keep,
-                progress,
-                System::nanoTime);
-    }
-
-    /** Creates a campaign with an injected nanosecond clock. */
-    Campaign(
             Plugins plugins,
             List<String> schism,
             CampaignDirectory campaignDirectory,

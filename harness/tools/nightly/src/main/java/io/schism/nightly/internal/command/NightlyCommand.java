@@ -157,7 +157,8 @@ public final class NightlyCommand extends Subcommand {
                 planOptions,
                 accepted,
                 limit,
-                out::println));
+                out::println,
+                System::nanoTime));
         if (writePlan.isPresent()) {
             String description = campaign.writePlan(writePlan.get());
             if (!noSummary) {

@@ -625,7 +625,8 @@ class CampaignIT {
                     if (line.endsWith("min left)") && completedRuns.incrementAndGet() == runs) {
                         campaign.get().stop();
                     }
-                }));
+                },
+                System::nanoTime));
         return campaign.get().run();
     }
 }
