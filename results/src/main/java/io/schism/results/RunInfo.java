@@ -51,34 +51,6 @@ public record RunInfo(
         versions = Collections.unmodifiableMap(new LinkedHashMap<>(versions));
     }
 
-    /** Creates the parameters of a run whose clock has not started. */
-    public RunInfo(
-            String workload,
-            String system,
-            String environment,
-            List<String> nodes,
-            int concurrency,
-            long seed,
-            Instant started,
-            @Nullable Instant ended,
-            List<String> commandLine,
-            Map<String, @Nullable Object> configuration,
-            Map<String, String> versions) {
-        this(
-                workload,
-                system,
-                environment,
-                nodes,
-                concurrency,
-                seed,
-                started,
-                null,
-                ended,
-                commandLine,
-                configuration,
-                versions);
-    }
-
     /** Returns a copy with the given end time. */
     public RunInfo endedAt(Instant end) {
         return new RunInfo(

@@ -45,30 +45,7 @@ public record RunRecord(
         events = List.copyOf(events);
     }
 
-    /** Creates a record from a whole history, without resource usage. */
-    public RunRecord(
-            RunInfo info,
-            History history,
-            List<FaultWindow> faults,
-            @Nullable CheckResult result,
-            List<String> notes,
-            List<RoleChange> roles,
-            Traffic traffic) {
-        this(
-                info,
-                history,
-                faults,
-                result,
-                notes,
-                roles,
-                traffic,
-                Activity.of(history, info),
-                Resources.NONE,
-                List.of(),
-                null);
-    }
-
-    /** Creates a record for a run in which the messages between nodes were not recorded. */
+    /** Creates a record from a whole history, without messages between nodes and resource usage. */
     public RunRecord(
             RunInfo info,
             History history,
@@ -76,7 +53,18 @@ public record RunRecord(
             @Nullable CheckResult result,
             List<String> notes,
             List<RoleChange> roles) {
-        this(info, history, faults, result, notes, roles, Traffic.NONE);
+        this(
+                info,
+                history,
+                faults,
+                result,
+                notes,
+                roles,
+                Traffic.NONE,
+                Activity.of(history, info),
+                Resources.NONE,
+                List.of(),
+                null);
     }
 
     /** Returns a copy with the given result and notes. */

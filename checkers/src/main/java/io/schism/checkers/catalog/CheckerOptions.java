@@ -43,18 +43,6 @@ public record CheckerOptions(
         anomalies = List.copyOf(anomalies);
     }
 
-    /** Creates options for an externally recorded history, with negative balances disallowed. */
-    public CheckerOptions(
-            @Nullable Object initial,
-            NullRead nullRead,
-            List<String> consistency,
-            List<String> anomalies,
-            boolean linearizableKeys,
-            boolean sequentialKeys,
-            boolean wfrKeys) {
-        this(initial, nullRead, consistency, anomalies, linearizableKeys, sequentialKeys, wfrKeys, false, false);
-    }
-
     /** Identifies an option and its command-line flag. */
     public enum Name {
         INITIAL("--initial"),
@@ -98,7 +86,7 @@ public record CheckerOptions(
      * assumptions about version orders.
      */
     public static CheckerOptions ofDefaults() {
-        return new CheckerOptions(null, NullRead.UNSET, List.of(), List.of(), false, false, false);
+        return new CheckerOptions(null, NullRead.UNSET, List.of(), List.of(), false, false, false, false, false);
     }
 
     /** Returns the options that differ from their defaults. */

@@ -161,21 +161,9 @@ public sealed interface StoreRequest {
             Objects.requireNonNull(part, "part");
         }
 
-        /** Creates a read that is not streamed. */
-        public Get(
-                KeyRange keys,
-                long at,
-                long limit,
-                @Nullable Order order,
-                Part part,
-                boolean serializable,
-                @Nullable RevisionFilter filter) {
-            this(keys, at, limit, order, part, serializable, filter, false);
-        }
-
-        /** Creates a read without a revision filter. */
+        /** Creates a read that has no revision filter and is not streamed. */
         public Get(KeyRange keys, long at, long limit, @Nullable Order order, Part part, boolean serializable) {
-            this(keys, at, limit, order, part, serializable, null);
+            this(keys, at, limit, order, part, serializable, null, false);
         }
 
         /** Creates a linearizable read of all entries in a range at the latest revision. */

@@ -28,28 +28,6 @@ public record NodeConfig(
         String logDirectory,
         OptionalInt forwardProxyPort,
         List<PeerPort> peerPorts) {
-    /** Creates a configuration without additional peer ports. */
-    public NodeConfig(
-            Node node,
-            String listenHost,
-            int peerPort,
-            int clientPort,
-            String advertisedHost,
-            String dataDirectory,
-            String logDirectory,
-            OptionalInt forwardProxyPort) {
-        this(
-                node,
-                listenHost,
-                peerPort,
-                clientPort,
-                advertisedHost,
-                dataDirectory,
-                logDirectory,
-                forwardProxyPort,
-                List.of());
-    }
-
     /**
      * An additional port for peer traffic.
      *

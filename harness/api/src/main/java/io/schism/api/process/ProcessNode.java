@@ -20,7 +20,6 @@ import java.util.stream.IntStream;
  * @param host the address to listen on, which is not the loopback address in a container or on an SSH host
  * @param advertisedHost the address that peers connect to
  */
-@SuppressWarnings("InlineMeSuggester") // Error Prone's annotations are not a dependency
 public record ProcessNode(
         String name,
         int number,
@@ -33,18 +32,6 @@ public record ProcessNode(
         String advertisedHost) {
     /** The {@link #host} of every local node. */
     public static final String HOST = "127.0.0.1";
-
-    /** Describes a local node. */
-    public ProcessNode(
-            String name,
-            int number,
-            int clientPort,
-            List<Integer> peerPorts,
-            List<Integer> advertisedPorts,
-            String data,
-            boolean joins) {
-        this(name, number, clientPort, peerPorts, advertisedPorts, data, joins, HOST, HOST);
-    }
 
     static ProcessNode of(NodeConfig config, int peerPortCount, boolean joins) {
         String name = config.node().name();

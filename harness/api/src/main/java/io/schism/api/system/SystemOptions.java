@@ -30,18 +30,8 @@ public record SystemOptions(
         settings = Collections.unmodifiableMap(new LinkedHashMap<>(settings));
     }
 
-    /** Creates options without a workload. */
-    public SystemOptions(
-            Map<String, String> settings,
-            Optional<String> program,
-            Optional<ContainerImages> containers,
-            Optional<String> image,
-            Consumer<String> progress) {
-        this(settings, program, "", containers, image, false, progress);
-    }
-
     /** Returns options for local nodes with the given settings and optional binary. */
     public static SystemOptions local(Map<String, String> settings, Optional<String> program) {
-        return new SystemOptions(settings, program, Optional.empty(), Optional.empty(), line -> {});
+        return new SystemOptions(settings, program, "", Optional.empty(), Optional.empty(), false, line -> {});
     }
 }

@@ -143,8 +143,8 @@ class CheckStoredRunTest extends RecognitionFixture {
 
     /** Stores the run and concludes it, as {@code test} does. */
     private RunVerdict store(Baseline baseline, boolean failedFast, CheckResult... others) throws IOException {
-        RunInfo info =
-                new RunInfo(workload, "ratis", "local", NODES, 3, 1, Instant.EPOCH, null, List.of(), Map.of(), RATIS);
+        RunInfo info = new RunInfo(
+                workload, "ratis", "local", NODES, 3, 1, Instant.EPOCH, null, null, List.of(), Map.of(), RATIS);
         History history = history();
         Files.write(
                 directory.resolve("history.jsonl"),

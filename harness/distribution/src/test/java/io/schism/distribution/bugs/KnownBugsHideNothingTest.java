@@ -123,7 +123,7 @@ class KnownBugsHideNothingTest {
             settings.put(
                     "version", known.signature().releases().stream().findFirst().orElse("3.4.23"));
             info = new RunInfo(
-                    workload, system, "local", NODES, 3, 1, Instant.EPOCH, null, List.of(), Map.of(), settings);
+                    workload, system, "local", NODES, 3, 1, Instant.EPOCH, null, null, List.of(), Map.of(), settings);
             fault(known.id().contains("partition") ? "partition" : "pause", "");
             fault("packet", "");
             fault("power", "", "n3", 40, 41);

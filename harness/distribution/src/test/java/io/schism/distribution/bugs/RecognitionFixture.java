@@ -288,8 +288,8 @@ abstract class RecognitionFixture {
         History history = history();
         CheckResult result = CheckResult.compose("run", List.of(checker.check(history, Budget.ofDefaults())));
         assertThat(result.verdict()).as(result.reason()).isEqualTo(Verdict.INVALID);
-        RunInfo info =
-                new RunInfo(workload, system, "local", NODES, 3, 1, Instant.EPOCH, null, List.of(), Map.of(), settings);
+        RunInfo info = new RunInfo(
+                workload, system, "local", NODES, 3, 1, Instant.EPOCH, null, null, List.of(), Map.of(), settings);
         return new RunRecord(info, history, faults, result, List.of(), roles).withEvents(events);
     }
 

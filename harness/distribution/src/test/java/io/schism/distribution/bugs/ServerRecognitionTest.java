@@ -138,7 +138,18 @@ class ServerRecognitionTest {
         Checker checker = new Replay();
         CheckResult result = CheckResult.compose("run", List.of(checker.check(history, Budget.ofDefaults())));
         RunInfo info = new RunInfo(
-                "store", system, "local", List.of("n1"), 10, 1, Instant.EPOCH, null, List.of(), Map.of(), settings);
+                "store",
+                system,
+                "local",
+                List.of("n1"),
+                10,
+                1,
+                Instant.EPOCH,
+                null,
+                null,
+                List.of(),
+                Map.of(),
+                settings);
         return Recognition.classify(
                         new RunRecord(info, history, List.of(), result, List.of(), List.of()),
                         HistoryArchive.of(history),

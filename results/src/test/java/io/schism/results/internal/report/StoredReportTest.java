@@ -141,6 +141,7 @@ class StoredReportTest {
                 1,
                 Instant.EPOCH,
                 null,
+                null,
                 command,
                 Map.of(),
                 Map.of("binary", "/opt/me/server"));

@@ -187,6 +187,7 @@ class RunStoreTest {
                 info.seed(),
                 info.started(),
                 null,
+                null,
                 List.of(),
                 Map.of(),
                 Map.of()));

@@ -299,7 +299,8 @@ final class RandomRequests {
                 random.nextBoolean() ? order() : null,
                 PARTS.get(random.nextInt(PARTS.size())),
                 random.nextInt(4) == 0,
-                has(Feature.REVISION_FILTERS) && random.nextInt(3) == 0 ? filter() : null);
+                has(Feature.REVISION_FILTERS) && random.nextInt(3) == 0 ? filter() : null,
+                false);
     }
 
     /**
@@ -332,7 +333,8 @@ final class RandomRequests {
         }
         int limit = random.nextInt(4) == 0 ? 1 + random.nextInt(KnownState.KEYS) : 0;
         return switch (random.nextInt(has(Feature.REVISION_FILTERS) ? 9 : 8)) {
-            case 8 -> new Get(ALL, 0, limit, random.nextInt(3) == 0 ? order() : null, Part.ENTRIES, false, filter());
+            case 8 ->
+                new Get(ALL, 0, limit, random.nextInt(3) == 0 ? order() : null, Part.ENTRIES, false, filter(), false);
             case 0, 1, 2 -> new Get(KnownState.key(key));
             case 3, 4 -> new Get(ALL, 0, limit, null, Part.ENTRIES, false);
             case 5 -> new Get(smallRange(key));

@@ -298,7 +298,9 @@ public final class CheckCommand extends Subcommand {
                         anomalies,
                         linearizableKeys,
                         sequentialKeys,
-                        wfrKeys)
+                        wfrKeys,
+                        false,
+                        false)
                 .withNegativeBalances(negativeBalances);
     }
 

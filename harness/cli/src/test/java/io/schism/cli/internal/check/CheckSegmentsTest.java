@@ -78,6 +78,7 @@ class CheckSegmentsTest {
                         1,
                         Instant.EPOCH,
                         null,
+                        null,
                         List.of(),
                         Map.of(),
                         Map.of()));

@@ -39,6 +39,7 @@ class RecordedRunTest {
                         1,
                         Instant.EPOCH,
                         null,
+                        null,
                         List.of(),
                         configuration,
                         Map.of()));

@@ -270,7 +270,18 @@ class CauseAccuracyTest {
             History history = History.of(operations);
             CheckResult result = Linearizable.of(Models.named("register")).check(history, Budget.ofDefaults());
             RunInfo info = new RunInfo(
-                    "w", "s", "local", NODES, 3, 1, Instant.EPOCH, null, List.of(), Map.of(), Map.of("read", read));
+                    "w",
+                    "s",
+                    "local",
+                    NODES,
+                    3,
+                    1,
+                    Instant.EPOCH,
+                    null,
+                    null,
+                    List.of(),
+                    Map.of(),
+                    Map.of("read", read));
             return new RunRecord(info, history, faults, result, List.of(), roles);
         }
 

@@ -304,7 +304,8 @@ class CauseTest {
                 new Incident.Details(
                         Optional.empty(), Optional.empty(), Optional.empty(), List.of("n3"), "panic", nanos(5)),
                 null);
-        RunInfo info = new RunInfo("w", "s", "local", NODES, 3, 1, Instant.EPOCH, null, List.of(), Map.of(), Map.of());
+        RunInfo info =
+                new RunInfo("w", "s", "local", NODES, 3, 1, Instant.EPOCH, null, null, List.of(), Map.of(), Map.of());
         CheckResult result = CheckResult.invalid("c", "", Map.of(), List.of(crash));
         RunRecord run = new RunRecord(info, History.of(operations), faults, result, List.of(), roles);
 
@@ -352,7 +353,8 @@ class CauseTest {
         boolean lock = title.contains("token");
         List<Operation> shown = lock ? operations.subList(4, 8) : operations.subList(0, 4);
         Evidence evidence = new Evidence(title, "", "", shown, details, null);
-        RunInfo info = new RunInfo("w", "s", "local", NODES, 3, 1, Instant.EPOCH, null, List.of(), Map.of(), versions);
+        RunInfo info =
+                new RunInfo("w", "s", "local", NODES, 3, 1, Instant.EPOCH, null, null, List.of(), Map.of(), versions);
         RunRecord run = new RunRecord(
                 info,
                 History.of(operations),

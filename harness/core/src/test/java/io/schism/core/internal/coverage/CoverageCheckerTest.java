@@ -34,7 +34,7 @@ import org.junit.jupiter.api.Test;
 class CoverageCheckerTest {
     private static final List<String> NODES = List.of("n1", "n2", "n3");
     private static final RunInfo INFO =
-            new RunInfo("w", "s", "local", NODES, 3, 1, Instant.EPOCH, null, List.of(), Map.of(), Map.of());
+            new RunInfo("w", "s", "local", NODES, 3, 1, Instant.EPOCH, null, null, List.of(), Map.of(), Map.of());
     private static final List<Link> TO_N3 = List.of(new Link("n1", "n3"), new Link("n2", "n3"));
 
     private static final Map<String, Object> RANGE = Map.of("key", "a", "to", "b");

@@ -35,6 +35,7 @@ public final class ScriptedRun implements AutoCloseable {
             1,
             Instant.EPOCH,
             null,
+            null,
             List.of(),
             Map.of(),
             Map.of());

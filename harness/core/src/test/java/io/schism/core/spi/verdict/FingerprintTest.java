@@ -57,6 +57,7 @@ class FingerprintTest {
                 1,
                 Instant.EPOCH,
                 null,
+                null,
                 List.of(),
                 Map.of("binary", "bin/etcd", "set", Map.of("read", "serializable", "verify", "on")),
                 Map.of("version", "3.7.5"));

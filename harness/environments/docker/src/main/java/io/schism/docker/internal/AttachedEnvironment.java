@@ -103,7 +103,8 @@ public final class AttachedEnvironment extends ContainerEnvironment {
                         node.name(),
                         "",
                         "",
-                        OptionalInt.empty()))
+                        OptionalInt.empty(),
+                        List.of()))
                 .toList();
     }
 

@@ -102,7 +102,8 @@ public final class DockerEnvironment extends ContainerEnvironment {
                 sidecar(node).address(),
                 ContainerFactory.DATA,
                 "/tmp",
-                OptionalInt.empty());
+                OptionalInt.empty(),
+                List.of());
     }
 
     @Override

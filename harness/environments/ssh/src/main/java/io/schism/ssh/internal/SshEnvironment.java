@@ -169,7 +169,8 @@ public final class SshEnvironment implements Environment {
                 address,
                 "/data",
                 "/tmp",
-                OptionalInt.empty());
+                OptionalInt.empty(),
+                List.of());
     }
 
     @Override

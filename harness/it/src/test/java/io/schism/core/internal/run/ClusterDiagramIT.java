@@ -13,7 +13,9 @@ import io.schism.checkers.model.Models;
 import io.schism.core.internal.cause.Causes;
 import io.schism.linux.Requires;
 import io.schism.nemesis.control.Link;
+import io.schism.results.Activity;
 import io.schism.results.FaultWindow;
+import io.schism.results.Resources;
 import io.schism.results.RoleChange;
 import io.schism.results.RoleChange.Role;
 import io.schism.results.RunInfo;
@@ -244,7 +246,7 @@ class ClusterDiagramIT {
         History history = History.of(operations);
         CheckResult result = Linearizable.of(Models.named("cas-register")).check(history, Budget.ofDefaults());
         RunInfo info = new RunInfo(
-                "register", "ratis", "local", NODES, 3, 1, Instant.EPOCH, null, List.of(), Map.of(), Map.of());
+                "register", "ratis", "local", NODES, 3, 1, Instant.EPOCH, null, null, List.of(), Map.of(), Map.of());
         RunRecord run = new RunRecord(
                 info.withOrigin(Instant.EPOCH),
                 history,
@@ -266,7 +268,11 @@ class ClusterDiagramIT {
                         2,
                         List.of(
                                 new Message("n1", "n2", 6510 * MILLI, 6600 * MILLI, "", "{\"type\": \"append\"}"),
-                                new Message("n1", "n3", 6510 * MILLI, -1, "cut", "{\"type\": \"append\"}"))));
+                                new Message("n1", "n3", 6510 * MILLI, -1, "cut", "{\"type\": \"append\"}"))),
+                Activity.of(history, info.withOrigin(Instant.EPOCH)),
+                Resources.NONE,
+                List.of(),
+                null);
         return run.withCause(Causes.ofFirst(run, List::of));
     }
 

@@ -203,7 +203,8 @@ class ReportPageIT {
     }
 
     private Path page(String name, String checker, List<Operation> operations) throws IOException {
-        CheckerOptions options = new CheckerOptions(null, NullRead.UNSET, List.of(), List.of(), false, false, false);
+        CheckerOptions options =
+                new CheckerOptions(null, NullRead.UNSET, List.of(), List.of(), false, false, false, false, false);
         History history = History.of(operations);
         CheckResult result = CheckerCatalog.named(checker, options).check(history, Budget.ofDefaults());
         assertThat(result.verdict()).as(result.reason()).isEqualTo(Verdict.INVALID);
@@ -215,6 +216,7 @@ class ReportPageIT {
                 3,
                 1,
                 Instant.EPOCH,
+                null,
                 Instant.EPOCH,
                 List.of("./schism"),
                 Map.of(),

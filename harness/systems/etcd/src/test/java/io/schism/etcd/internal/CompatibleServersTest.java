@@ -133,7 +133,7 @@ class CompatibleServersTest {
     @Test
     void fillsInTheTemplate() {
         NodeConfig node = new NodeConfig(
-                new Node("n1"), "10.0.0.1", 2380, 2379, "n1", "/my data/$1", "/logs", OptionalInt.empty());
+                new Node("n1"), "10.0.0.1", 2380, 2379, "n1", "/my data/$1", "/logs", OptionalInt.empty(), List.of());
 
         assertThat(fromTemplate("sh {name} --data={data} {client} {client-port} {peer} {peer-urls}")
                         .launch(node, List.of(node))

@@ -27,7 +27,8 @@ class EtcdFlagsTest {
                 name + ".peer",
                 "/data/" + name,
                 "/log/" + name,
-                OptionalInt.of(300 + number));
+                OptionalInt.of(300 + number),
+                List.of());
     }
 
     private static List<String> flags(String version, Map<String, String> input) {

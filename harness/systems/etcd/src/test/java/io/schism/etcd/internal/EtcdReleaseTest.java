@@ -23,8 +23,10 @@ class EtcdReleaseTest {
         return new SystemOptions(
                 Map.of(),
                 Optional.ofNullable(program),
+                "",
                 Optional.of(new NoEngine()),
                 Optional.ofNullable(image),
+                false,
                 line -> {});
     }
 

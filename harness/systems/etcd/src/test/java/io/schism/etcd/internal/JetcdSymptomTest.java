@@ -51,6 +51,7 @@ class JetcdSymptomTest {
                 1,
                 Instant.EPOCH,
                 null,
+                null,
                 List.of(),
                 Map.of(),
                 Map.of("jetcd", jetcd));

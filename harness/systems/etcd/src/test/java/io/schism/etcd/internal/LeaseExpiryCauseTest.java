@@ -75,7 +75,8 @@ class LeaseExpiryCauseTest {
     private Explained diagram() {
         Evidence evidence =
                 new Evidence("lease-expired-early", "", "", operations.subList(0, 4), Map.of("lease", 7L), null);
-        RunInfo info = new RunInfo("w", "s", "local", NODES, 3, 1, Instant.EPOCH, null, List.of(), Map.of(), Map.of());
+        RunInfo info =
+                new RunInfo("w", "s", "local", NODES, 3, 1, Instant.EPOCH, null, null, List.of(), Map.of(), Map.of());
         RunRecord run = new RunRecord(
                 info,
                 History.of(operations),

@@ -85,7 +85,18 @@ class ServerCrashesTest {
         FaultWindow power = new FaultWindow(
                 1, "power", "all", "power n1", List.of("n1"), 10L, 10L, 15L, true, "", "", null, List.of(), List.of());
         RunInfo info = new RunInfo(
-                "store", "kine", "local", List.of("n1"), 1, 1, Instant.EPOCH, null, List.of(), Map.of(), Map.of());
+                "store",
+                "kine",
+                "local",
+                List.of("n1"),
+                1,
+                1,
+                Instant.EPOCH,
+                null,
+                null,
+                List.of(),
+                Map.of(),
+                Map.of());
         RunRecord run = new RunRecord(info, History.of(List.of()), List.of(power), result, List.of(), List.of());
 
         return new Violation(run, evidence);

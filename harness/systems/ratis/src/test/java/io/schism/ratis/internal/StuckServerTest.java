@@ -125,6 +125,7 @@ class StuckServerTest {
                 1,
                 Instant.EPOCH,
                 null,
+                null,
                 List.of(),
                 Map.of(),
                 Map.of());

@@ -72,6 +72,7 @@ final class LockStepRun {
                 seed,
                 Instant.now(),
                 null,
+                null,
                 target.commandLine(),
                 configuration,
                 versions);
@@ -125,6 +126,7 @@ final class LockStepRun {
                 0,
                 info.seed(),
                 info.started(),
+                null,
                 Instant.now(),
                 info.commandLine(),
                 configuration,

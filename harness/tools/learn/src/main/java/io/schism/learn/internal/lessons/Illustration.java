@@ -98,7 +98,8 @@ public final class Illustration {
 
     /** Returns the parameters of a run that never happened, with one client per node. */
     static RunInfo imaginaryRun(List<String> nodes) {
-        return new RunInfo("", "", "", nodes, nodes.size(), 0, Instant.EPOCH, null, List.of(), Map.of(), Map.of());
+        return new RunInfo(
+                "", "", "", nodes, nodes.size(), 0, Instant.EPOCH, null, null, List.of(), Map.of(), Map.of());
     }
 
     private static Optional<RecordedCall> callAt(List<RecordedCall> calls, long time) {

@@ -108,6 +108,7 @@ class InspectionTest {
                 3,
                 1,
                 Instant.EPOCH,
+                null,
                 Instant.EPOCH,
                 List.of(),
                 Map.of(),

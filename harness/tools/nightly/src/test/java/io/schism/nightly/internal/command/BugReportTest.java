@@ -86,7 +86,18 @@ class BugReportTest {
     void doesNotCountARunThatShowsOnlyOtherKnownBugs(String attributed, boolean shown, @TempDir Path runs) {
         RunDirectory run = RunStore.at(runs)
                 .create(new RunInfo(
-                        "w", "s", "local", List.of("n1"), 1, 1, Instant.EPOCH, null, List.of(), Map.of(), Map.of()));
+                        "w",
+                        "s",
+                        "local",
+                        List.of("n1"),
+                        1,
+                        1,
+                        Instant.EPOCH,
+                        null,
+                        null,
+                        List.of(),
+                        Map.of(),
+                        Map.of()));
         run.writeVerdict(
                 CheckResult.invalid("run", "reason", Map.of(), List.of()),
                 List.of(),
