@@ -26,11 +26,6 @@ public record BugLabel(
         Objects.requireNonNull(id, "id");
     }
 
-    /** Creates a label that names no standalone reproduction. */
-    public BugLabel(String id, boolean confirmed, String reason, String workaround) {
-        this(id, confirmed, reason, workaround, "", false);
-    }
-
     /** Returns {@code Known bug} or {@code Documented behavior}. */
     public String title() {
         return documented ? "Documented behavior" : "Known bug";

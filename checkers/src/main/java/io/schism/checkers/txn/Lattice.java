@@ -210,10 +210,6 @@ final class Lattice {
         return models.stream().anyMatch(other -> sameOrWeaker(canonical(other)).contains(weaker));
     }
 
-    static Boundary boundary(Collection<String> anomalies) {
-        return boundary(anomalies, List.of());
-    }
-
     /**
      * Returns the consistency models that are ruled out by the given anomalies and by models already known to be
      * violated.

@@ -33,7 +33,7 @@ class LatticeTest {
         "future-read, read-committed",
     })
     void reportsWeakestViolatedModels(String anomaly, String models) {
-        List<String> not = Lattice.boundary(Set.of(anomaly)).not();
+        List<String> not = Lattice.boundary(Set.of(anomaly), List.of()).not();
 
         assertThat(String.join(" ", not)).isEqualTo(models);
     }
@@ -41,7 +41,7 @@ class LatticeTest {
     @Test
     void neverListsAModelTwice() {
         for (String anomaly : Lattice.anomalies()) {
-            Lattice.Boundary boundary = Lattice.boundary(Set.of(anomaly));
+            Lattice.Boundary boundary = Lattice.boundary(Set.of(anomaly), List.of());
             assertThat(boundary.alsoNot()).as(anomaly).noneMatch(boundary.not()::contains);
         }
     }
@@ -63,7 +63,7 @@ class LatticeTest {
     void everyForbiddenAnomalyViolatesSomeModel() {
         for (String model : Lattice.models()) {
             for (String anomaly : Lattice.forbiddenBy(Set.of(model))) {
-                assertThat(Lattice.boundary(Set.of(anomaly)).not())
+                assertThat(Lattice.boundary(Set.of(anomaly), List.of()).not())
                         .as(model + " forbids " + anomaly)
                         .isNotEmpty();
             }

@@ -66,7 +66,7 @@ class VerdictSchemaTest {
                 List.of("a note"),
                 new Classification(
                         Failure.in(result),
-                        Optional.of(new BugLabel("some-bug", true, "it fits", "upgrade")),
+                        Optional.of(new BugLabel("some-bug", true, "it fits", "upgrade", "", false)),
                         Optional.of(new Cause(Cause.Rule.POWER_LOSS, "n1 lost power.", 6))),
                 true);
 

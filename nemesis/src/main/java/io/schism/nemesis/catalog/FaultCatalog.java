@@ -38,11 +38,6 @@ public final class FaultCatalog {
     private final List<EventSource> eventSources;
     private final List<URL> scenarios;
 
-    /** Creates a catalog without events. Family names must be unique. */
-    public FaultCatalog(List<FaultFamily> families) {
-        this(families, List.of());
-    }
-
     /** Creates a catalog. The names of the families, and those of the events, must be unique. */
     public FaultCatalog(List<FaultFamily> families, List<EventSource> eventSources) {
         this(families, eventSources, List.of());

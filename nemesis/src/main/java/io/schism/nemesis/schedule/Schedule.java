@@ -22,12 +22,7 @@ public final class Schedule {
         this.families = new Deck<>(availableFaults.families());
     }
 
-    /** Returns the plan for the seed, which is empty if no fault is available. */
-    public static Plan plan(AvailableFaults availableFaults, ScheduleOptions options, long seed) {
-        return plan(availableFaults, options, seed, Duration.ZERO);
-    }
-
-    /** Returns the plan for the seed, with {@link QuietPeriods} of the given length. */
+    /** Returns the plan for the seed, with {@link QuietPeriods} of the given length; empty if no fault is available. */
     public static Plan plan(AvailableFaults availableFaults, ScheduleOptions options, long seed, Duration quietPeriod) {
         if (availableFaults.isEmpty()) {
             return Plan.NONE;

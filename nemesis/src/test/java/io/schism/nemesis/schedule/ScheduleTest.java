@@ -26,15 +26,15 @@ class ScheduleTest {
     @ParameterizedTest
     @ValueSource(longs = {0, 1, -7, Long.MAX_VALUE})
     void equalSeedsGiveEqualPlans(long seed) {
-        Plan plan = Schedule.plan(THREE, MEDIUM, seed);
+        Plan plan = Schedule.plan(THREE, MEDIUM, seed, Duration.ZERO);
 
         assertThat(plan.faults()).isNotEmpty();
-        assertThat(Schedule.plan(THREE, MEDIUM, seed)).isEqualTo(plan);
+        assertThat(Schedule.plan(THREE, MEDIUM, seed, Duration.ZERO)).isEqualTo(plan);
     }
 
     @Test
     void planForSeedIsStableAcrossVersions() {
-        Plan plan = Schedule.plan(THREE, MEDIUM, 42);
+        Plan plan = Schedule.plan(THREE, MEDIUM, 42, Duration.ZERO);
 
         assertThat(plan.faults().stream().map(PlannedFault::label).toList())
                 .containsExactly("clock:bump", "partition@one", "kill@one", "partition@leader");
@@ -53,12 +53,13 @@ class ScheduleTest {
         }
 
         assertThat(periods).isEqualTo(11);
-        assertThat(Schedule.plan(THREE, MEDIUM, 1, quiet)).isEqualTo(Schedule.plan(THREE, MEDIUM, 1));
+        assertThat(Schedule.plan(THREE, MEDIUM, 1, quiet)).isEqualTo(Schedule.plan(THREE, MEDIUM, 1, Duration.ZERO));
     }
 
     @Test
     void otherSeedsGiveOtherPlans() {
-        assertThat(Schedule.plan(THREE, MEDIUM, 1)).isNotEqualTo(Schedule.plan(THREE, MEDIUM, 2));
+        assertThat(Schedule.plan(THREE, MEDIUM, 1, Duration.ZERO))
+                .isNotEqualTo(Schedule.plan(THREE, MEDIUM, 2, Duration.ZERO));
     }
 
     @ParameterizedTest
@@ -67,7 +68,7 @@ class ScheduleTest {
         for (long seed = 0; seed < 200; seed++) {
             ScheduleOptions options = ScheduleOptions.of(intensity, Duration.ofSeconds(60));
 
-            Plan plan = Schedule.plan(THREE, options, seed);
+            Plan plan = Schedule.plan(THREE, options, seed, Duration.ZERO);
 
             Map<String, Long> counts =
                     plan.faults().stream().collect(Collectors.groupingBy(PlannedFault::fault, Collectors.counting()));
@@ -86,7 +87,8 @@ class ScheduleTest {
         ScheduleOptions minute = ScheduleOptions.of(Intensity.MEDIUM, Duration.ofSeconds(60));
 
         for (long seed = 0; seed < 50; seed++) {
-            List<PlannedFault> faults = Schedule.plan(partitions, minute, seed).faults();
+            List<PlannedFault> faults =
+                    Schedule.plan(partitions, minute, seed, Duration.ZERO).faults();
 
             for (int i = 1; i < faults.size(); i++) {
                 boolean previousTargetedLeader = faults.get(i - 1).variant().equals("leader");
@@ -109,7 +111,8 @@ class ScheduleTest {
                 false,
                 false);
 
-        List<PlannedFault> faults = Schedule.plan(THREE, options, 9).faults();
+        List<PlannedFault> faults =
+                Schedule.plan(THREE, options, 9, Duration.ZERO).faults();
 
         for (int i = 1; i < faults.size(); i++) {
             assertThat(faults.get(i).at()).isGreaterThan(faults.get(i - 1).end());
@@ -120,7 +123,8 @@ class ScheduleTest {
     void faultsOverlapAtHighIntensity() {
         ScheduleOptions options = ScheduleOptions.of(Intensity.HIGH, Duration.ofSeconds(30));
 
-        List<PlannedFault> faults = Schedule.plan(THREE, options, 9).faults();
+        List<PlannedFault> faults =
+                Schedule.plan(THREE, options, 9, Duration.ZERO).faults();
 
         assertThat(faults)
                 .anyMatch(one -> faults.stream()
@@ -132,7 +136,7 @@ class ScheduleTest {
     void storesTargetAndKeepQuorumInPlan() {
         ScheduleOptions options = MEDIUM.keepingQuorum();
 
-        Plan plan = Schedule.plan(THREE, options, 3);
+        Plan plan = Schedule.plan(THREE, options, 3, Duration.ZERO);
 
         assertThat(plan.faults()).allMatch(fault -> fault.get(PlannedFault.KEEP_QUORUM));
         assertThat(plan.faults())
@@ -148,7 +152,7 @@ class ScheduleTest {
     void shortRunHasAtLeastOneFault(int seconds) {
         ScheduleOptions options = ScheduleOptions.of(Intensity.MEDIUM, Duration.ofSeconds(seconds));
 
-        Plan plan = Schedule.plan(THREE, options, 5);
+        Plan plan = Schedule.plan(THREE, options, 5, Duration.ZERO);
 
         assertThat(plan.faults()).isNotEmpty();
         assertThat(plan.end()).isLessThan(Duration.ofSeconds(seconds));
@@ -161,7 +165,7 @@ class ScheduleTest {
                 .withRoomFor(3);
 
         for (long seed = 0; seed < 200; seed++) {
-            assertThat(Schedule.plan(THREE, options, seed).faults())
+            assertThat(Schedule.plan(THREE, options, seed, Duration.ZERO).faults())
                     .as("seed " + seed)
                     .extracting(PlannedFault::fault)
                     .contains("partition", "kill", "clock");
@@ -171,7 +175,7 @@ class ScheduleTest {
 
     @Test
     void planIsEmptyWhenNoFaultIsAvailable() {
-        assertThat(Schedule.plan(new AvailableFaults(List.of(), List.of()), MEDIUM, 1))
+        assertThat(Schedule.plan(new AvailableFaults(List.of(), List.of()), MEDIUM, 1, Duration.ZERO))
                 .isEqualTo(Plan.NONE);
     }
 

@@ -12,11 +12,6 @@ import java.util.function.Supplier;
  * @param causes finds its cause on demand
  */
 public record Violation(RunRecord run, Evidence evidence, Supplier<Optional<Cause>> causes) {
-    /** Creates a violation whose cause is unknown. */
-    public Violation(RunRecord run, Evidence evidence) {
-        this(run, evidence, Optional::empty);
-    }
-
     /** Returns the violation's cause if the given rule explains it. Takes time linear in the history's length. */
     public Optional<Cause> cause(Cause.Rule rule) {
         return cause().filter(cause -> cause.rule() == rule);

@@ -322,7 +322,9 @@ class RecognitionTest extends RecognitionFixture {
                 invalid,
                 List.of(),
                 new Classification(
-                        List.of(), Optional.of(new BugLabel("some-bug", true, "it fits", "upgrade")), Optional.empty()),
+                        List.of(),
+                        Optional.of(new BugLabel("some-bug", true, "it fits", "upgrade", "", false)),
+                        Optional.empty()),
                 false);
         assertThat(run.verdictFile()).content().contains("knownBug", "some-bug");
         assertThat(CampaignRun.Explanation.of(run).bug()).isEqualTo("some-bug");
@@ -332,7 +334,7 @@ class RecognitionTest extends RecognitionFixture {
                 List.of(),
                 new Classification(
                         List.of(),
-                        Optional.of(new BugLabel("some-bug", false, "the version differs", "upgrade")),
+                        Optional.of(new BugLabel("some-bug", false, "the version differs", "upgrade", "", false)),
                         Optional.empty()),
                 false);
         assertThat(CampaignRun.Explanation.of(run).bug()).isEmpty();
@@ -524,7 +526,8 @@ class RecognitionTest extends RecognitionFixture {
         staleRead("a", 2);
         Incident.Details details = new Incident.Details(
                 Optional.empty(), Optional.empty(), Optional.empty(), List.of(node), "panic", nanos(second));
-        Violation exit = new Violation(record("etcd", ETCD), new Evidence(anomaly, "", "", List.of(), details, null));
+        Violation exit = new Violation(
+                record("etcd", ETCD), new Evidence(anomaly, "", "", List.of(), details, null), Optional::empty);
 
         assertThat(Symptom.causedBy(Cause.Rule.POWER_LOSS).resembles(exit)).isEqualTo(expected);
         assertThat(Symptom.causedBy(Cause.Rule.STALE_LEADER).resembles(exit)).isFalse();

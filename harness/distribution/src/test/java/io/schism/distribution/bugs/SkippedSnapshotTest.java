@@ -10,6 +10,7 @@ import io.schism.results.FaultWindow;
 import io.schism.results.NodeEvent;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -46,8 +47,10 @@ class SkippedSnapshotTest extends RecognitionFixture {
     void explainsADivergenceOnlyIfTheOtherMembersAgree(String n1, String n2, String n3, boolean expected) {
         script(SNAPSHOT, 29, 1);
         Map<String, Object> states = Map.of("n1", n1, "n2", n2, "n3", n3);
-        Violation violation =
-                new Violation(record("etcd", ETCD), new Evidence("replicas-diverged", "", "", List.of(), states, null));
+        Violation violation = new Violation(
+                record("etcd", ETCD),
+                new Evidence("replicas-diverged", "", "", List.of(), states, null),
+                Optional::empty);
 
         assertThat(KnownBugs.of(PLUGINS.system("etcd")).recognizableBugs())
                 .filteredOn(bug -> bug.id().equals(BUG))

@@ -47,7 +47,7 @@ class KnownBugsTest {
                 assertThat(bugs.recognizableBugs())
                         .extracting(KnownBugs.Recognizable::id)
                         .containsAll(names);
-                assertThat(bugs.withStandaloneReproduction(new BugLabel(names.get(0), true, "", ""))
+                assertThat(bugs.withStandaloneReproduction(new BugLabel(names.get(0), true, "", "", "", false))
                                 .standalone())
                         .isEqualTo(path);
             });

@@ -56,8 +56,9 @@ public abstract class SystemContract {
 
     @RegisterExtension
     @SuppressWarnings("this-escape") // the cluster calls back only when the first test starts
-    final SharedCluster<LocalEnvironment> cluster =
-            new SharedCluster<>(this::system, directory -> LocalEnvironment.create(LocalLayout.of(3, directory)));
+    final SharedCluster<LocalEnvironment> cluster = new SharedCluster<>(
+            this::system,
+            directory -> LocalEnvironment.create(LocalLayout.of(3, directory), Optional.empty(), Optional.empty()));
 
     protected LocalEnvironment environment;
     protected Database system;

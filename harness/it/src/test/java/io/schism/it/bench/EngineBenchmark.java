@@ -73,7 +73,7 @@ public final class EngineBenchmark {
                 .timeLimit(duration)
                 .build();
         Clock clock = Clock.startingNow();
-        Recorder recorder = Recorder.open(file, clock);
+        Recorder recorder = Recorder.open(file, clock, process -> "", null, operation -> {});
         long completed;
         try (recorder;
                 Engine engine = new Engine(workload, stores, EngineOptions.of(concurrency, 1), recorder)) {

@@ -41,7 +41,7 @@ final class HarnessLoop implements SystemBenchmark.Driver {
             throws IOException {
         this.workload = workload;
         this.options = options;
-        this.recorder = Recorder.open(directory.resolve("history.jsonl"), clock);
+        this.recorder = Recorder.open(directory.resolve("history.jsonl"), clock, process -> "", null, operation -> {});
         this.engine = new Engine(workload, stores, EngineOptions.of(options.concurrency(), options.seed()), recorder);
         events.useClock(clock);
         events.start();

@@ -18,6 +18,7 @@ import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * Runs the register workload unthrottled on a local cluster with three load generators, called drivers: the harness, a
@@ -46,7 +47,8 @@ public final class SystemBenchmark implements AutoCloseable {
      * @param directory an empty directory for data, logs and histories
      */
     public static SystemBenchmark start(Database system, int nodes, Path directory) {
-        LocalEnvironment environment = LocalEnvironment.create(LocalLayout.of(nodes, directory));
+        LocalEnvironment environment =
+                LocalEnvironment.create(LocalLayout.of(nodes, directory), Optional.empty(), Optional.empty());
         SystemBenchmark benchmark = new SystemBenchmark(system, environment, directory);
         try {
             Lifecycle.of(system).prepare(environment, directory);

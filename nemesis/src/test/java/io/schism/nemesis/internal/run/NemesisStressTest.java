@@ -71,7 +71,10 @@ class NemesisStressTest {
                 true,
                 keepQuorum);
         Plan plan = Schedule.plan(
-                catalog.availableFaults(catalog.parse("all"), controls, Intensity.HIGH, keepQuorum), options, seed);
+                catalog.availableFaults(catalog.parse("all"), controls, Intensity.HIGH, keepQuorum),
+                options,
+                seed,
+                Duration.ZERO);
         long start = System.nanoTime();
         Nemesis nemesis = new Nemesis(
                 catalog, controls, NemesisOptions.ofDefaults(), () -> System.nanoTime() - start, events::add);

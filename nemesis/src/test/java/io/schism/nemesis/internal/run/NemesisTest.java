@@ -158,7 +158,7 @@ class NemesisTest {
         };
         Plan plan = plan(planned(1, "scripted", SHORT), planned(2, "hiding", Duration.ofSeconds(1)));
         // When
-        try (Nemesis nemesis = nemesis(new FaultCatalog(List.of(fault.family(), masking.family())))) {
+        try (Nemesis nemesis = nemesis(new FaultCatalog(List.of(fault.family(), masking.family()), List.of()))) {
             nemesis.start(plan);
             assertThat(nemesis.await(LONG)).isTrue();
             // Then
@@ -313,7 +313,7 @@ class NemesisTest {
         ScriptedFault wiping = new ScriptedFault("wiping", Impact.dataAtRisk(List.of(cluster.node(1))));
         ScriptedFault damaging = new ScriptedFault("damaging", Impact.dataAtRisk(List.of(cluster.node(2))));
         hang(wiping, release);
-        FaultCatalog destructive = new FaultCatalog(List.of(wiping.family(), damaging.family()));
+        FaultCatalog destructive = new FaultCatalog(List.of(wiping.family(), damaging.family()), List.of());
         try (Nemesis nemesis = nemesis(destructive)) {
             int id = nemesis.inject("wiping", "any", Map.of());
             awaitCondition(() -> kinds(id).contains(Problem.class));
@@ -560,7 +560,7 @@ class NemesisTest {
     }
 
     private FaultCatalog catalog() {
-        return new FaultCatalog(List.of(fault.family(), other.family()));
+        return new FaultCatalog(List.of(fault.family(), other.family()), List.of());
     }
 
     private Nemesis nemesis(FaultCatalog catalog) {

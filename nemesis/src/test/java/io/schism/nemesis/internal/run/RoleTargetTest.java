@@ -85,8 +85,12 @@ class RoleTargetTest {
                 return ActiveFault.of(() -> new Verification(true, "done", Map.of()), () -> {});
             }
         };
-        FaultCatalog catalog = new FaultCatalog(List.of(new FaultFamily(
-                "slow", "Is slow.", FaultVariant.of("Hits %s.").forEach(List.of(Target.LEADER), slowlyPrepared))));
+        FaultCatalog catalog = new FaultCatalog(
+                List.of(new FaultFamily(
+                        "slow",
+                        "Is slow.",
+                        FaultVariant.of("Hits %s.").forEach(List.of(Target.LEADER), slowlyPrepared))),
+                List.of());
 
         NemesisSummary summary = run(catalog, () -> Optional.of(cluster.node(leader.get())), "slow", "leader");
 

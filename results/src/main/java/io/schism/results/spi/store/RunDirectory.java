@@ -194,17 +194,9 @@ public final class RunDirectory {
     }
 
     /**
-     * Writes or replaces {@code verdict.json}.
-     *
-     * @param notes remarks that do not affect the verdict, one sentence each
-     */
-    public void writeVerdict(CheckResult result, List<String> notes) {
-        writeVerdict(result, notes, Classification.NONE, false);
-    }
-
-    /**
      * Writes or replaces {@code verdict.json} with the classification of the run's failures.
      *
+     * @param notes remarks that do not affect the verdict, one sentence each
      * @param failedFast whether {@code --fail-fast} ended the run
      */
     public void writeVerdict(

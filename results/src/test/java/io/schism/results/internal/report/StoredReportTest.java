@@ -43,7 +43,7 @@ class StoredReportTest {
                 List.of(),
                 new Classification(
                         List.of(),
-                        Optional.of(new BugLabel("old-reads", true, "it matches", "upgrade")),
+                        Optional.of(new BugLabel("old-reads", true, "it matches", "upgrade", "", false)),
                         Optional.empty()),
                 false);
         assertThat(banner(Report.html(run, directory, LogFormat.TEXT)))
@@ -55,7 +55,9 @@ class StoredReportTest {
                 run.result(),
                 List.of(),
                 new Classification(
-                        List.of(), Optional.of(new BugLabel("old-reads", false, "it is fixed", "")), Optional.empty()),
+                        List.of(),
+                        Optional.of(new BugLabel("old-reads", false, "it is fixed", "", "", false)),
+                        Optional.empty()),
                 false);
         assertThat(banner(Report.html(run, directory, LogFormat.TEXT)))
                 .contains("Treat this as a new failure")

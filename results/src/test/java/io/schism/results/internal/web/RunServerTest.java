@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.schism.checkers.CheckResult;
+import io.schism.results.Classification;
 import io.schism.results.RunRecord;
 import io.schism.results.SampleRuns;
 import io.schism.results.spi.report.Report;
@@ -54,7 +55,7 @@ class RunServerTest {
         RunDirectory stored = store.create(run.info());
         CheckResult result = run.result();
         assertThat(result).isNotNull();
-        stored.writeVerdict(result, run.notes());
+        stored.writeVerdict(result, run.notes(), Classification.NONE, false);
         stored.writeReport(Report.html(run, stored.path().toString()));
         Files.writeString(
                 Files.createDirectories(stored.path().resolve("nodes/n1")).resolve("evil.html"),

@@ -16,6 +16,7 @@ import io.schism.nemesis.event.FaultEvent.Healed;
 import io.schism.nemesis.event.FaultEvent.Planned;
 import io.schism.nemesis.event.Problem;
 import io.schism.nemesis.schedule.PlannedFault;
+import io.schism.results.Classification;
 import io.schism.results.FaultWindow;
 import io.schism.results.RunInfo;
 import io.schism.results.RunRecord;
@@ -71,7 +72,7 @@ class RunStoreTest {
         CheckResult result = run.result();
         assertThat(result).isNotNull();
 
-        stored.writeVerdict(result, List.of("a note"));
+        stored.writeVerdict(result, List.of("a note"), Classification.NONE, false);
 
         CheckResult read = stored.readVerdict().orElseThrow();
         assertThat(read.verdict()).isEqualTo(Verdict.INVALID);

@@ -16,6 +16,7 @@ import io.schism.checkers.replica.Observation.StateHash;
 import io.schism.checkers.replica.Observation.Status;
 import io.schism.checkers.replica.Observation.Timing;
 import io.schism.nemesis.control.Link;
+import io.schism.results.Classification;
 import io.schism.results.FaultWindow;
 import io.schism.results.RoleChange;
 import io.schism.results.RoleChange.Role;
@@ -199,7 +200,7 @@ class StoredRunTest {
         RunDirectory copy = new RunDirectory(directory);
 
         copy.writeInfo(run.readInfo().orElseThrow());
-        copy.writeVerdict(run.readVerdict().orElseThrow(), run.readNotes());
+        copy.writeVerdict(run.readVerdict().orElseThrow(), run.readNotes(), Classification.NONE, false);
 
         assertThat(copy.infoFile())
                 .hasContent(Files.readString(run.infoFile()).replaceFirst("\n", "\n  \"formatVersion\" : 1,\n"));

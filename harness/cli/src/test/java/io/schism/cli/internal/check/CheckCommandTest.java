@@ -8,6 +8,7 @@ import io.schism.checkers.Verdict;
 import io.schism.checkers.stats.StatisticsMetrics;
 import io.schism.checkers.stats.UnexpectedErrors;
 import io.schism.cli.CommandRun;
+import io.schism.results.Classification;
 import io.schism.results.Incident;
 import io.schism.results.spi.store.JsonLines;
 import io.schism.results.spi.store.RunStore;
@@ -162,7 +163,8 @@ class CheckCommandTest {
     }
 
     private static void writeVerdict(Path run, CheckResult... parts) {
-        RunStore.open(run).writeVerdict(CheckResult.compose("run", List.of(parts)), List.of());
+        RunStore.open(run)
+                .writeVerdict(CheckResult.compose("run", List.of(parts)), List.of(), Classification.NONE, false);
     }
 
     @Test
@@ -423,7 +425,8 @@ class CheckCommandTest {
         Files.copy(recorded.resolve("history.jsonl"), run.resolve("history.jsonl"));
         Files.copy(recorded.resolve("run.json"), run.resolve("run.json"));
         String note = "uncaught exception or panic on n1: panic: index 17 is missing (nodes/n1/output.log:1)";
-        RunStore.open(run).writeVerdict(CheckResult.unknown("run", "stopped early"), List.of(note));
+        RunStore.open(run)
+                .writeVerdict(CheckResult.unknown("run", "stopped early"), List.of(note), Classification.NONE, false);
 
         assertThat(CommandRun.of("check", run.toString()).out()).contains(note);
     }

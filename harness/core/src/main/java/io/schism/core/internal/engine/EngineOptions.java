@@ -39,9 +39,4 @@ public record EngineOptions(int concurrency, long seed, Duration callLimit, Dura
     public EngineOptions withCallLimit(Duration limit) {
         return new EngineOptions(concurrency, seed, limit, drainLimit, rest);
     }
-
-    /** Returns a copy with the given drain timeout. */
-    public EngineOptions withDrainLimit(Duration limit) {
-        return new EngineOptions(concurrency, seed, callLimit, limit, rest);
-    }
 }

@@ -65,15 +65,6 @@ public final class Recorder implements HistoryArchive, AutoCloseable {
     }
 
     /**
-     * Creates a history file that is never split.
-     *
-     * @throws IOException if the file cannot be created
-     */
-    public static Recorder open(Path path, Clock clock) throws IOException {
-        return open(path, clock, process -> "", null, operation -> {});
-    }
-
-    /**
      * Creates a history file whose operations name their node.
      *
      * @param nodeOf returns the node that a process is connected to, or an empty string if that is unknown

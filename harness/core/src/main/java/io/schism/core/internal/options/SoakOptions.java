@@ -58,12 +58,6 @@ public record SoakOptions(
             return this;
         }
 
-        /** Sets the disk space for the history, such as {@code 500MB}. */
-        public Builder diskBudget(String size) {
-            diskBudget = size;
-            return this;
-        }
-
         /** Sets the amount of data to write before the workload starts, such as {@code 1GB}. */
         public Builder preload(String size) {
             preload = size;

@@ -42,13 +42,9 @@ public final class Doctor {
     private final List<String> hosts;
 
     /**
-     * Creates a doctor for this machine. {@code program} is the binary under test; empty selects the system's default.
+     * Creates a doctor for this machine and, in an environment that uses them, the given hosts. {@code program} is the
+     * binary under test; empty selects the system's default.
      */
-    public Doctor(Plugins plugins, Optional<String> program) {
-        this(plugins, program, List.of());
-    }
-
-    /** Creates a doctor that also checks the given hosts of an environment that uses hosts. */
     public Doctor(Plugins plugins, Optional<String> program, List<String> hosts) {
         this.plugins = plugins;
         this.program = Objects.requireNonNull(program, "program");

@@ -208,7 +208,8 @@ class EngineTest {
             awaitUninterruptibly(never);
             return Outcome.ok(null);
         });
-        EngineOptions options = options(1).withCallLimit(Duration.ofHours(1)).withDrainLimit(Duration.ofMillis(20));
+        EngineOptions options = new EngineOptions(
+                1, 1, Duration.ofHours(1), Duration.ofMillis(20), options(1).rest());
         try (Recorder recorder = recorder();
                 Engine engine = engine(workload, options, recorder)) {
             Thread stopper = new Thread(() -> {
@@ -326,7 +327,8 @@ class EngineTest {
     }
 
     private Recorder recorder() throws IOException {
-        return Recorder.open(directory.resolve("history.jsonl"), Clock.startingNow());
+        return Recorder.open(
+                directory.resolve("history.jsonl"), Clock.startingNow(), process -> "", null, operation -> {});
     }
 
     private static Engine engine(ScriptedWorkload workload, EngineOptions options, Recorder recorder) {

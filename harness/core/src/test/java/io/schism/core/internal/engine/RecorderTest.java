@@ -32,7 +32,7 @@ class RecorderTest {
     void keepsOneOrderWhenSeveralThreadsRecord() throws Exception {
         // Given
         Path file = directory.resolve("history.jsonl");
-        Recorder recorder = Recorder.open(file, Clock.startingNow());
+        Recorder recorder = Recorder.open(file, Clock.startingNow(), process -> "", null, operation -> {});
         List<Thread> threads = new ArrayList<>();
         for (int process = 0; process < 4; process++) {
             int own = process;
@@ -69,7 +69,7 @@ class RecorderTest {
     void writesOperationWhoseValueCannotBeSerialized() throws IOException {
         // Given
         Path file = directory.resolve("history.jsonl");
-        try (Recorder recorder = Recorder.open(file, Clock.startingNow())) {
+        try (Recorder recorder = Recorder.open(file, Clock.startingNow(), process -> "", null, operation -> {})) {
             recorder.record(0, Operation.Type.INVOKE, "read", null, null, null);
             recorder.record(0, Operation.Type.OK, "read", null, new Object(), null);
             recorder.record(0, Operation.Type.INVOKE, "read", null, null, null);
@@ -83,7 +83,8 @@ class RecorderTest {
 
     @Test
     void refusesOperationsAfterClose() throws IOException {
-        Recorder recorder = Recorder.open(directory.resolve("history.jsonl"), Clock.startingNow());
+        Recorder recorder = Recorder.open(
+                directory.resolve("history.jsonl"), Clock.startingNow(), process -> "", null, operation -> {});
         recorder.close();
         recorder.close();
         assertThatIllegalStateException().isThrownBy(() -> recorder.recordNemesis("kill", null));
@@ -94,7 +95,7 @@ class RecorderTest {
         // Given a device that is always full
         Path full = Path.of("/dev/full");
         assumeTrue(Files.isWritable(full), "needs /dev/full");
-        try (Recorder recorder = Recorder.open(full, Clock.startingNow())) {
+        try (Recorder recorder = Recorder.open(full, Clock.startingNow(), process -> "", null, operation -> {})) {
             // When
             for (int i = 0; i < 100_000; i++) {
                 recorder.record(0, Operation.Type.INVOKE, "read", null, null, null);

@@ -15,7 +15,8 @@ final class RecorderVictim {
 
     public static void main(String[] arguments) throws IOException {
         PrintStream out = System.out;
-        Recorder recorder = Recorder.open(Path.of(arguments[0]), Clock.startingNow());
+        Recorder recorder =
+                Recorder.open(Path.of(arguments[0]), Clock.startingNow(), process -> "", null, operation -> {});
         while (true) {
             Operation last = null;
             for (int i = 0; i < 10; i++) {

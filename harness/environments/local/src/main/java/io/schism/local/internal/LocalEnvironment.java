@@ -125,16 +125,6 @@ public final class LocalEnvironment implements Environment, Tappable {
     /**
      * Creates the directories, ports, proxies and reaper. Does not start any node.
      *
-     * @throws EnvironmentException if the environment cannot be created
-     */
-    public static LocalEnvironment create(LocalLayout layout) {
-        return create(layout, Optional.empty(), Optional.empty());
-    }
-
-    /**
-     * Creates an environment like {@link #create(LocalLayout)}, optionally with per-node disks and with monotonic clock
-     * faults disabled.
-     *
      * @param monotonicUnsupportedReason why the monotonic clock of the system under test must not be skewed, or empty
      * @param disks the nodes' disks, or empty; closed together with the environment
      * @throws EnvironmentException if the environment cannot be created; the disks are then closed

@@ -14,6 +14,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterEach;
@@ -37,7 +38,7 @@ final class EtcdClusterIT {
     @BeforeEach
     void startCluster() {
         Assumptions.assumeTrue(EtcdFixture.installed(), "etcd is not on PATH (Debian: apt install etcd-server)");
-        environment = LocalEnvironment.create(LocalLayout.of(3, run));
+        environment = LocalEnvironment.create(LocalLayout.of(3, run), Optional.empty(), Optional.empty());
         environment.start(etcd);
         awaitHealthy();
     }

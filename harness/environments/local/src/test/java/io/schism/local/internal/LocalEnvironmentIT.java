@@ -20,6 +20,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Assumptions;
@@ -46,7 +47,7 @@ final class LocalEnvironmentIT {
     }
 
     private ProcessControl startCluster(ScriptedSystem system) {
-        environment = LocalEnvironment.create(LocalLayout.of(2, run));
+        environment = LocalEnvironment.create(LocalLayout.of(2, run), Optional.empty(), Optional.empty());
         environment.start(system);
         return environment.processes();
     }
@@ -232,7 +233,7 @@ final class LocalEnvironmentIT {
 
     @Test
     void keepsDataOnRequest() {
-        environment = LocalEnvironment.create(LocalLayout.of(1, run).keepingData());
+        environment = LocalEnvironment.create(LocalLayout.of(1, run).keepingData(), Optional.empty(), Optional.empty());
         environment.close();
         assertThat(run.resolve("data/n1")).exists();
     }
@@ -292,7 +293,7 @@ final class LocalEnvironmentIT {
     @Test
     void reportsUnwritableDirectoryInOneLine() throws IOException {
         Path file = Files.writeString(run.resolve("file"), "x");
-        assertThatThrownBy(() -> LocalEnvironment.create(LocalLayout.of(1, file)))
+        assertThatThrownBy(() -> LocalEnvironment.create(LocalLayout.of(1, file), Optional.empty(), Optional.empty()))
                 .isInstanceOf(EnvironmentException.class)
                 .hasMessageContaining(file.toString())
                 .hasMessageNotContaining("\n");
@@ -302,7 +303,7 @@ final class LocalEnvironmentIT {
     void rejectsNonEmptyDataDirectory() throws IOException {
         Files.createDirectories(run.resolve("data/n1"));
         Files.writeString(run.resolve("data/n1/file"), "x");
-        assertThatThrownBy(() -> LocalEnvironment.create(LocalLayout.of(1, run)))
+        assertThatThrownBy(() -> LocalEnvironment.create(LocalLayout.of(1, run), Optional.empty(), Optional.empty()))
                 .isInstanceOf(EnvironmentException.class)
                 .hasMessageContaining("is not empty");
     }

@@ -35,6 +35,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
 import org.apache.ratis.util.MD5FileUtil;
 import org.junit.jupiter.api.Test;
@@ -156,7 +157,8 @@ class CorruptedReplicaIT {
     }
 
     private LocalEnvironment started(Database system) {
-        LocalEnvironment nodes = LocalEnvironment.create(LocalLayout.of(3, directory));
+        LocalEnvironment nodes =
+                LocalEnvironment.create(LocalLayout.of(3, directory), Optional.empty(), Optional.empty());
         nodes.start(system);
         Readiness.await(nodes, system, START_TIMEOUT);
         return nodes;

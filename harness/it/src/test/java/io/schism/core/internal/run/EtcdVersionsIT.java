@@ -114,7 +114,7 @@ class EtcdVersionsIT {
 
     /** Picks one available variant per family, varying the choice by version. */
     private static List<String> faults(String version) {
-        Set<String> availableFaults = new Doctor(Plugins.installed(), Optional.of(version))
+        Set<String> availableFaults = new Doctor(Plugins.installed(), Optional.of(version), List.of())
                 .faults("local", "etcd").stream()
                         .filter(DoctorCheck::passed)
                         .map(DoctorCheck::name)

@@ -3,13 +3,14 @@ package io.schism.core.spi.doctor;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.schism.core.spi.plugin.Plugins;
+import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 class DoctorTest {
     @Test
     void reportsCapabilitiesOfThisMachine() {
-        assertThat(new Doctor(Plugins.installed(), Optional.of("/nowhere/etcd")).machine())
+        assertThat(new Doctor(Plugins.installed(), Optional.of("/nowhere/etcd"), List.of()).machine())
                 .hasSizeBetween(8, 14)
                 .anySatisfy(finding -> {
                     assertThat(finding.name()).isEqualTo("local");
@@ -24,7 +25,7 @@ class DoctorTest {
 
     @Test
     void reportsSingleFindingWhenBinaryIsMissing() {
-        assertThat(new Doctor(Plugins.installed(), Optional.of("/nowhere/etcd")).faults("local", "etcd"))
+        assertThat(new Doctor(Plugins.installed(), Optional.of("/nowhere/etcd"), List.of()).faults("local", "etcd"))
                 .singleElement()
                 .satisfies(finding -> {
                     assertThat(finding.passed()).isFalse();
@@ -34,11 +35,11 @@ class DoctorTest {
 
     @Test
     void reportsOptionsThatASystemRejectsAsAFinding() {
-        Doctor doctor = new Doctor(Plugins.installed(), Optional.of("/nowhere/program"));
+        Doctor doctor = new Doctor(Plugins.installed(), Optional.of("/nowhere/program"), List.of());
         for (String system : Plugins.installed().systemNames()) {
             assertThat(doctor.faults("local", system)).as(system).isNotEmpty();
         }
-        assertThat(new Doctor(Plugins.installed(), Optional.empty()).faults("local", "etcd-api"))
+        assertThat(new Doctor(Plugins.installed(), Optional.empty(), List.of()).faults("local", "etcd-api"))
                 .singleElement()
                 .satisfies(finding -> assertThat(finding.message()).contains("--set command="));
     }

@@ -13,6 +13,7 @@ import io.schism.results.RunRecord;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -78,7 +79,7 @@ class JetcdSymptomTest {
                                 .filter(bug -> bug.signature().matchesSettings(info))
                                 .filter(bug -> bug.signature()
                                         .symptom()
-                                        .missingEvidence(new Violation(run, evidence), 1)
+                                        .missingEvidence(new Violation(run, evidence, Optional::empty), 1)
                                         .isEmpty())
                                 .map(Recognizable::id))
                 .isEqualTo(expected.isEmpty() ? List.of() : List.of(expected));

@@ -18,6 +18,7 @@ import io.schism.results.RunRecord;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalInt;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -99,7 +100,7 @@ class ServerCrashesTest {
                 Map.of());
         RunRecord run = new RunRecord(info, History.of(List.of()), List.of(power), result, List.of(), List.of());
 
-        return new Violation(run, evidence);
+        return new Violation(run, evidence, Optional::empty);
     }
 
     private static Evidence evidence(String anomaly, long time) {

@@ -15,6 +15,7 @@ import io.schism.results.RunRecord;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -133,6 +134,6 @@ class StuckServerTest {
                 new RoleChange("n1", 0, 0, RoleChange.Role.LEADER, 1),
                 new RoleChange("n2", 1, 1, RoleChange.Role.LEADER, 2));
         RunRecord run = new RunRecord(info, History.of(List.of()), faults, null, List.of(), roles);
-        return new Violation(run, evidence);
+        return new Violation(run, evidence, Optional::empty);
     }
 }

@@ -223,11 +223,6 @@ final class Volume {
         }
     }
 
-    /** Makes all writes to the file durable, including those made through other handles. */
-    void sync(long handle, boolean dataOnly, Caller caller) throws IOException {
-        sync(handle, dataOnly, Operation.SYNC, caller);
-    }
-
     /**
      * Syncs the file. {@code operation} is how impairments classify the call: {@link Operation#SYNC} or
      * {@link Operation#SYNC_STATE}.

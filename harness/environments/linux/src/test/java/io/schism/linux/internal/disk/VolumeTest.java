@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.schism.api.Await;
+import io.schism.linux.internal.disk.ActiveDiskImpairment.Operation;
 import io.schism.linux.internal.disk.Volume.RefusedException;
 import io.schism.linux.internal.disk.Volume.RefusedException.Reason;
 import io.schism.nemesis.control.DiskControl.Loss;
@@ -50,7 +51,7 @@ final class VolumeTest {
     void losesWritesSinceLastSync() throws IOException {
         long file = volume.create("/log", 0600, false, ALIVE);
         write(file, "durable", 0);
-        volume.sync(file, true, ALIVE);
+        volume.sync(file, true, Operation.SYNC, ALIVE);
         write(file, "LOST", 2);
         write(file, "appended", 7);
 
@@ -124,7 +125,7 @@ final class VolumeTest {
     void treatsReusedInodeAsNewFile() throws IOException {
         long old = volume.create("/a", 0600, false, ALIVE);
         write(old, "0123456789", 0);
-        volume.sync(old, false, ALIVE);
+        volume.sync(old, false, Operation.SYNC, ALIVE);
         volume.close(old);
         volume.remove("/a", ALIVE);
         write(volume.create("/b", 0600, false, ALIVE), "new", 0);
@@ -173,7 +174,7 @@ final class VolumeTest {
                     volume.resize(file, current.length, ALIVE);
                 }
                 case 1 -> {
-                    volume.sync(file, random.nextBoolean(), ALIVE);
+                    volume.sync(file, random.nextBoolean(), Operation.SYNC, ALIVE);
                     durable = current.clone();
                 }
                 case 2 -> {
@@ -222,7 +223,7 @@ final class VolumeTest {
         assertRejected(Reason.READ_ONLY, () -> write(file, "x", 0));
         assertRejected(Reason.READ_ONLY, () -> volume.remove("/f", ALIVE));
         assertRejected(Reason.READ_ONLY, () -> volume.open("/f", true, false, ALIVE));
-        volume.sync(file, true, ALIVE);
+        volume.sync(file, true, Operation.SYNC, ALIVE);
 
         assertThat(volume.affected(impairment)).isEqualTo(3);
     }
@@ -248,7 +249,7 @@ final class VolumeTest {
         DiskImpairment.SlowSync slow = new DiskImpairment.SlowSync(Duration.ofMinutes(1));
         long first = volume.impair(slow);
         CompletableFuture<Integer> sync = CompletableFuture.supplyAsync(() -> unchecked(() -> {
-            volume.sync(file, true, ALIVE);
+            volume.sync(file, true, Operation.SYNC, ALIVE);
             return 0;
         }));
         awaitAffected(first, 1);
@@ -300,7 +301,7 @@ final class VolumeTest {
         for (int i = 0; volume.affected(throttled) == 0; i++) {
             write(file, "x", i);
         }
-        volume.sync(file, true, ALIVE);
+        volume.sync(file, true, Operation.SYNC, ALIVE);
 
         assertThat(volume.affected(slow)).isEqualTo(1);
     }

@@ -52,12 +52,6 @@ public final class MessageBus implements AutoCloseable {
     private final Consumer<Envelope> onSend;
     private final Consumer<Envelope> onReceive;
     private volatile boolean historyStarted;
-    private volatile boolean closed;
-
-    /** Creates a bus without message listeners. */
-    public MessageBus(Latency latency, Consumer<String> warnings) {
-        this(latency, warnings, message -> {}, message -> {});
-    }
 
     /**
      * Creates a bus with message listeners.
@@ -362,15 +356,9 @@ public final class MessageBus implements AutoCloseable {
         send(node, src, dest, body);
     }
 
-    /** Returns whether the run is over, after which a node may exit without a violation. */
-    boolean closed() {
-        return closed;
-    }
-
     /** Marks the run as over and closes the message log. */
     @Override
     public void close() {
-        closed = true;
         log.close();
     }
 }

@@ -92,7 +92,8 @@ class ResponseValidationTest {
             String expectedValue,
             String expectedViolations)
             throws IOException {
-        MessageBus bus = new MessageBus(new Latency(Duration.ZERO, Latency.Distribution.CONSTANT), line -> {});
+        MessageBus bus = new MessageBus(
+                new Latency(Duration.ZERO, Latency.Distribution.CONSTANT), line -> {}, sent -> {}, received -> {});
         bus.nodes(List.of(new Node("n0")));
         bus.register("n0", (request, due) -> bus.send("n0", request.src(), response(response, request.body())));
         NodeClient node = new NodeClient(bus, "n0", Duration.ofSeconds(30));

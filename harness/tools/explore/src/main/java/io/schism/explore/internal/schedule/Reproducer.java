@@ -33,11 +33,6 @@ public record Reproducer(String system, ClusterShape shape, List<Line> lines) {
         lines = List.copyOf(lines);
     }
 
-    /** Returns the steps without their recordings. */
-    public List<ScheduleStep> steps() {
-        return lines.stream().map(Line::step).toList();
-    }
-
     /** Returns the text of the file, which starts with the given comments. */
     public String format(List<String> comments) {
         List<String> text = new ArrayList<>();

@@ -35,7 +35,9 @@ class ReproducerTest {
         Reproducer schedule = Reproducer.parse(HEADER + "  timeout   n2\n\n# a comment\ndeliver vote n2>n1\n");
 
         assertThat(schedule.shape()).isEqualTo(new ClusterShape(3, 0, false, Map.of()));
-        assertThat(schedule.steps()).map(String::valueOf).containsExactly("timeout n2", "deliver vote n2>n1");
+        assertThat(schedule.lines())
+                .map(line -> line.step().toString())
+                .containsExactly("timeout n2", "deliver vote n2>n1");
     }
 
     @ParameterizedTest

@@ -23,9 +23,4 @@ public record LessonResult(
     static LessonResult of(Outcome outcome, List<Phrase> timeline, Illustration illustration) {
         return new LessonResult(outcome, timeline, Optional.empty(), Optional.of(illustration));
     }
-
-    /** Creates a result with neither a report nor an illustration. */
-    static LessonResult of(Outcome outcome, List<Phrase> timeline) {
-        return new LessonResult(outcome, timeline, Optional.empty(), Optional.empty());
-    }
 }

@@ -7,6 +7,7 @@ import io.schism.learn.internal.lessons.Lesson.Remedy;
 import io.schism.learn.internal.lessons.Lesson.Scene;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
@@ -76,7 +77,8 @@ class PhrasesTest {
                         lesson,
                         Phrases.in(language),
                         new ScriptedLearner(answers.toString(), output),
-                        (experiment, attempt) -> LessonResult.of(experiment.expected(), List.of()),
+                        (experiment, attempt) ->
+                                new LessonResult(experiment.expected(), List.of(), Optional.empty(), Optional.empty()),
                         order -> order)
                 .play();
 

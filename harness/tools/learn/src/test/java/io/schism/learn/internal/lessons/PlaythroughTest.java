@@ -124,7 +124,7 @@ class PlaythroughTest {
                         new ScriptedLearner(answers, output),
                         (experiment, attempt) -> {
                             experimentsRun.add(experiment);
-                            return LessonResult.of(next.remove(), List.of());
+                            return new LessonResult(next.remove(), List.of(), Optional.empty(), Optional.empty());
                         },
                         shuffle)
                 .play();

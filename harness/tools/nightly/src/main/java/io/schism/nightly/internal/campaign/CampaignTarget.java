@@ -85,11 +85,6 @@ record CampaignTarget(
         leftOut = Collections.unmodifiableMap(new TreeMap<>(leftOut));
     }
 
-    /** Creates a target that leaves out no fault, and is not explored. */
-    CampaignTarget(String name, List<String> options, List<String> workloads, List<String> faults, int weight) {
-        this(name, options, workloads, faults, weight, Map.of(), "");
-    }
-
     /** Returns whether some runs use {@code schism explore}. */
     boolean explores() {
         return !exploredAs.isEmpty();

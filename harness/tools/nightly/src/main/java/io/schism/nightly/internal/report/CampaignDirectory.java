@@ -47,11 +47,6 @@ public final class CampaignDirectory {
         this.path = path;
     }
 
-    /** Returns the directory of the campaign that began on this day. The directory is created on the first write. */
-    public static CampaignDirectory of(Path runs, LocalDate day) {
-        return named(runs, day.toString());
-    }
-
     /**
      * Returns the directory of the campaign with this name. The directory is created on the first write.
      *

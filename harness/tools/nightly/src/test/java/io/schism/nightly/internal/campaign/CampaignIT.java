@@ -149,7 +149,9 @@ class CampaignIT {
                 List.of("--system", "ratis", "--env", "local"),
                 List.of("register"),
                 List.of("kill@one"),
-                1);
+                1,
+                Map.of(),
+                "");
         StoredPlan plan = StoredPlan.of(
                 Plugins.installed(),
                 directory(),
@@ -564,7 +566,7 @@ class CampaignIT {
     }
 
     private CampaignDirectory directory() {
-        return CampaignDirectory.of(runs, LocalDate.EPOCH);
+        return CampaignDirectory.named(runs, LocalDate.EPOCH.toString());
     }
 
     private static String read(Path file) {

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 class MergedCampaignTest {
     private static final Instant START = Instant.parse("2026-12-17T20:00:00Z");
     private static final CampaignTarget RATIS = new CampaignTarget(
-            "ratis, local", List.of(), List.of("register", "set"), List.of("kill@one", "pause@one"), 1);
+            "ratis, local", List.of(), List.of("register", "set"), List.of("kill@one", "pause@one"), 1, Map.of(), "");
 
     @TempDir
     Path root;
@@ -167,7 +167,8 @@ class MergedCampaignTest {
     }
 
     private CampaignDirectory merged() {
-        return CampaignDirectory.of(root.resolve("whole"), LocalDate.of(2026, 12, 17));
+        return CampaignDirectory.named(
+                root.resolve("whole"), LocalDate.of(2026, 12, 17).toString());
     }
 
     private Path shard(String name, Verdict canary, CampaignRun run) {

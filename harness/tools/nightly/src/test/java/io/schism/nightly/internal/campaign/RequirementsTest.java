@@ -138,7 +138,13 @@ class RequirementsTest {
     private String steered(String yaml, String fault, CampaignRun... runs) throws IOException {
         Path file = Files.writeString(directory.resolve("nightly.yaml"), "max-unknown: 5%\n" + yaml);
         CampaignTarget target = new CampaignTarget(
-                TARGET, List.of(), List.of("set", "store"), List.of("kill@one", "pause@leader", "disk:full"), 1);
+                TARGET,
+                List.of(),
+                List.of("set", "store"),
+                List.of("kill@one", "pause@leader", "disk:full"),
+                1,
+                Map.of(),
+                "");
         PlannedRun run = new Steering(
                         MatrixFile.read(Plugins.installed(), file), List.of(target), name -> Optional.empty())
                 .adjust(PlannedRun.of(Plugins.installed(), target, "set", List.of(fault), 1), List.of(runs));

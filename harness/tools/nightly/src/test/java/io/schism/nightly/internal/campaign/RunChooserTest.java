@@ -64,8 +64,8 @@ class RunChooserTest {
         RunChooser chooser = new RunChooser(
                 Plugins.installed(),
                 List.of(
-                        new CampaignTarget("a", List.of(), WORKLOADS, faults, 1),
-                        new CampaignTarget("b", List.of(), List.of("bank"), faults, 1)),
+                        new CampaignTarget("a", List.of(), WORKLOADS, faults, 1, Map.of(), ""),
+                        new CampaignTarget("b", List.of(), List.of("bank"), faults, 1, Map.of(), "")),
                 7);
         List<PlannedRun> plannedRuns =
                 IntStream.range(0, 4).mapToObj(i -> chooser.next()).toList();
@@ -84,7 +84,9 @@ class RunChooserTest {
                         List.of(),
                         List.of("bank", "register", "append"),
                         List.of("pause@leader", "kill@all", "restart@one"),
-                        1)),
+                        1,
+                        Map.of(),
+                        "")),
                 7);
 
         assertThat(IntStream.range(0, 6).mapToObj(i -> chooser.next()).map(run -> run.workload() + run.faults()))
@@ -124,14 +126,14 @@ class RunChooserTest {
     }
 
     private static CampaignTarget target(String name, int weight) {
-        return new CampaignTarget(name, List.of("--system", name), WORKLOADS, FAULTS, weight);
+        return new CampaignTarget(name, List.of("--system", name), WORKLOADS, FAULTS, weight, Map.of(), "");
     }
 
     @Test
     void enablesSelfChecksInSomeRunsUnlessTargetSetsThem() {
-        CampaignTarget etcd = new CampaignTarget("a", List.of("--system", "etcd"), WORKLOADS, FAULTS, 1);
-        CampaignTarget unchecked =
-                new CampaignTarget("b", List.of("--system", "etcd", "--set", "verify=off"), WORKLOADS, FAULTS, 1);
+        CampaignTarget etcd = new CampaignTarget("a", List.of("--system", "etcd"), WORKLOADS, FAULTS, 1, Map.of(), "");
+        CampaignTarget unchecked = new CampaignTarget(
+                "b", List.of("--system", "etcd", "--set", "verify=off"), WORKLOADS, FAULTS, 1, Map.of(), "");
 
         assertThat(PlannedRun.of(Plugins.installed(), etcd, "store", FAULTS, 3).arguments())
                 .contains("verify=on", "catch-up-entries=1000000");
@@ -149,8 +151,8 @@ class RunChooserTest {
         RunChooser chooser = new RunChooser(
                 Plugins.installed(),
                 List.of(
-                        new CampaignTarget("all", List.of(), WORKLOADS, all, 1),
-                        new CampaignTarget("fewer", List.of(), WORKLOADS, all.subList(1, all.size()), 1)),
+                        new CampaignTarget("all", List.of(), WORKLOADS, all, 1, Map.of(), ""),
+                        new CampaignTarget("fewer", List.of(), WORKLOADS, all.subList(1, all.size()), 1, Map.of(), "")),
                 7);
 
         assertThat(IntStream.range(0, 24)
@@ -165,7 +167,7 @@ class RunChooserTest {
 
     @Test
     void lengthensRunsOfLongCampaignsAndKeepsSomeProductionTimeouts() {
-        CampaignTarget target = new CampaignTarget("a", List.of(), WORKLOADS, List.of("kill@one"), 1);
+        CampaignTarget target = new CampaignTarget("a", List.of(), WORKLOADS, List.of("kill@one"), 1, Map.of(), "");
         List<PlannedRun> runs = IntStream.range(0, 8)
                 .mapToObj(seed -> PlannedRun.of(Plugins.installed(), target, "store", List.of("targeted"), seed))
                 .toList();
@@ -212,7 +214,9 @@ class RunChooserTest {
                 List.of(),
                 WORKLOADS,
                 CrashPointSweep.FAULTS.stream().sorted().toList(),
-                1);
+                1,
+                Map.of(),
+                "");
         RunChooser chooser = new RunChooser(Plugins.installed(), List.of(target), 1);
 
         List<PlannedRun> sweeps = IntStream.range(0, 16)
@@ -224,7 +228,8 @@ class RunChooserTest {
         assertThat(sweeps.get(0).sweepOptions(Path.of("campaigns/monday")))
                 .startsWith("--crash-points")
                 .isEqualTo(sweeps.get(1).sweepOptions(Path.of("campaigns/tuesday")));
-        assertThat(new CampaignTarget("a", List.of(), WORKLOADS, List.of("power@one"), 1).allowsCrashPoints())
+        assertThat(new CampaignTarget("a", List.of(), WORKLOADS, List.of("power@one"), 1, Map.of(), "")
+                        .allowsCrashPoints())
                 .isFalse();
     }
 

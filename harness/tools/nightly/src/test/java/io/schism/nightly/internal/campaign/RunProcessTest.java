@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Verdict;
 import io.schism.nightly.internal.campaign.RunProcess.Outcome;
+import io.schism.results.Classification;
 import io.schism.results.spi.store.AtomicFile;
 import io.schism.results.spi.store.RunDirectory;
 import io.schism.results.spi.store.RunStore;
@@ -63,7 +64,7 @@ class RunProcessTest {
         Files.createFile(path.resolve("history.jsonl"));
         Files.createSymbolicLink(directory.resolve("runs/latest"), Path.of("set/a"));
         RunDirectory run = RunStore.open(path);
-        run.writeVerdict(CheckResult.of("set", verdict, "because", Map.of()), List.of());
+        run.writeVerdict(CheckResult.of("set", verdict, "because", Map.of()), List.of(), Classification.NONE, false);
         Files.setLastModifiedTime(run.verdictFile(), FileTime.from(written));
         return run;
     }

@@ -24,7 +24,9 @@ class StoredPlanTest {
             List.of(),
             List.of("register", "set"),
             List.of("kill@one", "kill@all", "pause@one", "partition@one"),
-            1);
+            1,
+            Map.of(),
+            "");
 
     @TempDir
     Path runs;
@@ -95,7 +97,13 @@ class StoredPlanTest {
     @Test
     void shrinksWithTheProgramsAndSettingsOfTheMatrix() {
         CampaignTarget target = new CampaignTarget(
-                "ratis", List.of("--system", "ratis", "--set", "read=logged"), List.of("set"), List.of("kill@all"), 1);
+                "ratis",
+                List.of("--system", "ratis", "--set", "read=logged"),
+                List.of("set"),
+                List.of("kill@all"),
+                1,
+                Map.of(),
+                "");
         PlannedRun planned = PlannedRun.of(Plugins.installed(), target, "set", List.of("kill@all"), 7);
         Setup recorded = new Setup(
                 List.of(),

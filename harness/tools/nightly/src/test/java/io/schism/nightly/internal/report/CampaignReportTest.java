@@ -30,7 +30,7 @@ class CampaignReportTest {
 
     @BeforeEach
     void canary() {
-        campaign = CampaignDirectory.of(runs, LocalDate.of(2026, 12, 17));
+        campaign = CampaignDirectory.named(runs, LocalDate.of(2026, 12, 17).toString());
         add(campaign, 0, "register", Verdict.INVALID, "set: lost", List.of());
     }
 
@@ -79,7 +79,8 @@ class CampaignReportTest {
 
     @Test
     void recognizesFailureFromEarlierCampaign() {
-        CampaignDirectory before = CampaignDirectory.of(runs, LocalDate.of(2026, 12, 14));
+        CampaignDirectory before =
+                CampaignDirectory.named(runs, LocalDate.of(2026, 12, 14).toString());
         add(before, 1, "store", Verdict.INVALID, STALE, List.of("kill@one"));
         add("store", Verdict.INVALID, STALE, "kill@one");
 

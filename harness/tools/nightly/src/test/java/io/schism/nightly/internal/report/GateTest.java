@@ -265,7 +265,7 @@ class GateTest {
     }
 
     private void start(LocalDate day) {
-        campaign = CampaignDirectory.of(runs, day);
+        campaign = CampaignDirectory.named(runs, day.toString());
         add(0, "", LOST);
     }
 
