@@ -1,8 +1,7 @@
 import io.schism.api.bugs.Symptom;
 import io.schism.api.bugs.Violation;
+import io.schism.checkers.history.FaultPeriod;
 import io.schism.checkers.history.Operation;
-import io.schism.nemesis.control.Link;
-import io.schism.results.FaultWindow;
 import io.schism.results.RecordedCall;
 import io.schism.results.RoleChange;
 import io.schism.results.RunRecord;
@@ -54,16 +53,16 @@ final class MinorityCommit implements Symptom {
     /** Returns whether the node could exchange messages with no other node while it served the write. */
     private static boolean isolated(RunRecord run, RecordedCall write) {
         String node = run.info().nodeOf(write.invocation().process());
-        List<Link> cut = run.faults().stream()
+        List<List<String>> cut = run.faults().stream()
                 .filter(fault -> fault.verified() && covers(fault, write))
                 .flatMap(fault -> fault.cut().stream())
                 .toList();
         return run.info().nodes().stream()
                 .filter(other -> !other.equals(node))
-                .allMatch(other -> cut.contains(new Link(node, other)) || cut.contains(new Link(other, node)));
+                .allMatch(other -> cut.contains(List.of(node, other)) || cut.contains(List.of(other, node)));
     }
 
-    private static boolean covers(FaultWindow fault, RecordedCall call) {
+    private static boolean covers(FaultPeriod fault, RecordedCall call) {
         return fault.begun() != null
                 && fault.begun() < call.invocation().time()
                 && (fault.healed() == null || call.completion().time() < fault.healed());

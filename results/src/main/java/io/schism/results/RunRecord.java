@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
 public record RunRecord(
         RunInfo info,
         History history,
-        List<FaultWindow> faults,
+        List<FaultPeriod> faults,
         @Nullable CheckResult result,
         List<String> notes,
         List<RoleChange> roles,
@@ -49,7 +49,7 @@ public record RunRecord(
     public RunRecord(
             RunInfo info,
             History history,
-            List<FaultWindow> faults,
+            List<FaultPeriod> faults,
             @Nullable CheckResult result,
             List<String> notes,
             List<RoleChange> roles) {
@@ -101,24 +101,9 @@ public record RunRecord(
      * Returns the periods in which the harness itself stalled, so that its clients and proxies did not run. Stalls are
      * not among {@link #faults}, because they were not injected.
      */
-    public List<FaultWindow> stalls() {
+    public List<FaultPeriod> stalls() {
         return FaultTimeline.of(history).periods().stream()
                 .filter(FaultPeriod::stallsHarness)
-                .map(stall -> new FaultWindow(
-                        stall.id(),
-                        stall.family(),
-                        "",
-                        stall.name(),
-                        stall.targets(),
-                        null,
-                        stall.from(),
-                        stall.to(),
-                        true,
-                        "clients and proxies did not run",
-                        "",
-                        null,
-                        List.of(),
-                        List.of()))
                 .toList();
     }
 }

@@ -1,5 +1,6 @@
 package io.schism.results;
 
+import io.schism.checkers.history.FaultPeriod;
 import io.schism.checkers.history.History;
 import io.schism.checkers.history.Operation;
 import io.schism.checkers.history.Operation.Type;
@@ -123,9 +124,9 @@ final class SampleHistory {
                 long time,
                 @Nullable Draft draft,
                 boolean first,
-                @Nullable FaultWindow fault) {}
+                @Nullable FaultPeriod fault) {}
         List<Event> events = new ArrayList<>();
-        for (FaultWindow fault : SampleRuns.faults()) {
+        for (FaultPeriod fault : SampleRuns.faults()) {
             Long begun = fault.begun();
             Long healed = fault.healed();
             if (begun != null) {
@@ -146,14 +147,14 @@ final class SampleHistory {
         }
         List<Operation> operations = new ArrayList<>();
         for (Event event : events) {
-            FaultWindow fault = event.fault();
+            FaultPeriod fault = event.fault();
             if (fault != null) {
                 operations.add(new Operation(
                         operations.size(),
                         event.time(),
                         Operation.NEMESIS,
                         Type.INFO,
-                        fault.fault(),
+                        fault.family(),
                         null,
                         Map.of(
                                 "id",

@@ -4,6 +4,7 @@ import io.schism.checkers.Budget;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Evidence;
 import io.schism.checkers.availability.Availability;
+import io.schism.checkers.history.FaultPeriod;
 import io.schism.checkers.history.History;
 import io.schism.checkers.history.Operation;
 import io.schism.checkers.history.Operation.Type;
@@ -48,14 +49,14 @@ public final class SampleRuns {
     }
 
     /** Returns faults within 30 s: some verified, one unverified and one never healed. */
-    public static List<FaultWindow> faults() {
+    public static List<FaultPeriod> faults() {
         return List.of(
                 fault(1, "partition", "partition n1,n2 | n3,n4,n5", 4, 9, true, "18,204 bytes held on 12 links", ""),
                 fault(2, "kill", "kill n4", 7, 11, true, "process 4711 is gone, 5002 answers", ""),
                 fault(3, "pause", "pause n2", 14, 19, true, "state T (stopped) read back 3 times", ""),
                 fault(4, "partition", "partition n3 | rest", 20, 24, false, "0 bytes held", ""),
                 fault(5, "kill", "kill n1", 26, -1, true, "process 4712 is gone", "n1 did not restart within 10 s"),
-                new FaultWindow(
+                new FaultPeriod(
                         6,
                         "pause",
                         "majority",
@@ -69,10 +70,12 @@ public final class SampleRuns {
                         "",
                         null,
                         List.of(),
-                        List.of()));
+                        List.of(),
+                        Map.of(),
+                        0));
     }
 
-    private static FaultWindow fault(
+    private static FaultPeriod fault(
             long id,
             String family,
             String name,
@@ -81,7 +84,7 @@ public final class SampleRuns {
             boolean verified,
             String evidence,
             String problem) {
-        return new FaultWindow(
+        return new FaultPeriod(
                 id,
                 family,
                 "",
@@ -95,7 +98,9 @@ public final class SampleRuns {
                 problem,
                 3.2,
                 List.of(),
-                List.of());
+                List.of(),
+                Map.of(),
+                0);
     }
 
     /** Returns a run of approximately this many calls, with a stale read that the real checker detects. */

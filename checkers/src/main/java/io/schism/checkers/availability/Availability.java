@@ -147,8 +147,8 @@ public final class Availability implements IncrementalChecker {
                 .filter(peer -> active.stream()
                         .noneMatch(fault -> fault.down().contains(node)
                                 || fault.down().contains(peer)
-                                || fault.cut().contains(List.of(node, peer))
-                                || fault.cut().contains(List.of(peer, node))))
+                                || fault.cuts(node, peer)
+                                || fault.cuts(peer, node)))
                 .count();
         return 2 * reachableNodes > nodes.size();
     }
@@ -196,7 +196,7 @@ public final class Availability implements IncrementalChecker {
                 fault.targets(),
                 millis(time.from()),
                 millis(time.to()),
-                fault.healed(),
+                fault.healed() != null,
                 millis(outage.downtime()),
                 millis(outage.recovery()),
                 only(OperationKind.READ, kinds).map(reads -> millis(reads.around(fault))),

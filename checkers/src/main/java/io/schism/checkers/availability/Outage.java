@@ -31,7 +31,7 @@ record Outage(FaultPeriod fault, long downtime, long recovery) {
     public static Outage of(FaultPeriod fault, EventTimes successes, CompletionTimes completionTimes) {
         long downtime =
                 successes.longestGapOverlapping(Interval.of(fault), completionTimes.run(), completionTimes.idle());
-        long next = fault.healed() ? successes.next(fault.to()) : NEVER;
+        long next = fault.healed() != null ? successes.next(fault.to()) : NEVER;
         return new Outage(fault, downtime, next == NEVER ? NEVER : next - fault.to());
     }
 }

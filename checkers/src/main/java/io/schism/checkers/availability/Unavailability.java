@@ -99,7 +99,7 @@ record Unavailability(OperationKind kind, EventTimes responses, Interval run, Li
      */
     long recovery(FaultPeriod fault) {
         long next = responses.next(fault.to());
-        if (!fault.healed() || fault.to() > run.to()) {
+        if (fault.healed() == null || fault.to() > run.to()) {
             return Outage.NEVER;
         }
         long recoveryNanos = EventTimes.lengthExcludingIdle(new Interval(fault.to(), next < 0 ? run.to() : next), idle);

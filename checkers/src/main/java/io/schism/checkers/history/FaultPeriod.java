@@ -3,20 +3,36 @@ package io.schism.checkers.history;
 import io.schism.checkers.Exemption;
 import io.schism.checkers.ExemptionRule;
 import java.time.Duration;
+import java.util.Collections;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /**
- * The period in which a fault may have had an effect, as recorded by the nemesis. Times are in nanoseconds. Immutable.
+ * One fault of a run, from planning to healing. Times are in nanoseconds since the start of the run. Immutable.
  *
- * @param family the kind of fault, such as {@code kill}
- * @param variant the variant within the family, such as {@code slow-fsync}; empty if the history does not record it
- * @param name a human-readable description
+ * <p>Checkers get it from the nemesis operations of a history, which has neither plans nor measurements. There it begins
+ * with its injection, because it may have had an effect from then on. A run's record has it from the events of the
+ * nemesis, where it begins once it has taken effect. {@link #from} is the start of the injection in both.
+ *
+ * @param id the fault's number within its run
+ * @param family the kind of fault: {@code partition}, {@code kill}, {@code pause}, {@code clock}, …
+ * @param variant the variant, such as {@code halves}; empty if the family has only one, or if it is not recorded
+ * @param name the fault and its targets: {@code partition n1,n2 | n3,n4,n5}
  * @param targets the affected nodes
- * @param down the nodes taken out of service; all targets if the history does not record them
+ * @param planned the planned start time, or null if unknown
+ * @param begun the time it began, or null if it was never injected
+ * @param healed the time it was healed, or null if it never was
+ * @param happened whether a measurement verified the effect; null if none is recorded
+ * @param evidence a description of that measurement; empty if none is recorded
+ * @param problem any error from injecting, verifying or healing the fault; otherwise empty
+ * @param injectionMillis the duration of the injection before {@code begun} in milliseconds, or null if unknown
+ * @param down the nodes taken out of service; all targets if a history does not record them
  * @param cut the links that were cut, each as {@code [sender, receiver]}
- * @param from the start of the injection
- * @param to the time of healing, or the end of the history if the fault was never healed
+ * @param measures the verification measurements, keyed by ids that the fault defines
+ * @param lastSeen the latest time at which the state of the fault is known, such as the end of the history
  * @see FaultTimeline
  */
 public record FaultPeriod(
@@ -25,11 +41,17 @@ public record FaultPeriod(
         String variant,
         String name,
         List<String> targets,
+        @Nullable Long planned,
+        @Nullable Long begun,
+        @Nullable Long healed,
+        @Nullable Boolean happened,
+        String evidence,
+        String problem,
+        @Nullable Double injectionMillis,
         List<String> down,
         List<List<String>> cut,
-        long from,
-        long to,
-        boolean healed) {
+        Map<String, Object> measures,
+        long lastSeen) {
     /** The family of a {@linkplain #stallsHarness harness stall}, in the history and in {@code faults.jsonl}. */
     public static final String STALL = "stall";
 
@@ -69,16 +91,71 @@ public record FaultPeriod(
         targets = List.copyOf(targets);
         down = List.copyOf(down);
         cut = List.copyOf(cut);
+        measures = Collections.unmodifiableMap(new LinkedHashMap<>(measures));
+    }
+
+    /**
+     * Returns whether a measurement verified the fault's effect. An unverified fault is treated as not having happened.
+     */
+    public boolean verified() {
+        return Boolean.TRUE.equals(happened);
+    }
+
+    /** Returns the time at which the fault began, or {@link Long#MAX_VALUE} if it never did. */
+    public long start() {
+        return begun == null ? Long.MAX_VALUE : begun;
+    }
+
+    /** Returns when the injection began. The targets may be dead from then on, well before the fault is active. */
+    public long from() {
+        return start() - (injectionMillis == null ? 0 : (long) (injectionMillis * 1e6));
+    }
+
+    /** Returns the time at which the fault was healed, or {@link #lastSeen} if it never was. */
+    public long to() {
+        return endOr(lastSeen);
+    }
+
+    /** Returns the time at which the fault was healed, or the given time if it never was. */
+    public long endOr(long otherwise) {
+        return healed == null ? otherwise : healed;
     }
 
     /** Returns whether the fault was active at some time of a closed interval. One that was not healed never ends. */
     public boolean overlaps(long start, long end) {
-        return from <= end && (!healed || to >= start);
+        return begun != null && begun <= end && (healed == null || healed >= start);
     }
 
-    /** Returns whether the fault belongs to a family. */
-    public boolean is(Family other) {
-        return family.equals(other.id);
+    /** Returns whether the fault belongs to one of these families. */
+    public boolean is(Family... families) {
+        for (Family other : families) {
+            if (other.id.equals(family)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /** Returns whether the fault blocks the traffic from one node to another. */
+    public boolean cuts(String sender, String receiver) {
+        return cut.contains(List.of(sender, receiver));
+    }
+
+    /** Returns whether the fault cuts a link from or to a node. */
+    public boolean cutsLinkOf(String node) {
+        return cut.stream().anyMatch(link -> link.contains(node));
+    }
+
+    /** Returns a measurement that lists items by node, such as the files that lost data in a power failure. */
+    public List<String> measuredOn(String node, String key) {
+        return measures.get(key) instanceof Map<?, ?> byNode && byNode.get(node) instanceof List<?> items
+                ? items.stream().map(String::valueOf).toList()
+                : List.of();
+    }
+
+    /** Returns whether the fault suspends its nodes, so that they resume with their state intact. */
+    public boolean pauses() {
+        return is(Family.PAUSE, Family.FREEZE);
     }
 
     /** Returns whether the fault targets a node or takes it out of service. */
@@ -132,10 +209,27 @@ public record FaultPeriod(
 
     /** Applies a rule to the targets, from the start of this fault until {@code recovery} after it was healed. */
     public Exemption exemption(ExemptionRule rule, Duration recovery) {
-        return rule.on(targets, from, healed ? to + recovery.toNanos() : Exemption.OPEN);
+        return rule.on(targets, from(), healed == null ? Exemption.OPEN : healed + recovery.toNanos());
     }
 
     FaultPeriod until(long time, boolean wasHealed) {
-        return new FaultPeriod(id, family, variant, name, targets, down, cut, from, Math.max(from, time), wasHealed);
+        long to = Math.max(start(), time);
+        return new FaultPeriod(
+                id,
+                family,
+                variant,
+                name,
+                targets,
+                planned,
+                begun,
+                wasHealed ? to : null,
+                happened,
+                evidence,
+                problem,
+                injectionMillis,
+                down,
+                cut,
+                measures,
+                to);
     }
 }

@@ -92,13 +92,19 @@ public final class FaultTimeline {
                 value.get("variant") instanceof String variant ? variant : "",
                 value.get("name") instanceof String name ? name : operation.f(),
                 targets,
+                null,
+                from,
+                null,
+                null,
+                "",
+                "",
+                null,
                 value.containsKey("down") ? names(value.get("down")) : targets,
                 value.get("cut") instanceof List<?> links
                         ? links.stream().map(FaultTimeline::names).toList()
                         : List.of(),
-                from,
-                Math.max(from, operation.time()),
-                false));
+                Map.of(),
+                Math.max(from, operation.time())));
     }
 
     /**
@@ -196,7 +202,7 @@ public final class FaultTimeline {
         long total = 0;
         long countedUntil = from;
         for (FaultPeriod fault : overlapping(from, to)) {
-            long until = fault.healed() ? Math.min(to, fault.to()) : to;
+            long until = Math.min(to, fault.endOr(to));
             if (matching.test(fault) && until > countedUntil) {
                 total += until - Math.max(countedUntil, fault.from());
                 countedUntil = until;

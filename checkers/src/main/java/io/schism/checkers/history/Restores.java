@@ -14,9 +14,13 @@ public record Restores(List<FaultPeriod> periods) {
 
     /** Returns the restores that a history records. */
     public static Restores in(History history) {
-        return new Restores(FaultTimeline.of(history).periods().stream()
-                .filter(FaultPeriod::restoresSnapshot)
-                .toList());
+        return among(FaultTimeline.of(history).periods());
+    }
+
+    /** Returns the restores among faults that have begun. */
+    public static Restores among(List<FaultPeriod> faults) {
+        return new Restores(
+                faults.stream().filter(FaultPeriod::restoresSnapshot).toList());
     }
 
     /**
@@ -24,13 +28,13 @@ public record Restores(List<FaultPeriod> periods) {
      * been served before or after the restore.
      */
     public boolean during(long from, long to) {
-        return periods.stream().anyMatch(restore -> restore.overlaps(from, to));
+        return periods.stream().anyMatch(restore -> restore.from() <= to && restore.endOr(Long.MAX_VALUE) >= from);
     }
 
     /** Returns the number of restores completed by the given time. */
     public long before(long time) {
         return periods.stream()
-                .filter(restore -> restore.healed() && restore.to() < time)
+                .filter(restore -> restore.endOr(Long.MAX_VALUE) < time)
                 .count();
     }
 }

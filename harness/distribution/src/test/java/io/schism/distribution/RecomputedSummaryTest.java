@@ -7,6 +7,7 @@ import io.schism.checkers.Budget;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.availability.Availability;
 import io.schism.checkers.availability.AvailabilityMetrics;
+import io.schism.checkers.history.FaultPeriod;
 import io.schism.checkers.history.History;
 import io.schism.checkers.history.HistoryReader;
 import io.schism.checkers.history.Operation;
@@ -14,7 +15,6 @@ import io.schism.checkers.stats.Statistics;
 import io.schism.core.internal.coverage.CoverageChecker;
 import io.schism.nightly.internal.report.CampaignRun;
 import io.schism.results.Classification;
-import io.schism.results.FaultWindow;
 import io.schism.results.RunInfo;
 import io.schism.results.RunRecord;
 import io.schism.results.spi.report.ConsoleSummary;
@@ -139,19 +139,14 @@ class RecomputedSummaryTest {
      * the links that it cut.
      */
     private History withImpact(History recorded) {
-        List<FaultWindow> faults = directory.readFaults();
+        List<FaultPeriod> faults = directory.readFaults();
         List<Operation> events = new ArrayList<>();
         for (Operation event : recorded.operations()) {
             if (!event.ofClient() && event.value() instanceof Map<?, ?> value && value.get("id") instanceof Long id) {
-                FaultWindow fault = faults.get(id.intValue() - 1);
+                FaultPeriod fault = faults.get(id.intValue() - 1);
                 Map<Object, Object> more = new HashMap<>(value);
                 more.put("down", fault.down());
-                more.put(
-                        "cut",
-                        fault.cut().stream()
-                                .map(link ->
-                                        List.of(link.from().name(), link.to().name()))
-                                .toList());
+                more.put("cut", fault.cut());
                 events.add(event.withKeyAndValue(null, more));
             } else {
                 events.add(event);

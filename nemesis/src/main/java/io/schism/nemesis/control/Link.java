@@ -1,6 +1,7 @@
 package io.schism.nemesis.control;
 
 import com.fasterxml.jackson.annotation.JsonFormat;
+import java.util.List;
 
 /**
  * A directed network link between two nodes, or between the clients ({@link Node#CLIENTS}) and a node.
@@ -19,6 +20,11 @@ public record Link(Node from, Node to) implements Comparable<Link> {
     /** Creates a link from node names. */
     public Link(String from, String to) {
         this(new Node(from), new Node(to));
+    }
+
+    /** Returns the names of the sender and the receiver, the form in which a recorded fault lists its links. */
+    public List<String> ends() {
+        return List.of(from.name(), to.name());
     }
 
     /** Returns the link in the opposite direction. */

@@ -7,6 +7,7 @@ import io.schism.checkers.Budget;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Checker;
 import io.schism.checkers.Verdict;
+import io.schism.checkers.history.FaultPeriod;
 import io.schism.checkers.history.History;
 import io.schism.checkers.history.HistoryArchive;
 import io.schism.checkers.history.Operation;
@@ -17,9 +18,7 @@ import io.schism.checkers.replay.Replay;
 import io.schism.core.internal.recognition.Excerpt;
 import io.schism.core.internal.recognition.Recognition;
 import io.schism.core.spi.plugin.Plugins;
-import io.schism.nemesis.control.Link;
 import io.schism.results.Classification;
-import io.schism.results.FaultWindow;
 import io.schism.results.NodeEvent;
 import io.schism.results.RoleChange;
 import io.schism.results.RoleChange.Role;
@@ -46,7 +45,7 @@ abstract class RecognitionFixture {
     static final Map<String, String> ETCD = Map.of("version", "3.7.5");
 
     final List<Operation> operations = new ArrayList<>();
-    final List<FaultWindow> faults = new ArrayList<>();
+    final List<FaultPeriod> faults = new ArrayList<>();
     final List<RoleChange> roles = new ArrayList<>();
     final List<NodeEvent> events = new ArrayList<>();
     Budget budget = Budget.ofDefaults();
@@ -232,7 +231,7 @@ abstract class RecognitionFixture {
 
     void fault(String family, String variant, String node, double from, double to) {
         List<String> targets = family.equals("power") ? NODES : List.of(node);
-        faults.add(new FaultWindow(
+        faults.add(new FaultPeriod(
                 1,
                 family,
                 variant,
@@ -246,8 +245,9 @@ abstract class RecognitionFixture {
                 "",
                 null,
                 family.equals("pause") || family.equals("kill") ? targets : List.of(),
-                family.equals("partition") ? List.of(new Link(node, "n1"), new Link("n1", node)) : List.of(),
-                Map.of("n1", 9L, "n2", 9L, "n3", 9L)));
+                family.equals("partition") ? List.of(List.of(node, "n1"), List.of("n1", node)) : List.of(),
+                Map.of("n1", 9L, "n2", 9L, "n3", 9L),
+                0));
     }
 
     /** Adds a call that succeeds immediately. Calls at the same second are sequential. */

@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.schism.api.bugs.KnownBugs;
 import io.schism.api.bugs.Violation;
 import io.schism.checkers.Evidence;
+import io.schism.checkers.history.FaultPeriod;
 import io.schism.nemesis.Verification;
-import io.schism.results.FaultWindow;
 import io.schism.results.NodeEvent;
 import java.util.List;
 import java.util.Map;
@@ -63,8 +63,8 @@ class SkippedSnapshotTest extends RecognitionFixture {
         Map<String, Object> loss =
                 Map.of(Verification.UNDONE, Map.of("n2", List.of("rename of " + renamed + " to member/snap/db")));
         List<String> node = List.of("n2");
-        faults.add(new FaultWindow(
-                1, "power", "one", "", node, null, nanos(30), nanos(31), true, "", "", null, node, List.of(), loss));
+        faults.add(new FaultPeriod(
+                1, "power", "one", "", node, null, nanos(30), nanos(31), true, "", "", null, node, List.of(), loss, 0));
         call("k", 0, 2, "write", 1L, 1L);
         call("k", 0, 25, "write", 2L, 2L);
         call("k", reader, 41, "read", null, 1L);

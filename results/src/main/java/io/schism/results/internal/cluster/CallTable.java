@@ -1,8 +1,8 @@
 package io.schism.results.internal.cluster;
 
+import io.schism.checkers.history.FaultPeriod;
 import io.schism.checkers.history.Operation;
 import io.schism.checkers.spi.Formats;
-import io.schism.results.FaultWindow;
 import io.schism.results.RecordedCall;
 import io.schism.results.RecordedCall.Ending;
 import io.schism.results.RunRecord;
@@ -60,7 +60,7 @@ final class CallTable {
                 .toList();
         long first = calls.stream().mapToLong(RecordedCall::start).min().orElse(0);
         long last = calls.stream().mapToLong(RecordedCall::end).max().orElse(0);
-        List<FaultWindow> faults = run.faults().stream()
+        List<FaultPeriod> faults = run.faults().stream()
                 .filter(fault -> fault.verified() && fault.overlaps(first, last))
                 .sorted(Comparator.comparingLong(fault -> fault.endOr(Long.MAX_VALUE)))
                 .toList();
@@ -77,7 +77,7 @@ final class CallTable {
         return lines;
     }
 
-    private List<String> lines(List<RecordedCall> calls, List<FaultWindow> faults) {
+    private List<String> lines(List<RecordedCall> calls, List<FaultPeriod> faults) {
         List<Row> rows = new ArrayList<>(calls.stream().map(this::row).toList());
         faults.stream().map(this::row).forEach(rows::add);
         rows.sort(Comparator.comparingLong(Row::begin));
@@ -129,7 +129,7 @@ final class CallTable {
                         .orElse(null);
     }
 
-    private Row row(FaultWindow fault) {
+    private Row row(FaultPeriod fault) {
         return new Row(
                 fault.start(),
                 List.of(

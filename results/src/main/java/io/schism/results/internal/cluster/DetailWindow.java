@@ -1,8 +1,8 @@
 package io.schism.results.internal.cluster;
 
+import io.schism.checkers.history.FaultPeriod;
 import io.schism.checkers.history.Operation;
 import io.schism.checkers.spi.Formats;
-import io.schism.results.FaultWindow;
 import io.schism.results.RunRecord;
 import io.schism.results.spi.cluster.Diagram.Span;
 import java.util.ArrayList;
@@ -52,11 +52,11 @@ public final class DetailWindow {
             run.faults().forEach(fault -> listed.add(fault.id()));
             return;
         }
-        List<FaultWindow> begun =
+        List<FaultPeriod> begun =
                 run.faults().stream().filter(fault -> fault.begun() != null).toList();
-        List<FaultWindow> nearest = nearest(begun, FaultWindow::start, MAX_FAULTS);
+        List<FaultPeriod> nearest = nearest(begun, FaultPeriod::start, MAX_FAULTS);
         nearest.forEach(fault -> listed.add(fault.id()));
-        for (FaultWindow fault : begun) {
+        for (FaultPeriod fault : begun) {
             long start = fault.start();
             if (!listed.contains(fault.id())) {
                 from = start < center ? Math.max(from, start) : from;
@@ -83,21 +83,21 @@ public final class DetailWindow {
     }
 
     /** Returns the faults that are shown individually, ordered by id. */
-    public List<FaultWindow> faults() {
+    public List<FaultPeriod> faults() {
         return run.faults().stream()
                 .filter(fault -> listed.contains(fault.id()))
                 .toList();
     }
 
     /** Returns the faults that are not shown individually. */
-    public List<FaultWindow> omitted() {
+    public List<FaultPeriod> omitted() {
         return run.faults().stream()
                 .filter(fault -> !listed.contains(fault.id()))
                 .toList();
     }
 
     /** Returns the stalls of the harness that are shown. */
-    public List<FaultWindow> stalls() {
+    public List<FaultPeriod> stalls() {
         return nearest(run.stalls(), stall -> Objects.requireNonNullElse(stall.begun(), 0L), MAX_STALLS);
     }
 

@@ -2,9 +2,9 @@ package io.schism.results.internal.cluster;
 
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Evidence;
+import io.schism.checkers.history.FaultPeriod;
 import io.schism.checkers.spi.Formats;
 import io.schism.results.Cause;
-import io.schism.results.FaultWindow;
 import io.schism.results.Incident;
 import io.schism.results.NodeEvent;
 import io.schism.results.RoleChange;
@@ -96,7 +96,7 @@ final class Facts {
                 roles(node, change -> change.role() != null),
                 faults(fault -> fault.down().contains(node) && !fault.pauses()),
                 faults(fault -> fault.down().contains(node)),
-                faults(fault -> fault.targets().contains(node) || CauseContext.cuts(fault, node))));
+                faults(fault -> fault.targets().contains(node) || fault.cutsLinkOf(node))));
         for (NodeEvent.Kind kind : NodeEvent.Kind.values()) {
             kinds.add(run.events().stream()
                     .filter(event -> event.kind() == kind && event.node().equals(node))
@@ -126,7 +126,7 @@ final class Facts {
                                 + " in term " + change.term() + Formats.at(change.time())));
     }
 
-    private Stream<Fact> faults(Predicate<FaultWindow> kind) {
+    private Stream<Fact> faults(Predicate<FaultPeriod> kind) {
         return run.faults().stream()
                 .filter(fault -> fault.verified() && fault.begun() != null && kind.test(fault))
                 .map(fault -> new Fact(

@@ -1,10 +1,9 @@
 package io.schism.results.internal.cluster;
 
+import io.schism.checkers.history.FaultPeriod;
 import io.schism.checkers.history.FaultPeriod.Family;
 import io.schism.nemesis.control.Link;
-import io.schism.results.FaultWindow;
 import io.schism.results.RoleChange;
-import io.schism.results.spi.cluster.Roles;
 import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
@@ -20,11 +19,11 @@ public final class FaultStep {
         Family.KILL, Family.TERMINATE, Family.PAUSE, Family.FREEZE, Family.RESTART, Family.WIPE
     };
 
-    private final FaultWindow fault;
+    private final FaultPeriod fault;
     private final List<String> nodes;
     private final List<RoleChange> roles;
 
-    private FaultStep(FaultWindow fault, List<String> nodes, List<RoleChange> roles) {
+    private FaultStep(FaultPeriod fault, List<String> nodes, List<RoleChange> roles) {
         this.fault = fault;
         this.nodes = nodes;
         this.roles = roles;
@@ -37,14 +36,14 @@ public final class FaultStep {
      * @param nodes the nodes of the cluster
      * @param roles the role changes of the run in chronological order
      */
-    public static String describe(FaultWindow fault, List<String> nodes, List<RoleChange> roles) {
+    public static String describe(FaultPeriod fault, List<String> nodes, List<RoleChange> roles) {
         return new FaultStep(fault, nodes, roles).describe();
     }
 
     private String describe() {
         List<String> targets = fault.targets();
-        if (fault.is(VERBS) && fault.name().equals(fault.fault() + " " + String.join(",", targets))) {
-            return fault.fault() + " " + withRoles(targets);
+        if (fault.is(VERBS) && fault.name().equals(fault.family() + " " + String.join(",", targets))) {
+            return fault.family() + " " + withRoles(targets);
         }
         if (fault.is(Family.PARTITION) && !targets.isEmpty() && !fault.cut().isEmpty()) {
             return partition();
@@ -57,7 +56,9 @@ public final class FaultStep {
     }
 
     private String partition() {
-        Set<Link> cut = Set.copyOf(fault.cut());
+        Set<Link> cut = fault.cut().stream()
+                .map(ends -> new Link(ends.get(0), ends.get(1)))
+                .collect(Collectors.toSet());
         List<String> targets = fault.targets();
         List<String> others =
                 nodes.stream().filter(node -> !targets.contains(node)).toList();
@@ -78,7 +79,7 @@ public final class FaultStep {
         }
         return (cut.size() == 2 ? "cut the link " : "cut the links ")
                 + cut.stream()
-                        .map(link -> List.of(link.from().name(), link.to().name()))
+                        .map(Link::ends)
                         .filter(ends -> ends.get(0).compareTo(ends.get(1)) < 0)
                         .map(ends -> "between " + withRoles(ends))
                         .sorted()
@@ -104,7 +105,7 @@ public final class FaultStep {
 
     /** Returns the node's role when the injection began, or an empty string if it is unknown. */
     private String role(String node) {
-        long start = fault.begun() == null ? -1 : Roles.injectionStart(fault);
+        long start = fault.begun() == null ? -1 : fault.from();
         return roles.stream()
                 .filter(change -> change.node().equals(node) && change.time() <= start)
                 .reduce((earlier, later) -> later)

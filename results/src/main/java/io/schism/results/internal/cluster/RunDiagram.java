@@ -2,13 +2,13 @@ package io.schism.results.internal.cluster;
 
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Verdict;
+import io.schism.checkers.history.FaultPeriod;
 import io.schism.checkers.history.FaultPeriod.Family;
 import io.schism.checkers.history.Operation;
 import io.schism.checkers.history.OperationKind;
 import io.schism.checkers.replay.StoreRequest;
 import io.schism.checkers.spi.Formats;
 import io.schism.results.Cause;
-import io.schism.results.FaultWindow;
 import io.schism.results.RecordedCall;
 import io.schism.results.RunRecord;
 import io.schism.results.Traffic;
@@ -226,7 +226,7 @@ public final class RunDiagram {
         return List.of(Math.max(0, from - margin), Math.min(diagram.end(), to + margin));
     }
 
-    private List<Gap> gaps(long end, Predicate<FaultWindow> filter, Function<FaultWindow, String> label) {
+    private List<Gap> gaps(long end, Predicate<FaultPeriod> filter, Function<FaultPeriod, String> label) {
         return focus.faults().stream()
                 .filter(fault -> fault.begun() != null)
                 .filter(filter)
@@ -238,7 +238,7 @@ public final class RunDiagram {
      * Returns whether a fault belongs in a node's row, other than as downtime or a partition. A fault that targets no
      * node with a row, such as adding a member, belongs in every row.
      */
-    private boolean affectsOtherwise(FaultWindow fault, String node) {
+    private boolean affectsOtherwise(FaultPeriod fault, String node) {
         if (fault.down().contains(node)) {
             return false;
         }
@@ -249,12 +249,12 @@ public final class RunDiagram {
                                 fault.targets().contains(other) || fault.down().contains(other));
     }
 
-    private static String label(FaultWindow fault, String description) {
+    private static String label(FaultPeriod fault, String description) {
         return description + (fault.verified() ? "" : " (not verified)");
     }
 
     /** Describes a fault, and a clock fault by the node's measured skew. */
-    private static String describe(FaultWindow fault, String node) {
+    private static String describe(FaultPeriod fault, String node) {
         if (!fault.is(Family.CLOCK) || !(fault.measures().get(node) instanceof Long nanos) || nanos == 0) {
             return fault.name();
         }

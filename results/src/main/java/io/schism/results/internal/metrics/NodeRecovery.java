@@ -1,7 +1,7 @@
 package io.schism.results.internal.metrics;
 
+import io.schism.checkers.history.FaultPeriod;
 import io.schism.checkers.history.OperationKind;
-import io.schism.results.FaultWindow;
 import io.schism.results.RecordedCall;
 import io.schism.results.RunInfo;
 import io.schism.results.RunRecord;
@@ -42,7 +42,7 @@ public final class NodeRecovery {
     }
 
     /** Returns whether every target of the fault has a client. Otherwise its recovery time cannot be measured. */
-    public boolean observable(FaultWindow fault) {
+    public boolean observable(FaultPeriod fault) {
         return observable.containsAll(fault.targets());
     }
 
@@ -50,7 +50,7 @@ public final class NodeRecovery {
      * Returns the nanoseconds from the heal until every target of the fault had served a call. Empty if one never did,
      * if the fault was not healed, or if it has no known targets.
      */
-    public OptionalLong recoveryNanos(FaultWindow fault) {
+    public OptionalLong recoveryNanos(FaultPeriod fault) {
         Long healed = fault.healed();
         if (healed == null || fault.targets().isEmpty()) {
             return OptionalLong.empty();

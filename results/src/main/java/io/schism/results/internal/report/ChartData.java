@@ -1,7 +1,7 @@
 package io.schism.results.internal.report;
 
+import io.schism.checkers.history.FaultPeriod;
 import io.schism.checkers.spi.Formats;
-import io.schism.results.FaultWindow;
 import io.schism.results.RecordedCall.Ending;
 import io.schism.results.internal.metrics.TimeSeries;
 import io.schism.results.internal.metrics.TimeSeries.NodeCounts;
@@ -42,7 +42,7 @@ public final class ChartData {
      * @param listed the faults to draw individually
      * @param others the faults to draw merged with their neighbors
      */
-    public Charts json(List<FaultWindow> listed, List<FaultWindow> others) {
+    public Charts json(List<FaultPeriod> listed, List<FaultPeriod> others) {
         List<String> functions = new ArrayList<>();
         Map<String, long[]> latency = new LinkedHashMap<>();
         Map<String, List<Integer>> rate = new LinkedHashMap<>();
@@ -104,25 +104,25 @@ public final class ChartData {
         return new NodeLoad(node.name(), node.served(), notServed);
     }
 
-    private static FaultBar fault(FaultWindow window) {
+    private static FaultBar fault(FaultPeriod window) {
         return new FaultBar(
-                window.fault(),
+                window.family(),
                 window.name(),
                 window.start(),
                 window.injectionMillis(),
                 window.endOr(-1),
-                window.verified(),
-                window.evidence());
+                window.verified() || window.stallsHarness(),
+                window.stallsHarness() ? "clients and proxies did not run" : window.evidence());
     }
 
     /** Returns, by family, the start, stop and number of the faults that began in each part of the run. */
-    private Map<String, Collection<long[]>> merged(List<FaultWindow> faults) {
+    private Map<String, Collection<long[]>> merged(List<FaultPeriod> faults) {
         Map<String, Map<Long, long[]>> bars = new LinkedHashMap<>();
-        for (FaultWindow fault : faults) {
+        for (FaultPeriod fault : faults) {
             Long start = fault.begun();
             if (start != null) {
                 long stop = Objects.requireNonNullElse(fault.healed(), series.end());
-                bars.computeIfAbsent(fault.fault(), family -> new TreeMap<>())
+                bars.computeIfAbsent(fault.family(), family -> new TreeMap<>())
                         .merge(start / (series.end() / MAX_BARS + 1), new long[] {start, stop, 1}, (a, b) ->
                                 new long[] {Math.min(a[0], b[0]), Math.max(a[1], b[1]), a[2] + b[2]});
             }

@@ -3,10 +3,10 @@ package io.schism.results.internal.report;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Evidence;
 import io.schism.checkers.SystemFailure;
+import io.schism.checkers.history.FaultPeriod;
 import io.schism.checkers.history.History;
 import io.schism.checkers.linear.Linearizable;
 import io.schism.checkers.spi.Formats;
-import io.schism.results.FaultWindow;
 import io.schism.results.Incident;
 import io.schism.results.RecordedCall;
 import io.schism.results.RunInfo;
@@ -96,7 +96,7 @@ public record EvidenceSection(
     /** The run that the evidence belongs to, and the maximum number of surrounding operations to show. */
     public record Context(
             History history,
-            List<FaultWindow> faults,
+            List<FaultPeriod> faults,
             @Nullable RunInfo info,
             int maxSurroundingCalls) {}
 

@@ -1,9 +1,9 @@
 package io.schism.results.internal.report;
 
 import io.schism.checkers.Verdict;
+import io.schism.checkers.history.FaultPeriod;
 import io.schism.checkers.spi.Formats;
 import io.schism.results.BugLabel;
-import io.schism.results.FaultWindow;
 import io.schism.results.RunInfo;
 import io.schism.results.RunRecord;
 import io.schism.results.internal.cluster.FaultStep;
@@ -126,15 +126,15 @@ public final class IssueText {
         steps.add("Run the " + info.workload() + " workload with " + Formats.count(info.concurrency(), "client") + ".");
         boolean invalid = run.result() != null && run.result().verdict() == Verdict.INVALID;
         long until = invalid ? RunDiagram.violationTime(run).orElse(Long.MAX_VALUE) : Long.MAX_VALUE;
-        List<FaultWindow> faults = run.faults().stream()
+        List<FaultPeriod> faults = run.faults().stream()
                 .filter(fault -> fault.verified() && fault.start() <= until)
-                .sorted(Comparator.comparingLong(FaultWindow::start))
+                .sorted(Comparator.comparingLong(FaultPeriod::start))
                 .toList();
         int omitted = Math.max(0, faults.size() - MAX_FAULTS);
         if (omitted > 0) {
             steps.add("Inject " + Formats.count(omitted, "earlier fault") + ", as the command below does.");
         }
-        for (FaultWindow fault : faults.subList(omitted, faults.size())) {
+        for (FaultPeriod fault : faults.subList(omitted, faults.size())) {
             Long healed = fault.healed();
             steps.add("At " + Formats.timestamp(fault.start())
                     + (healed == null ? "" : ", for " + Formats.duration(healed - fault.start())) + ": "

@@ -4,11 +4,11 @@ import io.schism.checkers.Budget;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Verdict;
 import io.schism.checkers.availability.Availability;
+import io.schism.checkers.history.FaultPeriod;
 import io.schism.checkers.liveness.Liveness;
 import io.schism.checkers.spi.Formats;
 import io.schism.checkers.stats.UnexpectedErrors;
 import io.schism.nemesis.Coverage;
-import io.schism.results.FaultWindow;
 import io.schism.results.RunInfo;
 import io.schism.results.RunRecord;
 import io.schism.results.internal.metrics.Aggregates;
@@ -79,7 +79,7 @@ public final class RunDescription {
         List<String> sentences = new ArrayList<>();
         run.faults().stream()
                 .filter(fault -> fault.begun() != null && !fault.verified())
-                .collect(Collectors.groupingBy(FaultWindow::fault, LinkedHashMap::new, Collectors.toList()))
+                .collect(Collectors.groupingBy(FaultPeriod::family, LinkedHashMap::new, Collectors.toList()))
                 .forEach((family, faults) -> sentences.add(unverified(family, faults)));
         run.faults().stream()
                 .filter(fault -> !fault.problem().isEmpty())
@@ -110,8 +110,8 @@ public final class RunDescription {
     }
 
     /** Describes the first unverified fault of a family and counts the others, which scenarios repeat many times. */
-    private static String unverified(String family, List<FaultWindow> faults) {
-        FaultWindow first = faults.get(0);
+    private static String unverified(String family, List<FaultPeriod> faults) {
+        FaultPeriod first = faults.get(0);
         return "Fault " + first.id() + " (" + first.name() + ") was not verified, so it does not count"
                 + (first.evidence().isEmpty() ? "." : ": " + first.evidence() + ".")
                 + (faults.size() == 1
@@ -179,13 +179,13 @@ public final class RunDescription {
     }
 
     /** Formats the number of faults that reached each stage: {@code 3 injected, 3 verified, 2 healed}. */
-    public static String faultCounts(List<FaultWindow> faults) {
-        List<FaultWindow> begun = begun(faults);
+    public static String faultCounts(List<FaultPeriod> faults) {
+        List<FaultPeriod> begun = begun(faults);
         if (begun.isEmpty()) {
             return "none injected" + (faults.isEmpty() ? "" : ", " + Formats.count(faults.size()) + " planned");
         }
         return Formats.count(begun.size()) + " injected, "
-                + Formats.count(begun.stream().filter(FaultWindow::verified).count()) + " verified, "
+                + Formats.count(begun.stream().filter(FaultPeriod::verified).count()) + " verified, "
                 + Formats.count(
                         begun.stream().filter(fault -> fault.healed() != null).count()) + " healed";
     }
@@ -193,19 +193,19 @@ public final class RunDescription {
     /**
      * Formats the number of faults per family, in order of first injection: {@code partition × 2}, {@code kill × 1}.
      */
-    public static List<String> faultFamilies(List<FaultWindow> faults) {
+    public static List<String> faultFamilies(List<FaultPeriod> faults) {
         Map<String, Long> families = begun(faults).stream()
-                .collect(Collectors.groupingBy(FaultWindow::fault, LinkedHashMap::new, Collectors.counting()));
+                .collect(Collectors.groupingBy(FaultPeriod::family, LinkedHashMap::new, Collectors.counting()));
         return families.entrySet().stream()
                 .map(family -> family.getKey() + " × " + family.getValue())
                 .toList();
     }
 
-    private static List<FaultWindow> begun(List<FaultWindow> faults) {
+    private static List<FaultPeriod> begun(List<FaultPeriod> faults) {
         return faults.stream().filter(fault -> fault.begun() != null).toList();
     }
 
-    private static String faults(List<FaultWindow> faults) {
+    private static String faults(List<FaultPeriod> faults) {
         List<String> families = faultFamilies(faults);
         return "Faults: " + faultCounts(faults) + (families.isEmpty() ? "" : " (" + String.join(", ", families) + ")")
                 + ".";

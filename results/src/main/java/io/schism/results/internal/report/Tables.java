@@ -1,9 +1,9 @@
 package io.schism.results.internal.report;
 
 import io.schism.checkers.availability.AvailabilityMetrics;
+import io.schism.checkers.history.FaultPeriod;
 import io.schism.checkers.history.Operation;
 import io.schism.checkers.spi.Formats;
-import io.schism.results.FaultWindow;
 import io.schism.results.RecordedCall;
 import io.schism.results.internal.metrics.ErrorMetrics;
 import io.schism.results.internal.metrics.NodeRecovery;
@@ -146,7 +146,7 @@ public final class Tables {
             String verification,
             String evidence,
             String problem) {
-        public static Fault of(FaultWindow fault, AvailabilityMetrics availability, NodeRecovery serving) {
+        public static Fault of(FaultPeriod fault, AvailabilityMetrics availability, NodeRecovery serving) {
             Optional<AvailabilityMetrics.Downtime> downtime = availability.faults().stream()
                     .filter(outage -> outage.id() == fault.id())
                     .findFirst();
@@ -154,7 +154,7 @@ public final class Tables {
             Long healed = fault.healed();
             return new Fault(
                     fault.id(),
-                    fault.name().isEmpty() ? (fault.fault() + " " + fault.variant()).strip() : fault.name(),
+                    fault.name().isEmpty() ? (fault.family() + " " + fault.variant()).strip() : fault.name(),
                     moment(fault.planned()),
                     moment(begun),
                     Objects.toString(begun, ""),

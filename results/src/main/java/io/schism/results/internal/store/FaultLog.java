@@ -2,9 +2,7 @@ package io.schism.results.internal.store;
 
 import com.fasterxml.jackson.annotation.JsonProperty;
 import io.schism.checkers.history.FaultPeriod;
-import io.schism.nemesis.control.Link;
 import io.schism.nemesis.event.FaultEvent;
-import io.schism.results.FaultWindow;
 import io.schism.results.spi.store.Json;
 import io.schism.results.spi.store.JsonLines;
 import java.nio.file.Path;
@@ -20,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 /** Assembles faults from their events, as they happen or from the lines of {@code faults.jsonl}. Not thread-safe. */
 public final class FaultLog {
     private final Map<Long, List<Line>> events = new HashMap<>();
-    private final Map<Long, FaultWindow> faults = new TreeMap<>();
+    private final Map<Long, FaultPeriod> faults = new TreeMap<>();
 
     /** A parsed line. Fields that do not apply to its event are null or empty. */
     record Line(
@@ -34,7 +32,7 @@ public final class FaultLog {
             @Nullable Long at,
             @Nullable Double millis,
             List<String> down,
-            List<Link> cut,
+            List<List<String>> cut,
             @JsonProperty("verified") @Nullable Boolean verified,
             @JsonProperty("message") String message,
             @JsonProperty("measurements") @Nullable Map<String, Object> measurements,
@@ -44,7 +42,7 @@ public final class FaultLog {
      * Returns the planned faults in order of their ids, or none if the file is missing. Skips stalls of the harness
      * itself, which are not injected faults, and any line that a crash has truncated.
      */
-    public static List<FaultWindow> read(Path file) {
+    public static List<FaultPeriod> read(Path file) {
         FaultLog log = new FaultLog();
         JsonLines.read(file, Line.class).forEach(log::add);
         return log.faults();
@@ -64,18 +62,18 @@ public final class FaultLog {
     }
 
     /** Returns the faults so far, in order of their ids. */
-    public List<FaultWindow> faults() {
+    public List<FaultPeriod> faults() {
         return List.copyOf(faults.values());
     }
 
-    private static FaultWindow window(List<Line> lines) {
+    private static FaultPeriod window(List<Line> lines) {
         Map<String, Line> events = new HashMap<>();
         lines.forEach(line -> events.put(line.event, line));
         // Use the last line for the name and targets: the "planned" line has only a label such as partition@one.
         Line last = lines.get(lines.size() - 1);
         Line begun = events.get("begun");
         Line evidence = events.get("evidence");
-        return new FaultWindow(
+        return new FaultPeriod(
                 last.id,
                 last.fault,
                 last.variant,
@@ -93,7 +91,8 @@ public final class FaultLog {
                 field(begun, Line::millis),
                 begun == null ? List.of() : begun.down,
                 begun == null ? List.of() : begun.cut,
-                evidence == null || evidence.measurements == null ? Map.of() : evidence.measurements);
+                evidence == null || evidence.measurements == null ? Map.of() : evidence.measurements,
+                last.time);
     }
 
     private static <T> @Nullable T field(@Nullable Line line, Function<Line, @Nullable T> member) {

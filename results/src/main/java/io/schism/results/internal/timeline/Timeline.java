@@ -1,8 +1,8 @@
 package io.schism.results.internal.timeline;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
+import io.schism.checkers.history.FaultPeriod;
 import io.schism.checkers.history.Operation;
-import io.schism.results.FaultWindow;
 import io.schism.results.RecordedCall;
 import io.schism.results.RunInfo;
 import java.util.ArrayList;
@@ -64,7 +64,7 @@ public record Timeline(
             Set<Long> marked,
             Map<Long, String> names,
             Linearizations orders,
-            List<FaultWindow> windows,
+            List<FaultPeriod> windows,
             @Nullable RunInfo info,
             long offending) {
         boolean severalKeys = calls.stream()
@@ -114,7 +114,7 @@ public record Timeline(
         return ranks;
     }
 
-    private static List<Shading> shading(List<RecordedCall> calls, List<FaultWindow> windows) {
+    private static List<Shading> shading(List<RecordedCall> calls, List<FaultPeriod> windows) {
         long first = calls.stream().mapToLong(RecordedCall::start).min().orElse(Long.MAX_VALUE);
         long last = calls.stream().mapToLong(RecordedCall::end).max().orElse(-1);
         return windows.stream()

@@ -1,9 +1,9 @@
 package io.schism.results.spi.cluster;
 
 import io.schism.checkers.Evidence;
+import io.schism.checkers.history.FaultPeriod;
 import io.schism.checkers.history.Operation;
 import io.schism.results.Cause;
-import io.schism.results.FaultWindow;
 import io.schism.results.RecordedCall;
 import io.schism.results.RunRecord;
 import java.util.ArrayList;
@@ -35,17 +35,10 @@ public record CauseContext(RunRecord run, Roles roles, ViolationCalls violation)
     }
 
     /** Returns the verified faults that were active at the given time, ordered by start time. */
-    public Stream<FaultWindow> activeFaults(long time) {
+    public Stream<FaultPeriod> activeFaults(long time) {
         return run.faults().stream()
                 .filter(fault -> fault.verified() && fault.overlaps(time, time))
-                .sorted(Comparator.comparingLong(FaultWindow::start));
-    }
-
-    /** Returns whether a fault cuts a link from or to a node. */
-    public static boolean cuts(FaultWindow fault, String node) {
-        return fault.cut().stream()
-                .anyMatch(link ->
-                        link.from().name().equals(node) || link.to().name().equals(node));
+                .sorted(Comparator.comparingLong(FaultPeriod::start));
     }
 
     public String nodeOf(RecordedCall call) {

@@ -3,7 +3,6 @@ package io.schism.results.spi.cluster;
 import com.fasterxml.jackson.annotation.JsonFormat;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
-import io.schism.nemesis.control.Link;
 import io.schism.results.RecordedCall.Ending;
 import io.schism.results.RoleChange.Role;
 import io.schism.results.RunRecord;
@@ -90,7 +89,7 @@ public record Diagram(
      *
      * @param nodes the partitioned nodes
      */
-    public record Partition(long from, long to, String label, List<String> nodes, List<Link> links) {
+    public record Partition(long from, long to, String label, List<String> nodes, List<List<String>> links) {
         public Partition {
             nodes = List.copyOf(nodes);
             links = List.copyOf(links);

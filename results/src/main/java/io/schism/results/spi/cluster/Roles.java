@@ -1,11 +1,12 @@
 package io.schism.results.spi.cluster;
 
+import io.schism.checkers.history.FaultPeriod;
 import io.schism.checkers.history.FaultPeriod.Family;
 import io.schism.checkers.history.Restores;
-import io.schism.results.FaultWindow;
 import io.schism.results.RoleChange;
 import io.schism.results.RoleChange.Role;
 import io.schism.results.RunRecord;
+import io.schism.results.internal.cluster.FaultStep;
 import io.schism.results.spi.cluster.Diagram.Span;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -31,12 +32,12 @@ public final class Roles {
     }
 
     public static Roles of(
-            List<String> nodes, List<RoleChange> all, List<FaultWindow> faults, Restores restores, long end) {
+            List<String> nodes, List<RoleChange> all, List<FaultPeriod> faults, Restores restores, long end) {
         Roles roles = new Roles(restores);
         for (String node : nodes) {
             List<RoleChange> changes =
                     all.stream().filter(change -> change.node().equals(node)).toList();
-            List<FaultWindow> deaths = faults.stream()
+            List<FaultPeriod> deaths = faults.stream()
                     .filter(fault -> fault.begun() != null && fault.down().contains(node))
                     .toList();
             List<Span> own = spans(changes, deaths, end);
@@ -51,30 +52,31 @@ public final class Roles {
     }
 
     /** Returns whether the fault kills its nodes and starts them again during its injection. */
-    public static boolean restartsAtOnce(FaultWindow fault) {
+    public static boolean restartsAtOnce(FaultPeriod fault) {
         return fault.is(Family.RESTART, Family.RESTORE);
-    }
-
-    /**
-     * Returns when the fault's injection began. Its targets may be dead from then on, well before the fault is recorded
-     * as active.
-     */
-    public static long injectionStart(FaultWindow fault) {
-        Double injection = fault.injectionMillis();
-        return fault.start() - (injection == null ? 0 : (long) (injection * 1e6));
     }
 
     /**
      * Returns whether a fault that takes a node down may have ended the Raft role that the node assumed at
      * {@code roleTaken}. A process survives a pause and a hung disk, but may crash on a full or read-only disk.
      */
-    public static boolean mayEnd(FaultWindow fault, long roleTaken) {
+    public static boolean mayEnd(FaultPeriod fault, long roleTaken) {
         boolean survives =
                 fault.pauses() || (fault.is(Family.DISK) && fault.variant().equals("hung"));
-        return !survives && roleTaken < (restartsAtOnce(fault) ? injectionStart(fault) : fault.start());
+        return !survives && roleTaken < (restartsAtOnce(fault) ? fault.from() : fault.start());
     }
 
-    private static List<Span> spans(List<RoleChange> changes, List<FaultWindow> deaths, long end) {
+    /**
+     * Describes a fault as a step that a person can repeat, such as {@code isolate follower n2}.
+     *
+     * @param nodes the nodes of the cluster
+     * @param roles the role changes of the run in chronological order
+     */
+    public static String describeStep(FaultPeriod fault, List<String> nodes, List<RoleChange> roles) {
+        return FaultStep.describe(fault, nodes, roles);
+    }
+
+    private static List<Span> spans(List<RoleChange> changes, List<FaultPeriod> deaths, long end) {
         List<Span> spans = new ArrayList<>();
         for (int i = 0; i < changes.size(); i++) {
             RoleChange change = changes.get(i);
@@ -84,7 +86,7 @@ public final class Roles {
             long to = deaths.stream()
                     .filter(fault -> fault.start() > from && fault.start() < next)
                     .filter(fault -> mayEnd(fault, from))
-                    .map(FaultWindow::start)
+                    .map(FaultPeriod::start)
                     .findFirst()
                     .orElse(next);
             if (role == null || (to <= from && i + 1 < changes.size())) {

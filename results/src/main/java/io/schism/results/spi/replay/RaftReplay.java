@@ -1,10 +1,9 @@
 package io.schism.results.spi.replay;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
+import io.schism.checkers.history.FaultPeriod;
 import io.schism.checkers.raft.RaftMessage;
 import io.schism.checkers.raft.RaftMessage.MessageType;
-import io.schism.nemesis.control.Link;
-import io.schism.results.FaultWindow;
 import io.schism.results.RoleChange;
 import io.schism.results.RoleChange.Role;
 import io.schism.results.internal.replay.TermLog;
@@ -22,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  */
 public record RaftReplay(List<Member> members, List<Step> steps, List<Fault> faults, List<StepDown> stepDowns) {
     /** Returns a copy with what the run recorded besides Raft events, as far as it concerns the steps. */
-    public RaftReplay with(List<FaultWindow> all, List<RoleChange> roles) {
+    public RaftReplay with(List<FaultPeriod> all, List<RoleChange> roles) {
         long from = steps.stream().mapToLong(Step::time).min().orElse(0);
         long to = steps.stream().mapToLong(Step::time).max().orElse(0);
         return new RaftReplay(
@@ -134,18 +133,18 @@ public record RaftReplay(List<Member> members, List<Step> steps, List<Fault> fau
         }
     }
 
-    /** The part of a {@link FaultWindow} that the diagram draws. {@code healed} is null while it is active. */
+    /** The part of a {@link FaultPeriod} that the diagram draws. {@code healed} is null while it is active. */
     public record Fault(
-            String fault,
+            String family,
             String name,
             List<String> targets,
             long begun,
             @Nullable Long healed,
             List<String> down,
-            List<Link> cut) {
-        static Fault of(FaultWindow fault) {
+            List<List<String>> cut) {
+        static Fault of(FaultPeriod fault) {
             return new Fault(
-                    fault.fault(),
+                    fault.family(),
                     fault.name(),
                     fault.targets(),
                     fault.start(),

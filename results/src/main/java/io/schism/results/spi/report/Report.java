@@ -3,12 +3,12 @@ package io.schism.results.spi.report;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Verdict;
 import io.schism.checkers.availability.AvailabilityMetrics;
+import io.schism.checkers.history.FaultPeriod;
 import io.schism.checkers.history.History;
 import io.schism.checkers.spi.Formats;
 import io.schism.nemesis.spi.crash.CrashPointEntry;
 import io.schism.nemesis.spi.crash.CrashPointTable;
 import io.schism.results.BugLabel;
-import io.schism.results.FaultWindow;
 import io.schism.results.RunInfo;
 import io.schism.results.RunRecord;
 import io.schism.results.internal.cluster.DetailWindow;
@@ -85,7 +85,7 @@ public final class Report {
                 JsonLines.read(directory.path().resolve(CrashPointEntry.FILE), CrashPointEntry.class),
                 run.faults().stream()
                         .filter(fault -> fault.begun() != null && fault.begun() <= violation)
-                        .map(FaultWindow::id)
+                        .map(FaultPeriod::id)
                         .collect(Collectors.toSet()));
         Optional<RaftReplay> replay = ViolationReplay.of(run, directory.path());
         String html = html(run, path, bug, points, replay, logs, EvidenceSections.MAX_SECTIONS);
@@ -264,7 +264,7 @@ public final class Report {
     /** Returns the time of the run's last event, in nanoseconds since its start. */
     public static long end(RunRecord run) {
         return run.faults().stream()
-                .map(FaultWindow::healed)
+                .map(FaultPeriod::healed)
                 .filter(Objects::nonNull)
                 .reduce(run.activity().end(), Math::max);
     }

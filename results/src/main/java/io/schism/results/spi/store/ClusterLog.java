@@ -1,9 +1,9 @@
 package io.schism.results.spi.store;
 
+import io.schism.checkers.history.FaultPeriod;
 import io.schism.checkers.replica.Observation;
 import io.schism.nemesis.control.Node;
 import io.schism.nemesis.event.FaultEvent;
-import io.schism.results.FaultWindow;
 import io.schism.results.Resources;
 import io.schism.results.RoleChange;
 import io.schism.results.internal.store.FaultLog;
@@ -56,7 +56,7 @@ public final class ClusterLog {
     }
 
     /** Returns the faults so far, ordered by id. */
-    public synchronized List<FaultWindow> faults() {
+    public synchronized List<FaultPeriod> faults() {
         return faults.faults();
     }
 

@@ -3,6 +3,7 @@ package io.schism.results.spi.store;
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Verdict;
+import io.schism.checkers.history.FaultPeriod;
 import io.schism.checkers.history.History;
 import io.schism.checkers.history.MalformedHistoryException;
 import io.schism.checkers.replica.Observation;
@@ -11,7 +12,6 @@ import io.schism.results.Activity;
 import io.schism.results.BugLabel;
 import io.schism.results.Classification;
 import io.schism.results.Failure;
-import io.schism.results.FaultWindow;
 import io.schism.results.NodeEvent;
 import io.schism.results.Resources;
 import io.schism.results.RoleChange;
@@ -150,10 +150,10 @@ public final class RunDirectory {
      * Returns the messages between nodes from around the time that the first violation originated or, without a
      * violation, from around the first fault. There are none unless the harness routed the messages.
      */
-    public Traffic readTraffic(CheckResult result, List<FaultWindow> faults) {
+    public Traffic readTraffic(CheckResult result, List<FaultPeriod> faults) {
         long moment = MessageFile.violationOrigin(result)
                 .orElseGet(() -> faults.stream()
-                        .map(FaultWindow::begun)
+                        .map(FaultPeriod::begun)
                         .filter(Objects::nonNull)
                         .findFirst()
                         .orElse(0L));
@@ -173,7 +173,7 @@ public final class RunDirectory {
             CheckResult result,
             List<String> notes,
             LogFormat format) {
-        List<FaultWindow> faults = readFaults();
+        List<FaultPeriod> faults = readFaults();
         return new RunRecord(
                 info,
                 history,
@@ -292,7 +292,7 @@ public final class RunDirectory {
     }
 
     /** Returns the faults, ordered by id. */
-    public List<FaultWindow> readFaults() {
+    public List<FaultPeriod> readFaults() {
         return FaultLog.read(faultsFile());
     }
 

@@ -46,7 +46,7 @@ function frameAt(replay, steps, flights, position) {
   const faults = replay.faults.filter(fault => fault.begun <= time && (fault.healed ?? Infinity) > time),
     names = [...members.keys()];
   const nodes = [...members.values()].map(raft => {
-    const down = faults.find(fault => fault.down.includes(raft.name))?.fault;
+    const down = faults.find(fault => fault.down.includes(raft.name))?.family;
     const resigned = replay.stepDowns.some(
       change => change.member === raft.name && change.term === raft.term && change.time <= time,
     );

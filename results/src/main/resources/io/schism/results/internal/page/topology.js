@@ -37,7 +37,7 @@ function troubleOf(node, frame) {
   if (node.silent) {
     return t('silent');
   }
-  return frame.faults.some(fault => fault.fault === 'clock' && fault.targets.includes(node.name)) ? t('skewed') : '';
+  return frame.faults.some(fault => fault.family === 'clock' && fault.targets.includes(node.name)) ? t('skewed') : '';
 }
 
 const describeLink = link =>

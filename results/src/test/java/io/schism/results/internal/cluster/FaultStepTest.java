@@ -2,11 +2,12 @@ package io.schism.results.internal.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.schism.checkers.history.FaultPeriod;
 import io.schism.nemesis.control.Link;
-import io.schism.results.FaultWindow;
 import io.schism.results.RoleChange;
 import io.schism.results.RoleChange.Role;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -36,7 +37,7 @@ class FaultStepTest {
                 .filter(pair -> !pair.isEmpty())
                 .map(pair -> new Link("n" + pair.charAt(0), "n" + pair.charAt(1)))
                 .toList();
-        FaultWindow fault = new FaultWindow(
+        FaultPeriod fault = new FaultPeriod(
                 1,
                 family,
                 "",
@@ -50,7 +51,9 @@ class FaultStepTest {
                 "",
                 1000.0,
                 List.of(),
-                links);
+                links.stream().map(Link::ends).toList(),
+                Map.of(),
+                0);
 
         assertThat(FaultStep.describe(fault, List.of("n1", "n2", "n3", "n4"), ROLES))
                 .isEqualTo(step);

@@ -2,15 +2,16 @@ package io.schism.results.internal.metrics;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.schism.checkers.history.FaultPeriod;
 import io.schism.checkers.history.History;
 import io.schism.checkers.history.Operation;
 import io.schism.checkers.history.Operation.Type;
-import io.schism.results.FaultWindow;
 import io.schism.results.RecordedCall;
 import io.schism.results.RunRecord;
 import io.schism.results.SampleRuns;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -29,9 +30,24 @@ class NodeRecoveryTest {
         return new RunRecord(SampleRuns.info(), History.of(operations), List.of(), null, List.of(), List.of());
     }
 
-    private static FaultWindow killed(String... nodes) {
-        return new FaultWindow(
-                1, "kill", "", "kill", List.of(nodes), 0L, 10L, 100L, true, "", "", null, List.of(), List.of());
+    private static FaultPeriod killed(String... nodes) {
+        return new FaultPeriod(
+                1,
+                "kill",
+                "",
+                "kill",
+                List.of(nodes),
+                0L,
+                10L,
+                100L,
+                true,
+                "",
+                "",
+                null,
+                List.of(),
+                List.of(),
+                Map.of(),
+                0);
     }
 
     @ParameterizedTest

@@ -4,11 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Evidence;
+import io.schism.checkers.history.FaultPeriod;
 import io.schism.checkers.history.History;
 import io.schism.checkers.history.Operation;
 import io.schism.checkers.history.Operation.Type;
 import io.schism.nemesis.control.Link;
-import io.schism.results.FaultWindow;
 import io.schism.results.RecordedCall.Ending;
 import io.schism.results.Resources;
 import io.schism.results.RoleChange;
@@ -81,7 +81,7 @@ class LongReportTest {
     }
 
     static RunRecord run() {
-        List<FaultWindow> faults = new ArrayList<>();
+        List<FaultPeriod> faults = new ArrayList<>();
         List<RoleChange> roles = new ArrayList<>();
         List<Resources.Sample> samples = new ArrayList<>();
         for (int i = 0; i < FAULTS; i++) {
@@ -91,7 +91,7 @@ class LongReportTest {
                     .filter(other -> !other.equals(node))
                     .map(other -> new Link(node, other))
                     .toList();
-            faults.add(new FaultWindow(
+            faults.add(new FaultPeriod(
                     i + 1,
                     "partition",
                     "one",
@@ -105,7 +105,9 @@ class LongReportTest {
                     i == 3 ? "could not heal" : "",
                     2.0,
                     List.of(),
-                    cut));
+                    cut.stream().map(Link::ends).toList(),
+                    Map.of(),
+                    0));
             if (i % 4 == 0) {
                 roles.add(new RoleChange(node, time, time, RoleChange.Role.LEADER, i));
                 roles.add(new RoleChange(node, time + 9 * SECOND, time + 9 * SECOND, RoleChange.Role.FOLLOWER, i));

@@ -7,6 +7,7 @@ import io.schism.checkers.CheckResult;
 import io.schism.checkers.ExemptionRule;
 import io.schism.checkers.Verdict;
 import io.schism.checkers.ViolationCollector;
+import io.schism.checkers.history.FaultPeriod;
 import io.schism.checkers.history.History;
 import io.schism.checkers.history.Operation;
 import io.schism.checkers.spi.Records;
@@ -15,7 +16,6 @@ import io.schism.checkers.spi.raft.ProtocolReport;
 import io.schism.checkers.spi.raft.ProtocolReport.Finding;
 import io.schism.checkers.stats.Statistics;
 import io.schism.nemesis.Coverage;
-import io.schism.results.FaultWindow;
 import io.schism.results.RunRecord;
 import io.schism.results.SampleRuns;
 import io.schism.results.spi.CoverageSummary;
@@ -48,8 +48,8 @@ class ConsoleSummaryTest {
     void listsOnlyTheLatestOfManyFaultsBesideTheEvidence() {
         RunRecord run = SampleRuns.invalid(900);
         long end = run.history().operations().get(run.history().size() - 1).time();
-        List<FaultWindow> faults = LongStream.rangeClosed(1, 20)
-                .mapToObj(id -> new FaultWindow(
+        List<FaultPeriod> faults = LongStream.rangeClosed(1, 20)
+                .mapToObj(id -> new FaultPeriod(
                         id,
                         "kill",
                         "one",
@@ -63,7 +63,9 @@ class ConsoleSummaryTest {
                         "",
                         null,
                         List.of(),
-                        List.of()))
+                        List.of(),
+                        Map.of(),
+                        0))
                 .toList();
 
         String text = ConsoleSummary.of(
@@ -237,7 +239,7 @@ class ConsoleSummaryTest {
 
     @Test
     void groupsUnverifiedFaultsByFamily() {
-        FaultWindow unverified = SampleRuns.faults().get(3);
+        FaultPeriod unverified = SampleRuns.faults().get(3);
         RunRecord run = new RunRecord(
                 SampleRuns.info(),
                 History.of(List.of()),

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Verdict;
+import io.schism.checkers.history.FaultPeriod;
 import io.schism.nemesis.Impact;
 import io.schism.nemesis.control.Link;
 import io.schism.nemesis.control.Node;
@@ -17,7 +18,6 @@ import io.schism.nemesis.event.FaultEvent.Planned;
 import io.schism.nemesis.event.Problem;
 import io.schism.nemesis.schedule.PlannedFault;
 import io.schism.results.Classification;
-import io.schism.results.FaultWindow;
 import io.schism.results.RunInfo;
 import io.schism.results.RunRecord;
 import io.schism.results.SampleRuns;
@@ -135,11 +135,12 @@ class RunStoreTest {
                                 + "'targets':['n1'],'kind':'not-healed','problem':'cannot be resumed'}");
         Files.writeString(run.faultsFile(), Files.readString(run.faultsFile()) + "{\"id\": 2, \"event\": \"hea");
 
-        List<FaultWindow> faults = run.readFaults();
+        List<FaultPeriod> faults = run.readFaults();
 
         assertThat(faults)
+                .usingRecursiveFieldByFieldElementComparatorIgnoringFields("lastSeen")
                 .containsExactly(
-                        new FaultWindow(
+                        new FaultPeriod(
                                 1,
                                 "kill",
                                 "one",
@@ -154,8 +155,9 @@ class RunStoreTest {
                                 3.5,
                                 List.of("n4"),
                                 List.of(),
-                                Map.of("pid", 4711L)),
-                        new FaultWindow(
+                                Map.of("pid", 4711L),
+                                0),
+                        new FaultPeriod(
                                 2,
                                 "pause",
                                 "",
@@ -169,7 +171,11 @@ class RunStoreTest {
                                 "cannot be resumed",
                                 1.0,
                                 List.of(),
-                                List.of(new Link("n1", "n2"))));
+                                List.of(new Link("n1", "n2")).stream()
+                                        .map(Link::ends)
+                                        .toList(),
+                                Map.of(),
+                                0));
         assertThat(RunStore.at(directory).list().get(0).verdict()).isNull();
     }
 

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Evidence;
 import io.schism.checkers.Verdict;
+import io.schism.checkers.history.FaultPeriod;
 import io.schism.checkers.history.History;
 import io.schism.checkers.history.HistoryReader;
 import io.schism.checkers.history.Operation;
@@ -17,7 +18,6 @@ import io.schism.checkers.replica.Observation.Status;
 import io.schism.checkers.replica.Observation.Timing;
 import io.schism.nemesis.control.Link;
 import io.schism.results.Classification;
-import io.schism.results.FaultWindow;
 import io.schism.results.RoleChange;
 import io.schism.results.RoleChange.Role;
 import io.schism.results.RunInfo;
@@ -79,12 +79,13 @@ class StoredRunTest {
 
     @Test
     void readsFaults() {
-        List<FaultWindow> faults = run.readFaults();
+        List<FaultPeriod> faults = run.readFaults();
 
-        assertThat(faults).extracting(FaultWindow::id).containsExactly(1L, 2L, 3L, 4L, 5L);
+        assertThat(faults).extracting(FaultPeriod::id).containsExactly(1L, 2L, 3L, 4L, 5L);
         assertThat(faults)
+                .usingRecursiveFieldByFieldElementComparatorIgnoringFields("lastSeen")
                 .contains(
-                        new FaultWindow(
+                        new FaultPeriod(
                                 3,
                                 "pause",
                                 "leader",
@@ -99,8 +100,9 @@ class StoredRunTest {
                                 229.625595,
                                 List.of("n1"),
                                 List.of(),
-                                Map.of("n1", "paused")),
-                        new FaultWindow(
+                                Map.of("n1", "paused"),
+                                0),
+                        new FaultPeriod(
                                 4,
                                 "partition",
                                 "leader-drop-inbound",
@@ -114,8 +116,11 @@ class StoredRunTest {
                                 "",
                                 16.380157,
                                 List.of(),
-                                List.of(new Link("n1", "n3"), new Link("n2", "n3")),
-                                Map.of("affected", 0L, "unit", "bytes", "links", List.of("n1→n3", "n2→n3"))));
+                                List.of(new Link("n1", "n3"), new Link("n2", "n3")).stream()
+                                        .map(Link::ends)
+                                        .toList(),
+                                Map.of("affected", 0L, "unit", "bytes", "links", List.of("n1→n3", "n2→n3")),
+                                0));
     }
 
     @Test

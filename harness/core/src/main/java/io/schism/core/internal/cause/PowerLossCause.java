@@ -1,9 +1,9 @@
 package io.schism.core.internal.cause;
 
+import io.schism.checkers.history.FaultPeriod;
 import io.schism.checkers.history.FaultPeriod.Family;
 import io.schism.checkers.history.Operation;
 import io.schism.results.Cause;
-import io.schism.results.FaultWindow;
 import io.schism.results.RecordedCall;
 import io.schism.results.spi.cluster.CauseContext;
 import java.util.Collection;
@@ -69,7 +69,7 @@ final class PowerLossCause {
     }
 
     /** Returns the power failures in which a majority of nodes lost unsynced data. */
-    private Stream<FaultWindow> powerFailures() {
+    private Stream<FaultPeriod> powerFailures() {
         return context.run().faults().stream()
                 .filter(fault -> fault.is(Family.POWER) && fault.verified() && fault.begun() != null)
                 .filter(fault -> fault.targets().stream()
@@ -80,7 +80,7 @@ final class PowerLossCause {
                         > context.run().info().nodes().size());
     }
 
-    private static String lostPower(FaultWindow fault) {
+    private static String lostPower(FaultPeriod fault) {
         return CauseContext.joinNames(fault.targets()) + " lost power at " + CauseContext.formatTime(fault.start())
                 + " and lost their unsynced writes";
     }

@@ -1,9 +1,8 @@
 package io.schism.core.internal.cause;
 
+import io.schism.checkers.history.FaultPeriod;
 import io.schism.checkers.history.Operation;
-import io.schism.nemesis.control.Link;
 import io.schism.results.Cause;
-import io.schism.results.FaultWindow;
 import io.schism.results.RecordedCall;
 import io.schism.results.RoleChange.Role;
 import io.schism.results.spi.cluster.CauseContext;
@@ -126,16 +125,14 @@ final class StaleReadCause {
     /** Returns the fault that separated the old leader from its successor at the time of the election. */
     private Optional<Isolation> separation(String old, LeaderInterval later) {
         long election = later.span().from();
-        Link heartbeats = new Link(old, later.node());
-        Link responses = new Link(later.node(), old);
         Optional<Isolation> both = context.activeFaults(election)
-                .filter(fault -> fault.cut().contains(heartbeats) && fault.cut().contains(responses))
+                .filter(fault -> fault.cuts(old, later.node()) && fault.cuts(later.node(), old))
                 .findFirst()
                 .map(fault -> new Isolation(
                         old + " was partitioned" + from(old, fault) + " at " + CauseContext.formatTime(fault.start()),
                         fault.start()));
         Optional<Isolation> oneWay = context.activeFaults(election)
-                .filter(fault -> fault.cut().contains(heartbeats))
+                .filter(fault -> fault.cuts(old, later.node()))
                 .findFirst()
                 .map(fault -> new Isolation(
                         later.node() + " received nothing from " + old + " since "
@@ -148,11 +145,9 @@ final class StaleReadCause {
      * Returns a phrase such as {@code " from n1 and n2"} that lists the nodes this node was partitioned from, or an
      * empty string if it was partitioned from all other nodes.
      */
-    private String from(String node, FaultWindow fault) {
+    private String from(String node, FaultPeriod fault) {
         List<String> others = context.run().info().nodes().stream()
-                .filter(other -> !other.equals(node)
-                        && fault.cut().contains(new Link(node, other))
-                        && fault.cut().contains(new Link(other, node)))
+                .filter(other -> !other.equals(node) && fault.cuts(node, other) && fault.cuts(other, node))
                 .toList();
         return others.size() == context.run().info().nodes().size() - 1
                 ? ""
@@ -171,7 +166,7 @@ final class StaleReadCause {
         long missed = context.violation().newestWrite().map(RecordedCall::end).orElse(offending.start());
         Optional<Isolation> partition = context.activeFaults(missed)
                 .filter(fault -> context.run().info().nodes().stream()
-                        .allMatch(other -> other.equals(node) || fault.cut().contains(new Link(other, node))))
+                        .allMatch(other -> other.equals(node) || fault.cuts(other, node)))
                 .findFirst()
                 .map(fault -> fault.healed() == null || fault.healed() > respondedAt
                         ? new Isolation(
@@ -194,7 +189,7 @@ final class StaleReadCause {
                 .map(fault -> during(node, "paused", fault));
     }
 
-    private static Isolation during(String node, String what, FaultWindow fault) {
+    private static Isolation during(String node, String what, FaultPeriod fault) {
         long healed = Objects.requireNonNull(fault.healed());
         return new Isolation(
                 node + " was " + what + " from " + CauseContext.formatTime(fault.start()) + " to "

@@ -2,7 +2,7 @@ package io.schism.core.internal.coverage;
 
 import io.schism.api.event.EventStream;
 import io.schism.api.event.RunEvent;
-import io.schism.results.FaultWindow;
+import io.schism.checkers.history.FaultPeriod;
 import io.schism.results.RoleChange;
 import io.schism.results.spi.store.ClusterLog;
 import java.util.ArrayList;
@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * @param snapshots the number of snapshots that nodes installed, or null if unknown
  */
 public record ClusterEvents(
-        List<FaultWindow> faults,
+        List<FaultPeriod> faults,
         List<RoleChange> roles,
         @Nullable Long snapshots) {
     public ClusterEvents {

@@ -2,9 +2,9 @@ package io.schism.core.internal.coverage;
 
 import io.schism.checkers.Budget;
 import io.schism.checkers.IncrementalChecker;
+import io.schism.checkers.history.FaultPeriod;
 import io.schism.checkers.history.HistoryArchive;
 import io.schism.nemesis.Coverage;
-import io.schism.results.FaultWindow;
 import io.schism.results.RoleChange;
 import io.schism.results.RunInfo;
 import io.schism.results.spi.CoverageSummary;
@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  */
 public record CoverageChecker(
         RunInfo info,
-        List<FaultWindow> faults,
+        List<FaultPeriod> faults,
         List<RoleChange> roles,
         @Nullable Long snapshots) implements IncrementalChecker {
 

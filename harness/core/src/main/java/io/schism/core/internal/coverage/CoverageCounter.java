@@ -5,9 +5,7 @@ import io.schism.checkers.history.FaultPeriod.Family;
 import io.schism.checkers.history.OperationKind;
 import io.schism.checkers.history.Restores;
 import io.schism.nemesis.Coverage;
-import io.schism.nemesis.control.Link;
 import io.schism.nemesis.control.Node;
-import io.schism.results.FaultWindow;
 import io.schism.results.RecordedCall.Ending;
 import io.schism.results.RunInfo;
 import io.schism.results.spi.cluster.Diagram.Span;
@@ -46,10 +44,10 @@ final class CoverageCounter {
     private final RunInfo info;
     private final ClusterEvents events;
     /** All injected faults. Includes unverified faults, because those may still have stopped a node. */
-    private final List<FaultWindow> begun;
+    private final List<FaultPeriod> begun;
 
-    private final List<FaultWindow> faults;
-    private final List<FaultWindow> kills;
+    private final List<FaultPeriod> faults;
+    private final List<FaultPeriod> kills;
     private final Roles roles;
     private final List<Leadership> leadership;
 
@@ -104,27 +102,10 @@ final class CoverageCounter {
         this.events = events;
         this.begun =
                 events.faults().stream().filter(fault -> fault.begun() != null).toList();
-        this.faults = begun.stream().filter(FaultWindow::verified).toList();
+        this.faults = begun.stream().filter(FaultPeriod::verified).toList();
         this.kills = faults.stream().filter(CoverageCounter::kills).toList();
-        this.roles = Roles.of(info.nodes(), events.roles(), begun, restores(begun), end);
+        this.roles = Roles.of(info.nodes(), events.roles(), begun, Restores.among(begun), end);
         this.leadership = roles.leaderIntervals().stream().map(this::leadership).toList();
-    }
-
-    private static Restores restores(List<FaultWindow> begun) {
-        return new Restores(begun.stream()
-                .filter(fault -> fault.is(Family.RESTORE))
-                .map(fault -> new FaultPeriod(
-                        fault.id(),
-                        fault.fault(),
-                        fault.variant(),
-                        fault.name(),
-                        fault.targets(),
-                        fault.down(),
-                        List.of(),
-                        Roles.injectionStart(fault),
-                        healed(fault),
-                        fault.healed() != null))
-                .toList());
     }
 
     /** Adds calls to the tally. They must be in order of completion, and follow those that it already has. */
@@ -153,7 +134,7 @@ final class CoverageCounter {
                     calls.stream().mapToLong(CoveredCall::brokenNewStreams).sum());
         }
         tally.add(Coverage.RESPONSE_AFTER_RESTART, responsesAfter(calls, CoverageCounter::kills));
-        tally.add(Coverage.RESPONSE_AFTER_PAUSE, responsesAfter(calls, FaultWindow::pauses));
+        tally.add(Coverage.RESPONSE_AFTER_PAUSE, responsesAfter(calls, FaultPeriod::pauses));
         tally.add(Coverage.WRITE_WITHOUT_QUORUM, writesWithoutMajority(writes));
         tally.add(
                 Coverage.INDETERMINATE_WRITE,
@@ -227,11 +208,11 @@ final class CoverageCounter {
         return visible ? (Long) rule.getAsLong() : null;
     }
 
-    private long countFaults(Predicate<FaultWindow> kind) {
+    private long countFaults(Predicate<FaultPeriod> kind) {
         return faults.stream().filter(kind).count();
     }
 
-    private boolean resetsClientsOfPausedNode(FaultWindow reset) {
+    private boolean resetsClientsOfPausedNode(FaultPeriod reset) {
         return reset.is(Family.RESET)
                 && reset.variant().equals("clients")
                 && faults.stream()
@@ -240,25 +221,24 @@ final class CoverageCounter {
                                 && !Collections.disjoint(pause.down(), reset.targets()));
     }
 
-    private static boolean cutsClientsOneWay(FaultWindow fault) {
+    private static boolean cutsClientsOneWay(FaultPeriod fault) {
         return fault.cut().stream()
-                .anyMatch(link -> (link.from().equals(Node.CLIENTS) || link.to().equals(Node.CLIENTS))
-                        && !fault.cut().contains(link.reversed()));
+                .anyMatch(link -> link.contains(Node.CLIENTS.name()) && !fault.cuts(link.get(1), link.get(0)));
     }
 
     private String nodeOf(CoveredCall call) {
         return info.nodeOf(call.process());
     }
 
-    private static boolean kills(FaultWindow fault) {
+    private static boolean kills(FaultPeriod fault) {
         return fault.is(KILLS) || Roles.restartsAtOnce(fault);
     }
 
-    private static long healed(FaultWindow fault) {
+    private static long healed(FaultPeriod fault) {
         return fault.endOr(Long.MAX_VALUE);
     }
 
-    private static boolean isActive(FaultWindow fault, long time) {
+    private static boolean isActive(FaultPeriod fault, long time) {
         return fault.overlaps(time, time);
     }
 
@@ -274,7 +254,7 @@ final class CoverageCounter {
         Span span = reign.span();
         long death = begun.stream()
                 .filter(fault -> fault.down().contains(reign.node()) && Roles.mayEnd(fault, span.from()))
-                .mapToLong(Roles::injectionStart)
+                .mapToLong(FaultPeriod::from)
                 .min()
                 .orElse(Long.MAX_VALUE);
         return new Leadership(
@@ -352,15 +332,14 @@ final class CoverageCounter {
     private boolean stopped(CoveredCall call) {
         String node = nodeOf(call);
         return begun.stream()
-                .anyMatch(fault -> fault.down().contains(node)
-                        && Roles.injectionStart(fault) < call.end()
-                        && healed(fault) > call.start());
+                .anyMatch(fault ->
+                        fault.down().contains(node) && fault.from() < call.end() && healed(fault) > call.start());
     }
 
     /** Returns whether the call's node was partitioned from the clients when the call was sent. */
     private boolean partitionedFromClients(CoveredCall call) {
-        Link link = new Link(Node.CLIENTS, new Node(nodeOf(call)));
-        return begun.stream().anyMatch(fault -> fault.cut().contains(link) && isActive(fault, call.start()));
+        String node = nodeOf(call);
+        return begun.stream().anyMatch(fault -> fault.cuts(Node.CLIENTS.name(), node) && isActive(fault, call.start()));
     }
 
     /** Counts the writes that were open at the instant a leader stepped down, died or was superseded. */
@@ -378,16 +357,15 @@ final class CoverageCounter {
      */
     private long readsAtIsolatedNode(List<CoveredCall> reads, List<CoveredCall> writes, Tally tally) {
         Set<CoveredCall> found = Collections.newSetFromMap(new IdentityHashMap<>()); // partitions can overlap
-        for (FaultWindow fault : faults) {
+        for (FaultPeriod fault : faults) {
             if (!fault.is(Family.PARTITION)) {
                 continue; // flapping links let some traffic through
             }
             for (String node : info.nodes()) {
-                List<Link> inwards = info.nodes().stream()
+                List<String> others = info.nodes().stream()
                         .filter(other -> !other.equals(node))
-                        .map(other -> new Link(other, node))
                         .toList();
-                if (inwards.isEmpty() || !fault.cut().containsAll(inwards)) {
+                if (others.isEmpty() || !others.stream().allMatch(other -> fault.cuts(other, node))) {
                     continue;
                 }
                 long first = writes.stream()
@@ -411,13 +389,12 @@ final class CoverageCounter {
 
     /** Counts writes acknowledged just before a power failure or during its injection, when fsync is blocked. */
     private long writesBeforePowerFailure(List<CoveredCall> writes) {
-        List<FaultWindow> failures =
+        List<FaultPeriod> failures =
                 faults.stream().filter(fault -> fault.is(Family.POWER)).toList();
         return writes.stream()
                 .filter(write -> write.ok()
                         && failures.stream()
-                                .anyMatch(fault -> write.end() > Roles.injectionStart(fault) - SECOND
-                                        && write.end() < fault.start()))
+                                .anyMatch(fault -> write.end() > fault.from() - SECOND && write.end() < fault.start()))
                 .count();
     }
 
@@ -473,8 +450,8 @@ final class CoverageCounter {
      * Counts the reads and writes that a node served within 1 s of resuming or restarting after a fault that matches
      * {@code stop}.
      */
-    private long responsesAfter(List<CoveredCall> calls, Predicate<FaultWindow> stop) {
-        List<FaultWindow> stops = faults.stream().filter(stop).toList();
+    private long responsesAfter(List<CoveredCall> calls, Predicate<FaultPeriod> stop) {
+        List<FaultPeriod> stops = faults.stream().filter(stop).toList();
         return calls.stream()
                 .filter(call -> call.served() && call.kind() != OperationKind.BOOKKEEPING)
                 .filter(call -> stops.stream()
@@ -484,14 +461,14 @@ final class CoverageCounter {
                 .count();
     }
 
-    private static long resumed(FaultWindow fault) {
+    private static long resumed(FaultPeriod fault) {
         return Roles.restartsAtOnce(fault) ? fault.start() : healed(fault);
     }
 
     /** Returns the nodes whose process is dead at the given time. */
     private Set<String> dead(long time) {
         Set<String> dead = new HashSet<>();
-        for (FaultWindow fault : kills) {
+        for (FaultPeriod fault : kills) {
             if (fault.start() <= time && time <= resumed(fault)) {
                 dead.addAll(fault.down());
             }
@@ -502,7 +479,7 @@ final class CoverageCounter {
     /** Counts how often the whole cluster went down, that is, how often the last running node died. */
     private long fullClusterStops() {
         return kills.stream()
-                .mapToLong(FaultWindow::start)
+                .mapToLong(FaultPeriod::start)
                 .distinct()
                 .filter(time ->
                         dead(time).containsAll(info.nodes()) && !dead(time - 1).containsAll(info.nodes()))

@@ -1,8 +1,7 @@
 package io.schism.core.internal.coverage;
 
+import io.schism.checkers.history.FaultPeriod;
 import io.schism.checkers.history.FaultPeriod.Family;
-import io.schism.nemesis.control.Link;
-import io.schism.results.FaultWindow;
 import io.schism.results.RunInfo;
 import java.util.Collection;
 import java.util.List;
@@ -24,18 +23,18 @@ final class NearMisses {
      *
      * @param time nanoseconds since the start of the run
      */
-    static boolean since(long time, RunInfo info, List<FaultWindow> faults, Collection<CoveredCall> calls) {
+    static boolean since(long time, RunInfo info, List<FaultPeriod> faults, Collection<CoveredCall> calls) {
         return info.hasPinnedClients() && faults.stream().anyMatch(fault -> occurredDuring(fault, time, info, calls));
     }
 
-    private static boolean occurredDuring(FaultWindow fault, long time, RunInfo info, Collection<CoveredCall> calls) {
+    private static boolean occurredDuring(FaultPeriod fault, long time, RunInfo info, Collection<CoveredCall> calls) {
         Long begun = fault.begun();
         Long healed = fault.healed();
         if (!fault.is(Family.PARTITION) || !fault.verified() || begun == null || healed == null || begun < time) {
             return false;
         }
         List<String> minority = info.nodes().stream()
-                .filter(node -> 2 * reachableCount(node, info.nodes(), fault.cut())
+                .filter(node -> 2 * reachableCount(node, info.nodes(), fault)
                         <= info.nodes().size())
                 .toList();
         return calls.stream()
@@ -47,10 +46,9 @@ final class NearMisses {
     }
 
     /** Returns the number of nodes that this node can reach, including itself. */
-    private static long reachableCount(String node, List<String> nodes, List<Link> cut) {
+    private static long reachableCount(String node, List<String> nodes, FaultPeriod fault) {
         return nodes.stream()
-                .filter(other -> other.equals(node)
-                        || !(cut.contains(new Link(node, other)) || cut.contains(new Link(other, node))))
+                .filter(other -> other.equals(node) || !(fault.cuts(node, other) || fault.cuts(other, node)))
                 .count();
     }
 

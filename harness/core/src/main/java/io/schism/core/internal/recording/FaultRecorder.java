@@ -8,6 +8,7 @@ import io.schism.checkers.history.FaultTimeline.Phase;
 import io.schism.checkers.spi.Formats;
 import io.schism.checkers.spi.Records;
 import io.schism.core.internal.engine.Recorder;
+import io.schism.nemesis.control.Link;
 import io.schism.nemesis.control.Node;
 import io.schism.nemesis.event.FaultEvent;
 import io.schism.nemesis.event.FaultEvent.Aborted;
@@ -58,9 +59,7 @@ public final class FaultRecorder implements AutoCloseable {
         Subject fault = new Subject(event.planned().fault(), event.id(), event.name(), names(event.targets()));
         if (event.what() instanceof Begun begun) {
             long since = Math.max(0, event.time() - begun.latency().toNanos());
-            List<List<String>> cut = begun.cut().stream()
-                    .map(link -> names(List.of(link.from(), link.to())))
-                    .toList();
+            List<List<String>> cut = begun.cut().stream().map(Link::ends).toList();
             record(fault, Phase.BEGUN, new Injection(event.planned().variant(), since, names(begun.down()), cut));
         } else if (event.what() instanceof Healed) {
             record(fault, Phase.HEALED);

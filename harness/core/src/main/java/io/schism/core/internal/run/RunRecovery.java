@@ -176,7 +176,7 @@ public final class RunRecovery implements RecoveryCheck.Run {
             return events.failure();
         }
         return FaultTimeline.of(recording.activity.nemesisHistory()).periods().stream()
-                .filter(fault -> !fault.healed())
+                .filter(fault -> fault.healed() == null)
                 .findFirst()
                 .map(fault -> "\"" + fault.name() + "\" was not healed");
     }

@@ -4,6 +4,7 @@ import io.schism.api.bugs.KnownBugs;
 import io.schism.api.environment.Environment;
 import io.schism.api.system.Database;
 import io.schism.api.system.DatabaseProvider;
+import io.schism.checkers.history.FaultPeriod;
 import io.schism.core.internal.cause.Causes;
 import io.schism.core.internal.recording.RunRecording;
 import io.schism.core.internal.run.Deployment;
@@ -11,7 +12,6 @@ import io.schism.core.internal.run.RunContext;
 import io.schism.core.spi.protocol.MessageGate;
 import io.schism.core.spi.recording.InterimVerdict;
 import io.schism.nemesis.spi.run.Nemesis;
-import io.schism.results.FaultWindow;
 import io.schism.results.RoleChange;
 import io.schism.results.RunInfo;
 import io.schism.results.RunRecord;
@@ -63,7 +63,7 @@ public final class LiveCluster {
     }
 
     /** Returns the faults so far, ordered by id. */
-    public List<FaultWindow> faults() {
+    public List<FaultPeriod> faults() {
         return recording.cluster.faults();
     }
 

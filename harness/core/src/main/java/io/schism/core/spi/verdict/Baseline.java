@@ -1,9 +1,9 @@
 package io.schism.core.spi.verdict;
 
+import io.schism.checkers.history.FaultPeriod;
 import io.schism.checkers.spi.Formats;
 import io.schism.nemesis.schedule.FaultLabel;
 import io.schism.results.Failure;
-import io.schism.results.FaultWindow;
 import java.time.LocalDate;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -129,10 +129,10 @@ public record Baseline(List<Entry> entries) {
     }
 
     /** Returns the distinct labels, such as {@code kill@all}, of the faults that were verified to have taken effect. */
-    public static List<String> verifiedLabels(List<FaultWindow> faults) {
+    public static List<String> verifiedLabels(List<FaultPeriod> faults) {
         return faults.stream()
-                .filter(FaultWindow::verified)
-                .map(fault -> FaultLabel.of(fault.fault(), fault.variant()))
+                .filter(FaultPeriod::verified)
+                .map(fault -> FaultLabel.of(fault.family(), fault.variant()))
                 .distinct()
                 .toList();
     }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.schism.checkers.Budget;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Evidence;
+import io.schism.checkers.history.FaultPeriod;
 import io.schism.checkers.history.History;
 import io.schism.checkers.history.Operation;
 import io.schism.checkers.history.Operation.Type;
@@ -12,7 +13,6 @@ import io.schism.checkers.linear.Linearizable;
 import io.schism.checkers.model.Models;
 import io.schism.nemesis.control.Link;
 import io.schism.results.Cause;
-import io.schism.results.FaultWindow;
 import io.schism.results.RoleChange;
 import io.schism.results.RoleChange.Role;
 import io.schism.results.RunInfo;
@@ -53,21 +53,20 @@ class CauseAccuracyTest {
                         .anyMatch(fault -> others(match.group(1))
                                 .allMatch(other -> (match.group(2) != null
                                                 && !match.group(2).contains(other))
-                                        || fault.cut().contains(new Link(other, match.group(1))))));
+                                        || fault.cuts(other, match.group(1)))));
         claim(
                 "(n\\d) was (paused|partitioned) from " + AT + " to " + AT,
                 (run, match) -> begun(run, time(match, 3))
                         .anyMatch(fault -> Objects.equals(fault.healed(), time(match, 4))
                                 && (match.group(2).equals("paused")
-                                        ? fault.fault().equals("pause")
+                                        ? fault.family().equals("pause")
                                                 && fault.down().contains(match.group(1))
                                         : others(match.group(1))
-                                                .allMatch(other ->
-                                                        fault.cut().contains(new Link(other, match.group(1)))))));
+                                                .allMatch(other -> fault.cuts(other, match.group(1))))));
         claim(
                 "(n\\d) received nothing from (n\\d) since " + AT,
-                (run, match) -> begun(run, time(match, 3))
-                        .anyMatch(fault -> fault.cut().contains(new Link(match.group(2), match.group(1)))));
+                (run, match) ->
+                        begun(run, time(match, 3)).anyMatch(fault -> fault.cuts(match.group(2), match.group(1))));
         claim(
                 "(n\\d) led term (\\d+) from " + AT,
                 (run, match) ->
@@ -111,11 +110,11 @@ class CauseAccuracyTest {
         claim(
                 "(n\\d, n\\d and n\\d) lost power at " + AT + " and lost their unsynced writes",
                 (run, match) -> begun(run, time(match, 2))
-                        .anyMatch(fault -> fault.fault().equals("power")));
+                        .anyMatch(fault -> fault.family().equals("power")));
         claim("write (\\d+), acknowledged at " + AT + ", was never seen again", (run, match) -> {
             long lost = run.faults().stream()
-                    .filter(fault -> fault.fault().equals("power"))
-                    .mapToLong(FaultWindow::start)
+                    .filter(fault -> fault.family().equals("power"))
+                    .mapToLong(FaultPeriod::start)
                     .findFirst()
                     .orElseThrow();
             return run.history().operations().stream()
@@ -180,7 +179,7 @@ class CauseAccuracyTest {
     }
 
     /** Returns the verified faults that began at this time. */
-    private static Stream<FaultWindow> begun(RunRecord run, long moment) {
+    private static Stream<FaultPeriod> begun(RunRecord run, long moment) {
         return run.faults().stream().filter(fault -> fault.verified() && fault.start() == moment);
     }
 
@@ -225,7 +224,7 @@ class CauseAccuracyTest {
         private final RandomGenerator random;
         private final String read;
         private final List<Operation> operations = new ArrayList<>();
-        private final List<FaultWindow> faults = new ArrayList<>();
+        private final List<FaultPeriod> faults = new ArrayList<>();
         private final List<RoleChange> roles = new ArrayList<>();
         private final Operation[] open = new Operation[3];
         private final @Nullable Object[] copies = new Object[3];
@@ -342,7 +341,7 @@ class CauseAccuracyTest {
         }
 
         private void fault(String family, int from, int to, List<String> down, List<Link> cut) {
-            faults.add(new FaultWindow(
+            faults.add(new FaultPeriod(
                     faults.size() + 1,
                     family,
                     "",
@@ -356,8 +355,9 @@ class CauseAccuracyTest {
                     "",
                     null,
                     down,
-                    cut,
-                    Map.of("n1", 63L, "n2", 50L, "n3", 9L)));
+                    cut.stream().map(Link::ends).toList(),
+                    Map.of("n1", 63L, "n2", 50L, "n3", 9L),
+                    0));
         }
     }
 }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Evidence;
+import io.schism.checkers.history.FaultPeriod;
 import io.schism.checkers.history.History;
 import io.schism.checkers.history.Operation;
 import io.schism.checkers.history.Operation.Type;
@@ -11,7 +12,6 @@ import io.schism.checkers.linear.Linearizable;
 import io.schism.checkers.spi.Records;
 import io.schism.nemesis.control.Link;
 import io.schism.results.Cause;
-import io.schism.results.FaultWindow;
 import io.schism.results.Incident;
 import io.schism.results.NodeEvent;
 import io.schism.results.RoleChange;
@@ -46,7 +46,7 @@ class CauseTest {
             true));
 
     private final List<Operation> operations = new ArrayList<>();
-    private final List<FaultWindow> faults = new ArrayList<>();
+    private final List<FaultPeriod> faults = new ArrayList<>();
     private final List<RoleChange> roles = new ArrayList<>();
     private final List<NodeEvent> events = new ArrayList<>();
 
@@ -370,7 +370,7 @@ class CauseTest {
         return new RoleChange(node, nanos(time), nanos(time), role, term);
     }
 
-    private static FaultWindow fault(
+    private static FaultPeriod fault(
             String family,
             double from,
             double to,
@@ -378,13 +378,28 @@ class CauseTest {
             List<String> down,
             List<Link> cut,
             String evidence) {
-        return new FaultWindow(
-                1, family, "", family, targets, null, nanos(from), nanos(to), true, evidence, "", null, down, cut);
+        return new FaultPeriod(
+                1,
+                family,
+                "",
+                family,
+                targets,
+                null,
+                nanos(from),
+                nanos(to),
+                true,
+                evidence,
+                "",
+                null,
+                down,
+                cut.stream().map(Link::ends).toList(),
+                Map.of(),
+                0);
     }
 
-    private static FaultWindow powerFailure(Map<String, Object> lostBytes) {
+    private static FaultPeriod powerFailure(Map<String, Object> lostBytes) {
         List<String> nodes = lostBytes.keySet().stream().sorted().toList();
-        return new FaultWindow(
+        return new FaultPeriod(
                 1,
                 "power",
                 "",
@@ -399,7 +414,8 @@ class CauseTest {
                 null,
                 nodes,
                 List.of(),
-                lostBytes);
+                lostBytes,
+                0);
     }
 
     private static long nanos(double seconds) {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.schism.checkers.Budget;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Verdict;
+import io.schism.checkers.history.FaultPeriod;
 import io.schism.checkers.history.History;
 import io.schism.checkers.history.HistoryArchive;
 import io.schism.checkers.history.Operation;
@@ -12,7 +13,6 @@ import io.schism.checkers.history.Operation.Type;
 import io.schism.nemesis.Coverage;
 import io.schism.nemesis.control.Link;
 import io.schism.nemesis.control.Node;
-import io.schism.results.FaultWindow;
 import io.schism.results.RoleChange;
 import io.schism.results.RoleChange.Role;
 import io.schism.results.RunInfo;
@@ -40,7 +40,7 @@ class CoverageCheckerTest {
     private static final Map<String, Object> RANGE = Map.of("key", "a", "to", "b");
 
     private final List<Operation> operations = new ArrayList<>();
-    private final List<FaultWindow> faults = new ArrayList<>();
+    private final List<FaultPeriod> faults = new ArrayList<>();
     private final List<RoleChange> roles = new ArrayList<>();
     private @Nullable Long snapshots;
 
@@ -71,8 +71,8 @@ class CoverageCheckerTest {
         assertThat(times(Coverage.ONE_WAY_CLIENT_CUT)).isEqualTo(1);
     }
 
-    private static FaultWindow resetClients(String node, double at) {
-        return new FaultWindow(
+    private static FaultPeriod resetClients(String node, double at) {
+        return new FaultPeriod(
                 1,
                 "reset",
                 "clients",
@@ -86,7 +86,9 @@ class CoverageCheckerTest {
                 "",
                 null,
                 List.of(),
-                List.of());
+                List.of(),
+                Map.of(),
+                0);
     }
 
     @Test
@@ -121,8 +123,23 @@ class CoverageCheckerTest {
     void countsNoReadOfALeaderThatMayHaveBeenDead() {
         createStaleLeader();
         call(2, 11, 11.1, "read", Type.FAIL);
-        faults.add(new FaultWindow(
-                1, "kill", "", "", NODES, null, nanos(13), null, false, "", "", 4000.0, List.of("n3"), List.of()));
+        faults.add(new FaultPeriod(
+                1,
+                "kill",
+                "",
+                "",
+                NODES,
+                null,
+                nanos(13),
+                null,
+                false,
+                "",
+                "",
+                4000.0,
+                List.of("n3"),
+                List.of(),
+                Map.of(),
+                0));
 
         assertThat(times(Coverage.STALE_LEADER_READ)).isZero();
         assertThat(times(Coverage.STALE_LEADER)).isZero();
@@ -295,8 +312,23 @@ class CoverageCheckerTest {
                 .containsEntry(Coverage.VERSION_CHANGE.id(), 1L)
                 .containsEntry(Coverage.SNAPSHOT_RESTORE.id(), 1L);
 
-        faults.replaceAll(fault -> new FaultWindow(
-                1, fault.fault(), "", "", List.of(), null, 5L, 9L, false, "", "", null, List.of(), List.of()));
+        faults.replaceAll(fault -> new FaultPeriod(
+                1,
+                fault.family(),
+                "",
+                "",
+                List.of(),
+                null,
+                5L,
+                9L,
+                false,
+                "",
+                "",
+                null,
+                List.of(),
+                List.of(),
+                Map.of(),
+                0));
         assertThat(check().details())
                 .containsEntry(Coverage.MEMBERSHIP_CHANGE.id(), 0L)
                 .containsEntry(Coverage.CLOCK_FAULT.id(), 0L);
@@ -353,8 +385,9 @@ class CoverageCheckerTest {
     @Test
     void hungDiskIsNeitherARestartNorAStop() {
         createStaleLeader();
-        faults.add(new FaultWindow(
-                1, "disk", "hung", "", NODES, null, nanos(3), nanos(13), true, "", "", null, NODES, List.of()));
+        faults.add(new FaultPeriod(
+                1, "disk", "hung", "", NODES, null, nanos(3), nanos(13), true, "", "", null, NODES, List.of(), Map.of(),
+                0));
         call(0, 2.9, 3.1, "write", Type.INFO);
         call(0, 7, 7.1, "write", Type.INFO);
         call(2, 13.1, 13.2, "read", Type.OK);
@@ -587,9 +620,24 @@ class CoverageCheckerTest {
         operations.add(new Operation(0, nanos(to), own, end, f, null, value, null));
     }
 
-    private static FaultWindow fault(String family, double from, double to, List<String> down, List<Link> cut) {
-        return new FaultWindow(
-                1, family, "", family, down, null, nanos(from), nanos(to), true, "", "", null, down, cut);
+    private static FaultPeriod fault(String family, double from, double to, List<String> down, List<Link> cut) {
+        return new FaultPeriod(
+                1,
+                family,
+                "",
+                family,
+                down,
+                null,
+                nanos(from),
+                nanos(to),
+                true,
+                "",
+                "",
+                null,
+                down,
+                cut.stream().map(Link::ends).toList(),
+                Map.of(),
+                0);
     }
 
     private static long nanos(double seconds) {

@@ -52,7 +52,7 @@ class AbortedInjectionTest {
     void lastsUntilTheEndOfTheRunIfRollbackFailed() {
         assertThat(FaultTimeline.of(lateExpiry(new FaultEvent.Aborted(ATTEMPT, false)))
                         .periods())
-                .extracting(FaultPeriod::healed)
+                .extracting(fault -> fault.healed() != null)
                 .containsExactly(false);
     }
 

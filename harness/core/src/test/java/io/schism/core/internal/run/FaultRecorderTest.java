@@ -2,6 +2,8 @@ package io.schism.core.internal.run;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.schism.checkers.history.FaultPeriod;
+import io.schism.checkers.history.FaultTimeline;
 import io.schism.checkers.history.History;
 import io.schism.checkers.history.Operation;
 import io.schism.nemesis.Impact;
@@ -17,7 +19,7 @@ import io.schism.nemesis.event.FaultEvent.Skipped;
 import io.schism.nemesis.event.Problem;
 import io.schism.nemesis.schedule.Plan;
 import io.schism.nemesis.schedule.PlannedFault;
-import io.schism.results.FaultWindow;
+import io.schism.results.RunRecord;
 import io.schism.results.spi.store.Json;
 import io.schism.results.spi.store.RunDirectory;
 import io.schism.results.spi.store.RunStore;
@@ -38,6 +40,26 @@ class FaultRecorderTest {
 
     @TempDir
     Path runs;
+
+    /** Checkers excuse from the start of the injection, while the record claims a fault only once it has taken effect. */
+    @Test
+    void beginsAFaultInTheHistoryWithItsInjection() {
+        RunDirectory directory = RunStore.at(runs).create(ScriptedRun.INFO);
+        RunRecord record;
+        try (ScriptedRun run = new ScriptedRun(directory, () -> 5_000_000)) {
+            Before before = new Before(Map.of("n2", "running"), null, null);
+            Begun begun = new Begun(Duration.ofMillis(3), Duration.ZERO, before, Impact.down(N2));
+            run.fault(new FaultEvent(KILL, 5_000_000, "kill n2", N2, begun));
+            record = run.conclude().record();
+        }
+        FaultPeriod checked = FaultTimeline.of(record.history()).periods().get(0);
+        FaultPeriod recorded = record.faults().get(0);
+
+        assertThat(checked.from()).isEqualTo(recorded.from()).isEqualTo(2_000_000);
+        assertThat(checked.overlaps(0, 2_000_000)).isTrue();
+        assertThat(recorded.overlaps(0, 4_999_999)).isFalse();
+        assertThat(record.faults()).isEqualTo(directory.readFaults());
+    }
 
     @Test
     void recordsFaultsForReadingAndReplay() {
@@ -72,7 +94,7 @@ class FaultRecorderTest {
         assertThat(directory.readPlan()).isEqualTo(new Plan(List.of(KILL, PAUSE)));
         assertThat(directory.readFaults())
                 .containsExactly(
-                        new FaultWindow(
+                        new FaultPeriod(
                                 1,
                                 "kill",
                                 "leader",
@@ -86,8 +108,10 @@ class FaultRecorderTest {
                                 "",
                                 3.0,
                                 List.of("n2"),
-                                List.of()),
-                        new FaultWindow(
+                                List.of(),
+                                Map.of(),
+                                40),
+                        new FaultPeriod(
                                 2,
                                 "pause",
                                 "one",
@@ -101,7 +125,9 @@ class FaultRecorderTest {
                                 "no such process",
                                 null,
                                 List.of(),
-                                List.of()));
+                                List.of(),
+                                Map.of(),
+                                60));
         assertThat(history.operations())
                 .extracting(Operation::value)
                 .containsExactly(

@@ -4,12 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
 
 import io.schism.checkers.Verdict;
+import io.schism.checkers.history.FaultPeriod;
 import io.schism.checkers.history.History;
 import io.schism.checkers.history.Operation.Type;
 import io.schism.core.internal.event.EventBus;
 import io.schism.core.internal.recording.StallDetector;
 import io.schism.core.spi.verdict.RunOutcome;
-import io.schism.results.FaultWindow;
 import io.schism.results.spi.store.RunDirectory;
 import io.schism.results.spi.store.RunStore;
 import java.nio.file.Path;
@@ -68,7 +68,7 @@ class StallTest {
                 .contains("{\"id\":-1,\"event\":\"begun\",\"time\":0,\"fault\":\"stall\"")
                 .contains("{\"id\":-1,\"event\":\"healed\",\"time\":20000000000,\"fault\":\"stall\"");
         assertThat(outcome.record().stalls())
-                .extracting(FaultWindow::begun, FaultWindow::healed)
+                .extracting(FaultPeriod::begun, FaultPeriod::healed)
                 .containsExactly(tuple(0L, 20 * SECOND));
         assertThat(outcome.record().notes()).singleElement().asString().startsWith("the harness stalled for 20");
         assertThat(directory.path().resolve("report.html")).content().contains("harness stall of 20");

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.schism.checkers.Budget;
 import io.schism.checkers.CheckResult;
+import io.schism.checkers.history.FaultPeriod;
 import io.schism.checkers.history.History;
 import io.schism.checkers.history.Operation;
 import io.schism.checkers.history.Operation.Type;
@@ -14,7 +15,6 @@ import io.schism.core.internal.cause.Causes;
 import io.schism.linux.Requires;
 import io.schism.nemesis.control.Link;
 import io.schism.results.Activity;
-import io.schism.results.FaultWindow;
 import io.schism.results.Resources;
 import io.schism.results.RoleChange;
 import io.schism.results.RoleChange.Role;
@@ -189,8 +189,8 @@ class ClusterDiagramIT {
                 + "').dispatchEvent(new KeyboardEvent('keydown', { key: '" + key + "', bubbles: true }))");
     }
 
-    private static FaultWindow fault(long id, String family, String name, List<String> targets, long millis) {
-        return new FaultWindow(
+    private static FaultPeriod fault(long id, String family, String name, List<String> targets, long millis) {
+        return new FaultPeriod(
                 id,
                 family,
                 "",
@@ -204,7 +204,9 @@ class ClusterDiagramIT {
                 "",
                 null,
                 List.of(),
-                List.of());
+                List.of(),
+                Map.of(),
+                0);
     }
 
     private static String text(Browser browser, String selector) {
@@ -228,7 +230,7 @@ class ClusterDiagramIT {
         call(operations, 1, 9000, "read", 2);
         List<Link> cut =
                 List.of(new Link("n1", "n3"), new Link("n2", "n3"), new Link("n3", "n1"), new Link("n3", "n2"));
-        FaultWindow partition = new FaultWindow(
+        FaultPeriod partition = new FaultPeriod(
                 1,
                 "partition",
                 "",
@@ -242,7 +244,9 @@ class ClusterDiagramIT {
                 "",
                 null,
                 List.of(),
-                cut);
+                cut.stream().map(Link::ends).toList(),
+                Map.of(),
+                0);
         History history = History.of(operations);
         CheckResult result = Linearizable.of(Models.named("cas-register")).check(history, Budget.ofDefaults());
         RunInfo info = new RunInfo(

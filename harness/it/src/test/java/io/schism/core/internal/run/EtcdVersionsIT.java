@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.schism.api.environment.DoctorCheck;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Verdict;
+import io.schism.checkers.history.FaultPeriod;
 import io.schism.core.spi.doctor.Doctor;
 import io.schism.core.spi.options.RunConfiguration;
 import io.schism.core.spi.plugin.Plugins;
@@ -13,7 +14,6 @@ import io.schism.core.spi.verdict.RunOutcome;
 import io.schism.etcd.internal.NeedsEtcd;
 import io.schism.nemesis.catalog.FaultCatalog;
 import io.schism.nemesis.schedule.FaultLabel;
-import io.schism.results.FaultWindow;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -108,7 +108,7 @@ class EtcdVersionsIT {
     private static List<String> unverifiedFaults(RunOutcome outcome) {
         return outcome.record().faults().stream()
                 .filter(fault -> fault.begun() != null && !fault.verified())
-                .map(FaultWindow::name)
+                .map(FaultPeriod::name)
                 .toList();
     }
 

@@ -3,12 +3,12 @@ package io.schism.core.internal.run;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.schism.checkers.Verdict;
+import io.schism.checkers.history.FaultPeriod;
 import io.schism.core.spi.options.RunConfiguration;
 import io.schism.core.spi.options.RunOptions;
 import io.schism.core.spi.verdict.RunOutcome;
 import io.schism.docker.internal.RequiresDocker;
 import io.schism.linux.Requires;
-import io.schism.results.FaultWindow;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -36,7 +36,7 @@ final class LimitFaultsIT {
         RunOutcome outcome = WholeRun.of(
                 configuration(planned(1, "1000ms", "cpu-throttle", "one"), planned(2, "6000ms", "freeze", "leader")));
 
-        assertThat(outcome.record().faults()).hasSize(2).allMatch(FaultWindow::verified);
+        assertThat(outcome.record().faults()).hasSize(2).allMatch(FaultPeriod::verified);
         assertThat(outcome.result().verdict()).as(outcome.result().reason()).isEqualTo(Verdict.VALID);
     }
 
@@ -48,7 +48,7 @@ final class LimitFaultsIT {
                 3,
                 run -> run.result().verdict() != Verdict.UNKNOWN);
 
-        assertThat(outcome.record().faults()).singleElement().matches(FaultWindow::verified);
+        assertThat(outcome.record().faults()).singleElement().matches(FaultPeriod::verified);
         assertThat(outcome.result().verdict()).as(outcome.result().reason()).isEqualTo(Verdict.VALID);
     }
 

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.schism.api.Await;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Verdict;
+import io.schism.checkers.history.FaultPeriod;
 import io.schism.cli.Main;
 import io.schism.core.internal.faults.PlanFile;
 import io.schism.core.spi.options.RunConfiguration;
@@ -21,7 +22,6 @@ import io.schism.learn.internal.play.Playground;
 import io.schism.learn.internal.play.Stage;
 import io.schism.linux.Requires;
 import io.schism.nemesis.schedule.PlannedFault;
-import io.schism.results.FaultWindow;
 import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -289,7 +289,7 @@ class LivePageIT {
         List<PlannedFault> plan = PlanFile.read(Plugins.installed(), file).faults();
         Object timeLimit = outcome.record().info().configuration().get("time-limit");
 
-        assertThat(outcome.record().faults()).singleElement().matches(FaultWindow::verified);
+        assertThat(outcome.record().faults()).singleElement().matches(FaultPeriod::verified);
         assertThat(plan).singleElement().satisfies(fault -> {
             assertThat(fault.parameters()).containsKeys("nodes", "leader");
             assertThat(fault.at()).isLessThan(Duration.parse("PT" + timeLimit));

@@ -5,12 +5,12 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Verdict;
+import io.schism.checkers.history.FaultPeriod;
 import io.schism.core.spi.options.RunConfiguration;
 import io.schism.core.spi.options.RunOptions;
 import io.schism.core.spi.run.TestRun;
 import io.schism.core.spi.verdict.RunOutcome;
 import io.schism.linux.Requires;
-import io.schism.results.FaultWindow;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -233,7 +233,7 @@ class MaelstromRunIT {
         assertThat(outcome.result().verdict()).isEqualTo(Verdict.VALID);
         assertThat(outcome.record().faults())
                 .isNotEmpty()
-                .noneMatch(FaultWindow::verified)
+                .noneMatch(FaultPeriod::verified)
                 .allSatisfy(fault -> assertThat(fault.evidence()).contains("no message between these nodes"));
     }
 

@@ -3,13 +3,13 @@ package io.schism.core.internal.run;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.schism.checkers.Verdict;
+import io.schism.checkers.history.FaultPeriod;
 import io.schism.checkers.history.Operation;
 import io.schism.checkers.spi.raft.ProtocolMode;
 import io.schism.core.spi.options.RunConfiguration;
 import io.schism.core.spi.options.RunOptions;
 import io.schism.core.spi.verdict.RunOutcome;
 import io.schism.linux.Requires;
-import io.schism.results.FaultWindow;
 import io.schism.results.RecordedCall;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -43,8 +43,8 @@ final class MessageFaultsIT {
                 """.formatted(action)));
 
         assertThat(outcome.result().verdict()).as(outcome.result().reason()).isEqualTo(Verdict.VALID);
-        FaultWindow fault = outcome.record().faults().stream()
-                .filter(window -> window.fault().equals("message"))
+        FaultPeriod fault = outcome.record().faults().stream()
+                .filter(window -> window.family().equals("message"))
                 .findFirst()
                 .orElseThrow();
         assertThat(fault.verified()).as(fault.evidence()).isTrue();

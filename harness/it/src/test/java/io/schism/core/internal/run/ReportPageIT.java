@@ -7,6 +7,7 @@ import io.schism.checkers.CheckResult;
 import io.schism.checkers.Verdict;
 import io.schism.checkers.catalog.CheckerCatalog;
 import io.schism.checkers.catalog.CheckerOptions;
+import io.schism.checkers.history.FaultPeriod;
 import io.schism.checkers.history.History;
 import io.schism.checkers.history.Operation;
 import io.schism.checkers.history.Operation.Type;
@@ -14,7 +15,6 @@ import io.schism.checkers.model.NullRead;
 import io.schism.core.spi.options.RunConfiguration;
 import io.schism.core.spi.verdict.RunOutcome;
 import io.schism.linux.Requires;
-import io.schism.results.FaultWindow;
 import io.schism.results.RunInfo;
 import io.schism.results.RunRecord;
 import io.schism.results.spi.report.Report;
@@ -221,7 +221,7 @@ class ReportPageIT {
                 List.of("./schism"),
                 Map.of(),
                 Map.of());
-        FaultWindow partition = new FaultWindow(
+        FaultPeriod partition = new FaultPeriod(
                 1,
                 "partition",
                 "one",
@@ -235,7 +235,9 @@ class ReportPageIT {
                 "",
                 100.0,
                 List.of(),
-                List.of());
+                List.of(),
+                Map.of(),
+                0);
         RunRecord run = new RunRecord(info, history, List.of(partition), result, List.of(), List.of());
         return Files.writeString(directory.resolve(name + ".html"), Report.html(run, "runs/" + name));
     }

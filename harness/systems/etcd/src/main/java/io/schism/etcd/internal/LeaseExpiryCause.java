@@ -1,10 +1,10 @@
 package io.schism.etcd.internal;
 
 import io.schism.checkers.Evidence;
+import io.schism.checkers.history.FaultPeriod;
 import io.schism.checkers.history.FaultPeriod.Family;
 import io.schism.results.Cause;
 import io.schism.results.Cause.Rule;
-import io.schism.results.FaultWindow;
 import io.schism.results.NodeEvent;
 import io.schism.results.RunRecord;
 import io.schism.results.spi.cluster.CauseContext;
@@ -155,7 +155,7 @@ final class LeaseExpiryCause {
     private Cause cause(Suspect suspect, String logged) {
         String node = suspect.old.node();
         long replaced = suspect.next.span().from();
-        List<FaultWindow> faults = faults(node, Math.min(replaced, suspect.steppedDown), suspect.steppedDown + DEMOTION)
+        List<FaultPeriod> faults = faults(node, Math.min(replaced, suspect.steppedDown), suspect.steppedDown + DEMOTION)
                 .toList();
         return new Cause(
                 rule(suspect, faults),
@@ -173,13 +173,13 @@ final class LeaseExpiryCause {
     }
 
     /** Returns what kept the leader from serving keep-alives. Without a fault, the machine stalled it. */
-    private Rule rule(Suspect suspect, List<FaultWindow> atNode) {
+    private Rule rule(Suspect suspect, List<FaultPeriod> atNode) {
         if (atNode.stream().anyMatch(LeaseExpiryCause::stalls)) {
             return Rule.LEASES_AFTER_PAUSE;
         }
         String node = suspect.old.node();
         boolean partitioned = context.activeFaults(Math.min(suspect.next.span().from(), suspect.steppedDown))
-                .anyMatch(fault -> CauseContext.cuts(fault, node)
+                .anyMatch(fault -> fault.cutsLinkOf(node)
                         || (fault.is(Family.PACKET, Family.MESSAGE)
                                 && fault.targets().contains(node)));
         if (partitioned) {
@@ -191,7 +191,7 @@ final class LeaseExpiryCause {
     }
 
     /** Returns the verified faults that targeted a node at some point of an interval. */
-    private Stream<FaultWindow> faults(String node, long from, long to) {
+    private Stream<FaultPeriod> faults(String node, long from, long to) {
         return context.run().faults().stream()
                 .filter(fault -> fault.verified()
                         && fault.begun() != null
@@ -199,7 +199,7 @@ final class LeaseExpiryCause {
                 .filter(fault -> fault.start() <= to && fault.endOr(observed) >= from);
     }
 
-    private static boolean stalls(FaultWindow fault) {
+    private static boolean stalls(FaultPeriod fault) {
         return fault.is(STALLS);
     }
 

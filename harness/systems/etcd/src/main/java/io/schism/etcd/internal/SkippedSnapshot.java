@@ -2,7 +2,8 @@ package io.schism.etcd.internal;
 
 import io.schism.api.bugs.Symptom;
 import io.schism.api.bugs.Violation;
-import io.schism.results.FaultWindow;
+import io.schism.checkers.history.FaultPeriod;
+import io.schism.nemesis.Verification;
 import io.schism.results.NodeEvent;
 import io.schism.results.RecordedCall;
 import io.schism.results.RunRecord;
@@ -81,8 +82,8 @@ final class SkippedSnapshot implements Symptom {
                 .toList();
     }
 
-    private static boolean undidInstallation(RunRecord run, FaultWindow fault, String node) {
-        return fault.undone(node).stream().anyMatch(change -> change.endsWith(RENAME))
+    private static boolean undidInstallation(RunRecord run, FaultPeriod fault, String node) {
+        return fault.measuredOn(node, Verification.UNDONE).stream().anyMatch(change -> change.endsWith(RENAME))
                 && installations(run, node)
                         .anyMatch(time -> fault.start() - UNSYNCED_NANOS <= time && time <= fault.start());
     }

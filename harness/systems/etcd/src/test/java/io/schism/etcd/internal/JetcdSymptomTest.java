@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.schism.api.bugs.KnownBugs.Recognizable;
 import io.schism.api.bugs.Violation;
 import io.schism.checkers.Evidence;
+import io.schism.checkers.history.FaultPeriod;
 import io.schism.checkers.history.History;
 import io.schism.checkers.history.Operation;
-import io.schism.results.FaultWindow;
 import io.schism.results.RunInfo;
 import io.schism.results.RunRecord;
 import java.time.Instant;
@@ -56,7 +56,7 @@ class JetcdSymptomTest {
                 List.of(),
                 Map.of(),
                 Map.of("jetcd", jetcd));
-        FaultWindow fault = new FaultWindow(
+        FaultPeriod fault = new FaultPeriod(
                 1,
                 "pause",
                 "",
@@ -70,7 +70,9 @@ class JetcdSymptomTest {
                 "",
                 null,
                 nodes,
-                List.of());
+                List.of(),
+                Map.of(),
+                0);
         RunRecord run = new RunRecord(info, History.of(List.of(call)), List.of(fault), null, List.of(), List.of());
 
         assertThat(new EtcdProvider()

@@ -4,12 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Evidence;
+import io.schism.checkers.history.FaultPeriod;
 import io.schism.checkers.history.History;
 import io.schism.checkers.history.Operation;
 import io.schism.checkers.history.Operation.Type;
 import io.schism.nemesis.control.Link;
 import io.schism.results.Cause;
-import io.schism.results.FaultWindow;
 import io.schism.results.NodeEvent;
 import io.schism.results.RoleChange;
 import io.schism.results.RoleChange.Role;
@@ -30,7 +30,7 @@ class LeaseExpiryCauseTest {
             List.of(new Link("n1", "n3"), new Link("n2", "n3"), new Link("n3", "n1"), new Link("n3", "n2"));
     private static final Map<String, Long> LEASE = Map.of("lease", 7L, "seconds", 6L);
     private final List<Operation> operations = new ArrayList<>();
-    private final List<FaultWindow> faults = new ArrayList<>();
+    private final List<FaultPeriod> faults = new ArrayList<>();
     private final List<RoleChange> roles = new ArrayList<>();
     private final List<NodeEvent> events = new ArrayList<>();
 
@@ -92,7 +92,7 @@ class LeaseExpiryCauseTest {
         return new RoleChange(node, nanos(time), nanos(time), role, term);
     }
 
-    private static FaultWindow fault(
+    private static FaultPeriod fault(
             String family,
             double from,
             double to,
@@ -100,8 +100,23 @@ class LeaseExpiryCauseTest {
             List<String> down,
             List<Link> cut,
             String evidence) {
-        return new FaultWindow(
-                1, family, "", family, targets, null, nanos(from), nanos(to), true, evidence, "", null, down, cut);
+        return new FaultPeriod(
+                1,
+                family,
+                "",
+                family,
+                targets,
+                null,
+                nanos(from),
+                nanos(to),
+                true,
+                evidence,
+                "",
+                null,
+                down,
+                cut.stream().map(Link::ends).toList(),
+                Map.of(),
+                0);
     }
 
     private static long nanos(double seconds) {

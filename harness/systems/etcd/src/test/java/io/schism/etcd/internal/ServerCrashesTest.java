@@ -7,11 +7,11 @@ import io.schism.api.bugs.Violation;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Evidence;
 import io.schism.checkers.SystemFailure;
+import io.schism.checkers.history.FaultPeriod;
 import io.schism.checkers.history.History;
 import io.schism.checkers.history.Operation;
 import io.schism.checkers.history.PowerFailures;
 import io.schism.results.Cause;
-import io.schism.results.FaultWindow;
 import io.schism.results.Incident;
 import io.schism.results.RunInfo;
 import io.schism.results.RunRecord;
@@ -83,8 +83,23 @@ class ServerCrashesTest {
     private static Violation afterPowerFailure(Evidence evidence) {
         CheckResult result = CheckResult.invalid(
                 "replay", "invalid", Map.of(), List.of(evidence(PowerFailures.REVISION_REUSED, 20), evidence));
-        FaultWindow power = new FaultWindow(
-                1, "power", "all", "power n1", List.of("n1"), 10L, 10L, 15L, true, "", "", null, List.of(), List.of());
+        FaultPeriod power = new FaultPeriod(
+                1,
+                "power",
+                "all",
+                "power n1",
+                List.of("n1"),
+                10L,
+                10L,
+                15L,
+                true,
+                "",
+                "",
+                null,
+                List.of(),
+                List.of(),
+                Map.of(),
+                0);
         RunInfo info = new RunInfo(
                 "store",
                 "kine",

@@ -3,8 +3,9 @@ package io.schism.ratis.internal;
 import io.schism.api.bugs.Symptom;
 import io.schism.api.bugs.Violation;
 import io.schism.checkers.SystemFailure;
+import io.schism.checkers.history.FaultPeriod;
 import io.schism.checkers.history.FaultPeriod.Family;
-import io.schism.results.FaultWindow;
+import io.schism.nemesis.Verification;
 import io.schism.results.Incident;
 import io.schism.results.RoleChange;
 import java.io.EOFException;
@@ -62,17 +63,17 @@ enum StuckServer implements Symptom {
     /** The state machine syncs its own snapshots, so only an installed one can lose data. */
     private static boolean lostSnapshot(Violation violation, Incident.Details details, long minIndex) {
         String node = details.nodes().size() == 1 ? details.nodes().get(0) : "";
-        List<FaultWindow> earlier = violation.run().faults().stream()
+        List<FaultPeriod> earlier = violation.run().faults().stream()
                 .filter(fault -> fault.start() <= details.timeNanos())
                 .toList();
         long replacedAt = earlier.stream()
                 .filter(fault -> fault.is(Family.MEMBERSHIP) && fault.targets().contains(node))
-                .mapToLong(FaultWindow::start)
+                .mapToLong(FaultPeriod::start)
                 .max()
                 .orElse(0);
         return earlier.stream()
                 .filter(fault -> fault.start() >= replacedAt)
-                .flatMap(fault -> fault.lostFiles(node).stream())
+                .flatMap(fault -> fault.measuredOn(node, Verification.LOST_FILES).stream())
                 .map(SNAPSHOT_FILE::matcher)
                 .anyMatch(file -> file.matches() && Long.parseLong(file.group(1)) >= minIndex);
     }

@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.schism.api.bugs.Violation;
 import io.schism.checkers.Evidence;
 import io.schism.checkers.SystemFailure;
+import io.schism.checkers.history.FaultPeriod;
 import io.schism.checkers.history.History;
 import io.schism.nemesis.Verification;
-import io.schism.results.FaultWindow;
 import io.schism.results.Incident;
 import io.schism.results.RoleChange;
 import io.schism.results.RunInfo;
@@ -52,8 +52,8 @@ class StuckServerTest {
 
     @Test
     void doesNotBlameALostSnapshotForAnotherFileOrAfterTheServerWasReplaced() {
-        FaultWindow power = power("n2", "g/sm/snapshot.1_40", "none");
-        FaultWindow shrink = new FaultWindow(
+        FaultPeriod power = power("n2", "g/sm/snapshot.1_40", "none");
+        FaultPeriod shrink = new FaultPeriod(
                 2,
                 "membership",
                 "shrink",
@@ -68,7 +68,8 @@ class StuckServerTest {
                 null,
                 List.of(),
                 List.of(),
-                Map.of());
+                Map.of(),
+                0);
 
         assertThat(blamesLostSnapshot("java.io.EOFException", "LogSegment.loadSegment", power))
                 .isFalse();
@@ -76,7 +77,7 @@ class StuckServerTest {
                 .isFalse();
     }
 
-    private static boolean blamesLostSnapshot(String error, String method, FaultWindow... faults) {
+    private static boolean blamesLostSnapshot(String error, String method, FaultPeriod... faults) {
         Evidence exit = new Incident.Failed(
                         9,
                         SystemFailure.FAILED_RESTART,
@@ -98,17 +99,17 @@ class StuckServerTest {
         assertThat(StuckServer.LOST_SNAPSHOT.resembles(violation)).isFalse();
     }
 
-    private static FaultWindow power(String node, String lostFile, String undone) {
+    private static FaultPeriod power(String node, String lostFile, String undone) {
         Map<String, Object> loss = Map.of(
                 Verification.LOST_FILES,
                 Map.of(node, List.of(lostFile)),
                 Verification.UNDONE,
                 Map.of(node, List.of(undone)));
-        return new FaultWindow(
-                1, "power", "one", "", List.of(node), null, 5L, 6L, true, "", "", null, List.of(), List.of(), loss);
+        return new FaultPeriod(
+                1, "power", "one", "", List.of(node), null, 5L, 6L, true, "", "", null, List.of(), List.of(), loss, 0);
     }
 
-    private static Violation stall(String node, long applied, String snapshot, List<FaultWindow> faults) {
+    private static Violation stall(String node, long applied, String snapshot, List<FaultPeriod> faults) {
         Incident.NodeFacts facts = new Incident.NodeFacts(null, applied, "successfully install the entire " + snapshot);
         Evidence stall = new Incident.Failed(
                         9, SystemFailure.NO_PROGRESS, "node not ready", List.of(node), "", facts, List.of())
@@ -116,7 +117,7 @@ class StuckServerTest {
         return violation(stall, faults);
     }
 
-    private static Violation violation(Evidence evidence, List<FaultWindow> faults) {
+    private static Violation violation(Evidence evidence, List<FaultPeriod> faults) {
         RunInfo info = new RunInfo(
                 "register",
                 "ratis",

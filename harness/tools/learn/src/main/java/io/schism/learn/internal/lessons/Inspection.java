@@ -2,13 +2,13 @@ package io.schism.learn.internal.lessons;
 
 import io.schism.checkers.Verdict;
 import io.schism.checkers.history.ErrorKind;
+import io.schism.checkers.history.FaultPeriod;
 import io.schism.checkers.history.Operation;
 import io.schism.core.spi.verdict.RunOutcome;
 import io.schism.learn.internal.lessons.Experiment.ClusterRun;
 import io.schism.learn.internal.lessons.Experiment.Outcome;
 import io.schism.learn.internal.lessons.Experiment.RequiredEvent;
 import io.schism.learn.internal.lessons.Phrases.Phrase;
-import io.schism.results.FaultWindow;
 import io.schism.results.RecordedCall;
 import io.schism.results.RoleChange;
 import io.schism.results.RoleChange.Role;
@@ -33,7 +33,7 @@ public final class Inspection {
         long conflicts = count(record, Inspection::isConflict);
         long indeterminate = count(record, call -> call.outcome() == Operation.Type.INFO);
         long compacted = count(record, call -> call.errorKind() == ErrorKind.COMPACTED);
-        boolean conclusive = record.faults().stream().allMatch(FaultWindow::verified)
+        boolean conclusive = record.faults().stream().allMatch(FaultPeriod::verified)
                 && switch (experiment.requiredEvent()) {
                     case FAULTS -> true;
                     case NEW_LEADER -> !elections.isEmpty();
@@ -75,10 +75,10 @@ public final class Inspection {
 
     private static List<Phrase> events(RunRecord run, List<RoleChange> elections) {
         List<Phrase> events = new ArrayList<>();
-        for (FaultWindow fault : run.faults()) {
+        for (FaultPeriod fault : run.faults()) {
             if (fault.begun() != null) {
                 events.add(Phrase.of(
-                        "saw." + fault.fault(), Counterexample.at(fault.begun()), String.join(", ", fault.targets())));
+                        "saw." + fault.family(), Counterexample.at(fault.begun()), String.join(", ", fault.targets())));
             }
         }
         if (!elections.isEmpty()) {

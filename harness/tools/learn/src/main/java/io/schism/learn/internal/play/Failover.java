@@ -1,7 +1,7 @@
 package io.schism.learn.internal.play;
 
+import io.schism.checkers.history.FaultPeriod;
 import io.schism.checkers.history.FaultPeriod.Family;
-import io.schism.results.FaultWindow;
 import io.schism.results.RoleChange;
 import io.schism.results.RoleChange.Role;
 import java.util.ArrayList;
@@ -20,7 +20,7 @@ record Failover(String fault, String leader, long term, long nanos) {
      * Returns the failovers of a run in chronological order. Each is measured from the last fault that hit the old
      * leader or its links, because earlier ones did not suffice. An election without such a fault is left out.
      */
-    static List<Failover> of(List<RoleChange> roles, List<FaultWindow> faults) {
+    static List<Failover> of(List<RoleChange> roles, List<FaultPeriod> faults) {
         List<RoleChange> elections =
                 roles.stream().filter(change -> change.role() == Role.LEADER).toList();
         List<Failover> failovers = new ArrayList<>();
@@ -32,17 +32,14 @@ record Failover(String fault, String leader, long term, long nanos) {
                     .filter(fault -> next.term() > old.term() && hits(fault, old.node()))
                     // A restart is over at once, but any other fault that has been healed did not cause the election.
                     .filter(fault -> fault.healed() == null || fault.healed() > next.time() || fault.is(Family.RESTART))
-                    .max(Comparator.comparingLong(FaultWindow::start))
+                    .max(Comparator.comparingLong(FaultPeriod::start))
                     .ifPresent(fault -> failovers.add(
                             new Failover(fault.name(), next.node(), next.term(), next.time() - fault.start())));
         }
         return failovers;
     }
 
-    private static boolean hits(FaultWindow fault, String node) {
-        return fault.down().contains(node)
-                || fault.cut().stream()
-                        .anyMatch(link -> link.from().name().equals(node)
-                                || link.to().name().equals(node));
+    private static boolean hits(FaultPeriod fault, String node) {
+        return fault.down().contains(node) || fault.cutsLinkOf(node);
     }
 }

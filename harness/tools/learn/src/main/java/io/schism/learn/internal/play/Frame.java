@@ -1,9 +1,9 @@
 package io.schism.learn.internal.play;
 
+import io.schism.checkers.history.FaultPeriod;
 import io.schism.learn.internal.play.ClusterSampler.Reading;
 import io.schism.learn.internal.play.ClusterSampler.Sample;
 import io.schism.nemesis.control.Link;
-import io.schism.results.FaultWindow;
 import io.schism.results.RoleChange;
 import io.schism.results.RoleChange.Role;
 import io.schism.results.RunRecord;
@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * @param links both directions between any two nodes
  * @param faults the faults that are active
  */
-public record Frame(long time, List<NodeState> nodes, List<LinkState> links, List<FaultWindow> faults) {
+public record Frame(long time, List<NodeState> nodes, List<LinkState> links, List<FaultPeriod> faults) {
 
     private static final long UNKNOWN = -1;
 
@@ -54,11 +54,11 @@ public record Frame(long time, List<NodeState> nodes, List<LinkState> links, Lis
         return of(run.info().nodes(), run.roles(), run.faults(), time, Sample.NONE);
     }
 
-    static Frame of(List<String> nodes, List<RoleChange> roles, List<FaultWindow> faults, long time, Sample sample) {
-        List<FaultWindow> begun = faults.stream()
+    static Frame of(List<String> nodes, List<RoleChange> roles, List<FaultPeriod> faults, long time, Sample sample) {
+        List<FaultPeriod> begun = faults.stream()
                 .filter(fault -> fault.begun() != null && fault.begun() <= time)
                 .toList();
-        List<FaultWindow> active = begun.stream()
+        List<FaultPeriod> active = begun.stream()
                 .filter(fault -> fault.healed() == null || fault.healed() > time)
                 .toList();
         List<NodeState> states = new ArrayList<>();
@@ -79,8 +79,8 @@ public record Frame(long time, List<NodeState> nodes, List<LinkState> links, Lis
             String name,
             Optional<RoleChange> logged,
             @Nullable Reading reading,
-            List<FaultWindow> begun,
-            List<FaultWindow> active) {
+            List<FaultPeriod> begun,
+            List<FaultPeriod> active) {
         Role role = logged.map(RoleChange::role).orElse(null);
         long term = logged.map(RoleChange::term).orElse(UNKNOWN);
         long known = logged.map(RoleChange::time).orElse(UNKNOWN);
@@ -95,8 +95,8 @@ public record Frame(long time, List<NodeState> nodes, List<LinkState> links, Lis
         long roleTime = known;
         Optional<String> down = active.stream()
                 .filter(fault -> fault.down().contains(name))
-                .min(Comparator.comparing(FaultWindow::pauses))
-                .map(FaultWindow::fault);
+                .min(Comparator.comparing(FaultPeriod::pauses))
+                .map(FaultPeriod::family);
         boolean died = begun.stream()
                 .anyMatch(fault -> fault.down().contains(name)
                         && !fault.pauses()
@@ -112,11 +112,11 @@ public record Frame(long time, List<NodeState> nodes, List<LinkState> links, Lis
                 reading != null && !reading.current());
     }
 
-    private static LinkState link(Link link, List<FaultWindow> active, Sample sample) {
+    private static LinkState link(Link link, List<FaultPeriod> active, Sample sample) {
         return new LinkState(
                 link.from().name(),
                 link.to().name(),
-                active.stream().anyMatch(fault -> fault.cut().contains(link)),
+                active.stream().anyMatch(fault -> fault.cut().contains(link.ends())),
                 active.stream()
                         .anyMatch(fault -> fault.cut().isEmpty()
                                 && fault.measures().get("links") instanceof List<?> measured

@@ -1,8 +1,8 @@
 package io.schism.learn.internal.play;
 
+import io.schism.checkers.history.FaultPeriod;
 import io.schism.checkers.history.History;
 import io.schism.checkers.history.Operation;
-import io.schism.results.FaultWindow;
 import io.schism.results.RecordedCall;
 import io.schism.results.RoleChange;
 import io.schism.results.RunInfo;
@@ -67,7 +67,7 @@ final class RecentCalls {
      * Returns the data of the cluster timeline for the last 30 s. Unlike in a report, the counts start at the interval
      * {@code firstInterval}.
      */
-    Diagram.Data timeline(RunInfo info, List<RoleChange> roles, List<FaultWindow> faults, long now) {
+    Diagram.Data timeline(RunInfo info, List<RoleChange> roles, List<FaultPeriod> faults, long now) {
         long first = Math.max(0, now - WINDOW) / INTERVAL;
         long[] detailed;
         List<List<List<Integer>>> byNode;

@@ -6,7 +6,7 @@ const sameNodes = (some, others) => String([...some].sort()) === String([...othe
 /** Returns the actions for a selection. Each knows how to recognize its active fault, so that its button can heal it. */
 function actionsFor(selected, frame) {
   const [a, b] = selected,
-    on = family => fault => fault.fault === family && sameNodes(fault.targets, selected);
+    on = family => fault => fault.family === family && sameNodes(fault.targets, selected);
   const cuts =
     (variant, ...links) =>
     fault =>

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Evidence;
 import io.schism.checkers.Verdict;
+import io.schism.checkers.history.FaultPeriod;
 import io.schism.checkers.history.History;
 import io.schism.checkers.history.Operation;
 import io.schism.core.spi.verdict.RunOutcome;
@@ -12,7 +13,6 @@ import io.schism.core.spi.verdict.RunVerdict;
 import io.schism.learn.internal.lessons.Experiment.ClusterRun;
 import io.schism.learn.internal.lessons.Experiment.Outcome;
 import io.schism.learn.internal.lessons.Experiment.RequiredEvent;
-import io.schism.results.FaultWindow;
 import io.schism.results.RoleChange;
 import io.schism.results.RoleChange.Role;
 import io.schism.results.RunInfo;
@@ -113,7 +113,7 @@ class InspectionTest {
                 List.of(),
                 Map.of(),
                 Map.of());
-        FaultWindow partition = new FaultWindow(
+        FaultPeriod partition = new FaultPeriod(
                 1,
                 "partition",
                 "leader",
@@ -127,7 +127,9 @@ class InspectionTest {
                 "",
                 1.0,
                 List.of(),
-                List.of());
+                List.of(),
+                Map.of(),
+                0);
         RunRecord record =
                 new RunRecord(info, History.of(operations), List.of(partition), result, List.of(), List.of(roles));
         Outcome expected = result.verdict() == Verdict.VALID ? Outcome.VALID : Outcome.INVALID;

@@ -2,21 +2,22 @@ package io.schism.learn.internal.play;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.schism.checkers.history.FaultPeriod;
 import io.schism.learn.internal.play.ClusterSampler.Sample;
 import io.schism.learn.internal.play.Frame.LinkState;
 import io.schism.learn.internal.play.Frame.NodeState;
 import io.schism.nemesis.control.Link;
-import io.schism.results.FaultWindow;
 import io.schism.results.RoleChange;
 import io.schism.results.RoleChange.Role;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 /** n1 leads, loses one link, and is paused at 100; n2 takes over at 130 and is killed at 300; n3 takes over at 345. */
 class FrameTest {
     private static final List<RoleChange> ROLES =
             List.of(leads("n1", 0, 1), leads("n2", 130, 2), leads("n3", 345, 3), leads("n1", 900, 4));
-    private static final List<FaultWindow> FAULTS = List.of(
+    private static final List<FaultPeriod> FAULTS = List.of(
             fault("partition", 50, 200, List.of(), List.of(new Link("n1", "n3"))),
             fault("pause", 100, 200, List.of("n1"), List.of()),
             fault("kill", 300, 400, List.of("n2"), List.of()),
@@ -54,7 +55,23 @@ class FrameTest {
         return new RoleChange(node, time, time, Role.LEADER, term);
     }
 
-    private static FaultWindow fault(String family, long begun, long healed, List<String> down, List<Link> cut) {
-        return new FaultWindow(begun, family, "", family, down, null, begun, healed, true, "", "", null, down, cut);
+    private static FaultPeriod fault(String family, long begun, long healed, List<String> down, List<Link> cut) {
+        return new FaultPeriod(
+                begun,
+                family,
+                "",
+                family,
+                down,
+                null,
+                begun,
+                healed,
+                true,
+                "",
+                "",
+                null,
+                down,
+                cut.stream().map(Link::ends).toList(),
+                Map.of(),
+                0);
     }
 }

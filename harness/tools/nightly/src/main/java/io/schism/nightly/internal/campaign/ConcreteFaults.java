@@ -1,8 +1,9 @@
 package io.schism.nightly.internal.campaign;
 
+import io.schism.checkers.history.FaultPeriod;
 import io.schism.nemesis.schedule.PlannedFault;
-import io.schism.results.FaultWindow;
 import io.schism.results.RunInfo;
+import io.schism.results.spi.cluster.Roles;
 import io.schism.results.spi.store.RunDirectory;
 import io.schism.results.spi.store.RunStore;
 import java.nio.file.Path;
@@ -38,9 +39,9 @@ record ConcreteFaults(Path run, Map<Long, String> steps) {
     private static ConcreteFaults of(RunDirectory run, Set<Long> ids, int clusterSize) {
         List<String> nodes = run.readInfo().map(RunInfo::nodes).orElse(List.of());
         Map<Long, String> steps = new HashMap<>();
-        for (FaultWindow fault : nodes.size() == clusterSize ? run.readFaults() : List.<FaultWindow>of()) {
+        for (FaultPeriod fault : nodes.size() == clusterSize ? run.readFaults() : List.<FaultPeriod>of()) {
             if (ids.contains(fault.id()) && fault.begun() != null) {
-                steps.put(fault.id(), fault.asStep(nodes, run.readRoles()));
+                steps.put(fault.id(), Roles.describeStep(fault, nodes, run.readRoles()));
             }
         }
         return new ConcreteFaults(run.path(), steps);

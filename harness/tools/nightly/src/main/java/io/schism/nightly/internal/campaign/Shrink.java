@@ -4,13 +4,13 @@ import io.schism.api.environment.EnvironmentException;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Evidence;
 import io.schism.checkers.Verdict;
+import io.schism.checkers.history.FaultPeriod;
 import io.schism.checkers.history.Operation;
 import io.schism.checkers.spi.Formats;
 import io.schism.core.spi.plugin.Plugins;
 import io.schism.nemesis.catalog.FaultCatalog;
 import io.schism.nemesis.schedule.PlannedFault;
 import io.schism.nightly.internal.campaign.RunProcess.Outcome;
-import io.schism.results.FaultWindow;
 import io.schism.results.RunInfo;
 import io.schism.results.spi.report.CommandLine;
 import io.schism.results.spi.store.AtomicFile;
@@ -142,7 +142,7 @@ public final class Shrink {
         boolean triggered = planned.stream().anyMatch(fault -> fault.on().isPresent());
         Set<Long> ids = run.readFaults().stream()
                 .filter(fault -> Boolean.TRUE.equals(fault.happened()) || (triggered && fault.begun() != null))
-                .map(FaultWindow::id)
+                .map(FaultPeriod::id)
                 .collect(Collectors.toSet());
         return planned.stream().filter(fault -> ids.contains((long) fault.id())).toList();
     }
@@ -158,7 +158,7 @@ public final class Shrink {
         Set<Long> activeIds = run.readFaults().stream()
                 .filter(fault -> fault.begun() != null && fault.begun() <= times.getMax())
                 .filter(fault -> fault.healed() == null || fault.healed() + EFFECT_DELAY.toNanos() >= times.getMin())
-                .map(FaultWindow::id)
+                .map(FaultPeriod::id)
                 .collect(Collectors.toSet());
         List<PlannedFault> likely = all.stream()
                 .filter(fault -> activeIds.contains((long) fault.id()))

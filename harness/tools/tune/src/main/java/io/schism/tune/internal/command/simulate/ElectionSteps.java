@@ -1,6 +1,7 @@
 package io.schism.tune.internal.command.simulate;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
+import io.schism.nemesis.control.Link;
 import io.schism.results.RecordedCall.Ending;
 import io.schism.results.RoleChange.Role;
 import io.schism.results.spi.cluster.Diagram;
@@ -182,7 +183,7 @@ final class ElectionSteps {
                         injected.to,
                         injected.resolved.describe(),
                         injected.resolved.targets(),
-                        injected.resolved.links()))
+                        injected.resolved.links().stream().map(Link::ends).toList()))
                 .toList();
         List<Call> writes = new ArrayList<>();
         for (Line line : lines) {
