@@ -52,7 +52,7 @@ public record FaultPeriod(
         List<List<String>> cut,
         Map<String, Object> measures,
         long lastSeen) {
-    /** The family of a {@linkplain #stallsHarness harness stall}, in the history and in {@code faults.jsonl}. */
+    /** The family of a {@linkplain #stallsHarness harness stall}. */
     public static final String STALL = "stall";
 
     /** The built-in families that checkers and reports treat specially. Plug-ins may add others. */

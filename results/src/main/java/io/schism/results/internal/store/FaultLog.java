@@ -39,8 +39,8 @@ public final class FaultLog {
             String problem) {}
 
     /**
-     * Returns the planned faults in order of their ids, or none if the file is missing. Skips stalls of the harness
-     * itself, which are not injected faults, and any line that a crash has truncated.
+     * Returns the planned faults in order of their ids, or none if the file is missing. Skips any line that a crash
+     * has truncated.
      */
     public static List<FaultPeriod> read(Path file) {
         FaultLog log = new FaultLog();
@@ -54,7 +54,7 @@ public final class FaultLog {
     }
 
     private void add(Line line) {
-        if (line.id != 0 && !line.fault.equals(FaultPeriod.STALL)) {
+        if (line.id != 0) {
             List<Line> lines = events.computeIfAbsent(line.id, id -> new ArrayList<>());
             lines.add(line);
             faults.put(line.id, window(lines));

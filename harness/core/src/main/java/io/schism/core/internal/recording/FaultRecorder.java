@@ -17,7 +17,6 @@ import io.schism.nemesis.event.FaultEvent.Healed;
 import io.schism.nemesis.event.Problem;
 import io.schism.results.RunInfo;
 import io.schism.results.spi.store.JsonLines;
-import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.LongSummaryStatistics;
@@ -26,7 +25,7 @@ import java.util.stream.Stream;
 
 /**
  * Writes faults to {@code faults.jsonl} and, if they matter to checkers, to the history. Stalls, repairs and failures of
- * the harness are recorded like faults. Thread-safe.
+ * the harness are recorded like faults, but only in the history. Thread-safe.
  */
 public final class FaultRecorder implements AutoCloseable {
     private final EventStream events;
@@ -85,27 +84,14 @@ public final class FaultRecorder implements AutoCloseable {
         }
     }
 
-    /**
-     * Records a stall of the harness JVM as a fault on all nodes. The stall has no {@code planned} line in
-     * {@code faults.jsonl}, so a replay of the plan omits it.
-     */
+    /** Records a stall of the harness JVM as a fault on all nodes. */
     private void recordStall(long from, long to) {
-        long id = nextId();
         String name = "harness stall of " + Formats.duration(to - from);
-        Subject stall = new Subject(FaultPeriod.STALL, id, name, info.nodes());
+        Subject stall = new Subject(FaultPeriod.STALL, nextId(), name, info.nodes());
         record(stall, Phase.BEGUN, new Onset(from));
         record(stall, Phase.HEALED);
         stalls.accept(to - from);
-        try {
-            faults.append(new StallEvent(id, "begun", from, FaultPeriod.STALL, name, info.nodes()));
-            faults.append(new StallEvent(id, "healed", to, FaultPeriod.STALL, name, info.nodes()));
-        } catch (UncheckedIOException e) {
-            events.note(name + " is in the history, but could not be written to faults.jsonl: " + e.getMessage());
-        }
     }
-
-    /** A line of {@code faults.jsonl}, with the keys of a {@link FaultEvent}. */
-    private record StallEvent(long id, String event, long time, String fault, String name, List<String> targets) {}
 
     /** Marks in the history when the environment failed, so that later operations are not checked. */
     private void recordFailure(HarnessFailed failure) {

@@ -63,10 +63,7 @@ class StallTest {
             outcome = run.conclude();
         }
 
-        assertThat(directory.faultsFile())
-                .content()
-                .contains("{\"id\":-1,\"event\":\"begun\",\"time\":0,\"fault\":\"stall\"")
-                .contains("{\"id\":-1,\"event\":\"healed\",\"time\":20000000000,\"fault\":\"stall\"");
+        assertThat(directory.faultsFile()).isEmptyFile();
         assertThat(outcome.record().stalls())
                 .extracting(FaultPeriod::begun, FaultPeriod::healed)
                 .containsExactly(tuple(0L, 20 * SECOND));
