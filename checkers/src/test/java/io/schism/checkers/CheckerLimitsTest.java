@@ -111,7 +111,7 @@ class CheckerLimitsTest {
                 new CounterBounds(0),
                 new UniqueIds(),
                 new TotalQueue(),
-                new Bank(Optional.of(Map.of("a", 10L, "b", 0L))),
+                new Bank(Optional.of(Map.of("a", 10L, "b", 0L)), false),
                 new MutualExclusion(),
                 new Fencing(),
                 new Election(),

@@ -47,15 +47,6 @@ public final class Bank implements IncrementalChecker {
     private final boolean negativeBalances;
 
     /**
-     * Creates a checker that forbids negative balances.
-     *
-     * @param initial the initial balances, or empty to use the first read as the baseline
-     */
-    public Bank(Optional<Map<String, Long>> initial) {
-        this(initial, false);
-    }
-
-    /**
      * Creates a checker.
      *
      * @param initial the initial balances, or empty to use the first read as the baseline

@@ -18,7 +18,7 @@ class BankTest {
     }
 
     private static Bank initial() {
-        return new Bank(Optional.of(Map.of("a", 6L, "b", 4L)));
+        return new Bank(Optional.of(Map.of("a", 6L, "b", 4L)), false);
     }
 
     @ParameterizedTest
@@ -42,7 +42,7 @@ class BankTest {
 
     @Test
     void comparesWithTheFirstReadWhenThereAreNoInitialBalances() {
-        Bank bank = new Bank(Optional.empty());
+        Bank bank = new Bank(Optional.empty(), false);
         String first = "0 invoke read ~ 0 ok read {\"a\":1,\"b\":2} ~ ";
 
         CheckResult result = check(first + "1 invoke read ~ 1 ok read {\"a\":3,\"b\":2}", bank);
@@ -63,7 +63,7 @@ class BankTest {
                 + " ~ 1 invoke transfer {\"from\":\"a\",\"to\":\"b\",\"amount\":1} ~ 1 ok transfer"
                 + " ~ 2 invoke read ~ 2 ok read {\"a\":4,\"b\":6}";
 
-        assertThat(check(text, new Bank(Optional.empty())).evidence())
+        assertThat(check(text, new Bank(Optional.empty(), false)).evidence())
                 .singleElement()
                 .satisfies(evidence -> {
                     assertThat(evidence.message()).endsWith("either may be wrong");
@@ -78,7 +78,7 @@ class BankTest {
                 + " ~ 1 invoke transfer {\"from\":\"a\",\"to\":\"b\",\"amount\":9} ~ 1 fail transfer"
                 + " ~ 0 invoke read ~ 0 ok read {\"a\":4,\"b\":6}";
 
-        assertThat(check(text, new Bank(Optional.empty())).verdict()).isEqualTo(Verdict.VALID);
+        assertThat(check(text, new Bank(Optional.empty(), false)).verdict()).isEqualTo(Verdict.VALID);
     }
 
     /** Two concurrent transfers each read a balance of 4 from account b and add to it, so one update of b is lost. */

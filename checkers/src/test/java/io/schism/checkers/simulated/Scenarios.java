@@ -40,7 +40,10 @@ public final class Scenarios {
                 new Scenario(
                         new CounterBounds(0), Scenarios::counter, counterCalls(), List.of(new Request("read", null))),
                 new Scenario(
-                        new Bank(Optional.of(Map.of("a", 50L, "b", 50L))), Scenarios::bank, bankCalls(), List.of()),
+                        new Bank(Optional.of(Map.of("a", 50L, "b", 50L)), false),
+                        Scenarios::bank,
+                        bankCalls(),
+                        List.of()),
                 new Scenario(new LongFork(), Scenarios::forks, forkCalls(), List.of()),
                 monotonic(Monotonic.Scope.REALTIME),
                 monotonic(Monotonic.Scope.SESSION),

@@ -36,14 +36,6 @@ public record Plan(List<PlannedFault> faults) {
         faults = List.copyOf(ordered);
     }
 
-    /** Returns the time at which the last fault ends, or zero for an empty plan. */
-    public Duration end() {
-        return faults.stream()
-                .map(PlannedFault::end)
-                .max(Comparator.naturalOrder())
-                .orElse(Duration.ZERO);
-    }
-
     /**
      * Reads a plan from handwritten lines, or from those of {@code faults.jsonl}, whose other events it ignores.
      *

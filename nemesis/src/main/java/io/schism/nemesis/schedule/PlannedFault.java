@@ -91,16 +91,6 @@ public record PlannedFault(
         this(id, at, hold, fault, variant, seed, parameters, Optional.empty(), Optional.empty());
     }
 
-    /** Returns a copy that starts on an event. */
-    public PlannedFault startingOn(Trigger trigger) {
-        return new PlannedFault(id, at, hold, fault, variant, seed, parameters, Optional.of(trigger), until);
-    }
-
-    /** Returns a copy that ends on an event, or else after its hold time. */
-    public PlannedFault endingOn(Trigger trigger) {
-        return new PlannedFault(id, at, hold, fault, variant, seed, parameters, on, Optional.of(trigger));
-    }
-
     /** Returns {@link #on} and {@link #until}, where present. */
     public List<Trigger> triggers() {
         return Stream.concat(on.stream(), until.stream()).toList();

@@ -27,7 +27,7 @@ class PlanTest {
                         1, Duration.ofSeconds(3), Duration.ZERO, "clock", "bump", 7L, Map.of("target", "one"))));
 
         assertThat(plan.faults()).extracting(PlannedFault::id).containsExactly(1, 2);
-        assertThat(plan.end()).isEqualTo(Duration.ofMillis(10_500));
+        assertThat(end(plan)).isEqualTo(Duration.ofMillis(10_500));
     }
 
     @Test
@@ -89,7 +89,7 @@ class PlanTest {
         line.put("time", 0);
         line.put("at", 3_000_000_000L);
 
-        assertThat(Plan.fromMaps(List.of(line)).end()).isEqualTo(Duration.ofSeconds(3));
+        assertThat(end(Plan.fromMaps(List.of(line)))).isEqualTo(Duration.ofSeconds(3));
     }
 
     @Test
@@ -108,5 +108,13 @@ class PlanTest {
         line.put("variant", "one");
         line.put("seed", 12345678901L);
         return line;
+    }
+
+    /** Returns the time at which the last fault ends. */
+    static Duration end(Plan plan) {
+        return plan.faults().stream()
+                .map(PlannedFault::end)
+                .max(Duration::compareTo)
+                .orElse(Duration.ZERO);
     }
 }

@@ -73,7 +73,7 @@ class ScheduleTest {
             Map<String, Long> counts =
                     plan.faults().stream().collect(Collectors.groupingBy(PlannedFault::fault, Collectors.counting()));
             assertThat(counts.keySet()).as("seed " + seed).containsExactlyInAnyOrder("partition", "kill", "clock");
-            assertThat(plan.end()).isLessThanOrEqualTo(Duration.ofSeconds(55));
+            assertThat(PlanTest.end(plan)).isLessThanOrEqualTo(Duration.ofSeconds(55));
             assertThat(plan.faults().get(0).at()).isEqualTo(Duration.ofSeconds(3));
             assertThat(plan.faults())
                     .allSatisfy(fault -> assertThat(fault.hold()).isLessThanOrEqualTo(options.longestHold()));
@@ -155,7 +155,7 @@ class ScheduleTest {
         Plan plan = Schedule.plan(THREE, options, 5, Duration.ZERO);
 
         assertThat(plan.faults()).isNotEmpty();
-        assertThat(plan.end()).isLessThan(Duration.ofSeconds(seconds));
+        assertThat(PlanTest.end(plan)).isLessThan(Duration.ofSeconds(seconds));
     }
 
     @ParameterizedTest

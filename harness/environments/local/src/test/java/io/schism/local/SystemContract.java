@@ -11,7 +11,7 @@ import io.schism.api.system.Leadership;
 import io.schism.contract.ContractReport;
 import io.schism.contract.spi.Contract;
 import io.schism.local.internal.LocalEnvironment;
-import io.schism.local.internal.LocalLayout;
+import io.schism.local.internal.LocalNodes;
 import io.schism.nemesis.FaultException;
 import io.schism.nemesis.control.AdminControl.Action;
 import io.schism.nemesis.control.Link;
@@ -58,7 +58,7 @@ public abstract class SystemContract {
     @SuppressWarnings("this-escape") // the cluster calls back only when the first test starts
     final SharedCluster<LocalEnvironment> cluster = new SharedCluster<>(
             this::system,
-            directory -> LocalEnvironment.create(LocalLayout.of(3, directory), Optional.empty(), Optional.empty()));
+            directory -> LocalEnvironment.create(LocalNodes.layout(3, directory), Optional.empty(), Optional.empty()));
 
     protected LocalEnvironment environment;
     protected Database system;

@@ -7,7 +7,7 @@ import io.schism.api.system.ClientContext;
 import io.schism.api.system.Database;
 import io.schism.api.system.Lifecycle;
 import io.schism.local.internal.LocalEnvironment;
-import io.schism.local.internal.LocalLayout;
+import io.schism.local.internal.LocalNodes;
 import io.schism.workloads.Workload;
 import io.schism.workloads.WorkloadOptions;
 import io.schism.workloads.catalog.Workloads;
@@ -48,7 +48,7 @@ public final class SystemBenchmark implements AutoCloseable {
      */
     public static SystemBenchmark start(Database system, int nodes, Path directory) {
         LocalEnvironment environment =
-                LocalEnvironment.create(LocalLayout.of(nodes, directory), Optional.empty(), Optional.empty());
+                LocalEnvironment.create(LocalNodes.layout(nodes, directory), Optional.empty(), Optional.empty());
         SystemBenchmark benchmark = new SystemBenchmark(system, environment, directory);
         try {
             Lifecycle.of(system).prepare(environment, directory);

@@ -3,6 +3,7 @@ package io.schism.tune.internal;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.schism.api.system.timeouts.Timeouts;
+import io.schism.core.spi.plugin.Plugins;
 import io.schism.linux.Requires;
 import io.schism.simulation.FailoverStatistics.Way;
 import io.schism.tune.internal.KeepAliveClients.Disruption;
@@ -10,6 +11,8 @@ import io.schism.tune.internal.KeepAliveClients.Expirations;
 import io.schism.tune.internal.KeepAliveClients.Result;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -18,8 +21,17 @@ import org.junit.jupiter.api.io.TempDir;
 /** Measures lease expirations on a real etcd cluster. */
 class SessionCheckIT {
     private static final Timeouts DEFAULTS = new Timeouts(Duration.ofMillis(100), Duration.ofSeconds(1));
-    private static final Conditions CONDITIONS =
-            new Conditions("etcd", 3, Duration.ofMillis(10), Duration.ZERO, 0, Duration.ZERO);
+    private static final Conditions CONDITIONS = new Conditions(
+            "etcd",
+            Topology.uniform(3, Duration.ofMillis(10)),
+            Duration.ZERO,
+            0,
+            Duration.ZERO,
+            false,
+            Map.of(),
+            Optional.empty(),
+            Optional.empty(),
+            Plugins.installed());
 
     @Test
     @Timeout(value = 5, unit = TimeUnit.MINUTES)

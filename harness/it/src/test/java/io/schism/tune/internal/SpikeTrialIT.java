@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.schism.api.Await;
 import io.schism.api.system.timeouts.Timeouts;
 import io.schism.checkers.Verdict;
+import io.schism.core.spi.plugin.Plugins;
 import io.schism.linux.Requires;
 import io.schism.results.RoleChange.Role;
 import io.schism.results.spi.store.RoleLog;
@@ -12,6 +13,8 @@ import io.schism.simulation.StallForecast;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
@@ -27,7 +30,17 @@ class SpikeTrialIT {
     void reportsElectionsAfterInterrupt(@TempDir Path directory) throws Exception {
         Requires.etcd();
         Requires.fuse();
-        Conditions conditions = new Conditions("etcd", 3, Duration.ZERO, Duration.ZERO, 0, Duration.ZERO);
+        Conditions conditions = new Conditions(
+                "etcd",
+                Topology.uniform(3, Duration.ZERO),
+                Duration.ZERO,
+                0,
+                Duration.ZERO,
+                false,
+                Map.of(),
+                Optional.empty(),
+                Optional.empty(),
+                Plugins.installed());
         Timeouts timeouts = new Timeouts(Duration.ofMillis(100), Duration.ofSeconds(1));
         List<Spike> spikes = List.of(Spike.parse("3s/5s"));
         FutureTask<SpikeTrial> task = new FutureTask<>(

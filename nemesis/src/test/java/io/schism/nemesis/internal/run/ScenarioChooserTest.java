@@ -191,8 +191,11 @@ class ScenarioChooserTest {
                 now = new Plan(attempt.steps().stream()
                                 .map(FaultScenario.Step::fault)
                                 .toList())
-                        .end()
-                        .plusSeconds(3);
+                        .faults().stream()
+                                .map(PlannedFault::end)
+                                .max(Duration::compareTo)
+                                .orElse(Duration.ZERO)
+                                .plusSeconds(3);
             }
 
             assertThat(names)

@@ -123,7 +123,7 @@ class ScenariosTest {
         PlannedFault brief = step.hold().isZero() ? step : step.withHold(Duration.ofMillis(1));
         PlannedFault fault = step.on()
                 .filter(on -> on.event().equals("file"))
-                .map(on -> brief.startingOn(patient(on)))
+                .map(on -> TriggerTest.startingOn(brief, patient(on)))
                 .orElse(brief);
         try (Nemesis nemesis = new Nemesis(
                 CATALOG, controls, NemesisOptions.ofDefaults(), () -> System.nanoTime() - start, log::add)) {

@@ -57,8 +57,9 @@ class TriggerTest {
 
     @Test
     void holdsTheMatchingOperationUntilItsNodeIsDead() throws InterruptedException {
-        start(KILL.with(PlannedFault.NODES, "event")
-                .startingOn(file(Map.of("operation", "sync", "path", "*.wal", "node", "follower", "count", "2"))));
+        start(startingOn(
+                KILL.with(PlannedFault.NODES, "event"),
+                file(Map.of("operation", "sync", "path", "*.wal", "node", "follower", "count", "2"))));
 
         report(1, Kind.SYNC, "a.wal");
         report(2, Kind.WRITE, "a.wal");
@@ -74,7 +75,7 @@ class TriggerTest {
     @ParameterizedTest
     @CsvSource({"log, db, log/1", "state, log/1, db"})
     void tellsTheLogFromTheOtherFiles(String files, String ignored, String matching) throws InterruptedException {
-        start(KILL.startingOn(file(Map.of("files", files))));
+        start(startingOn(KILL, file(Map.of("files", files))));
 
         report(1, Kind.SYNC, ignored);
         report(1, Kind.SYNC, matching);
@@ -84,7 +85,7 @@ class TriggerTest {
 
     @Test
     void healsOnAnEventOfAnotherNode() throws InterruptedException {
-        start(KILL.endingOn(file(Map.of("node", "other"))));
+        start(endingOn(KILL, file(Map.of("node", "other"))));
 
         report(1, Kind.WRITE, "a");
         report(2, Kind.WRITE, "a");
@@ -96,7 +97,7 @@ class TriggerTest {
 
     @Test
     void healsAfterTheHoldTimeAndReportsTheMissingEvent() throws InterruptedException {
-        start(KILL.withHold(Duration.ofMillis(10)).endingOn(file(Map.of())));
+        start(endingOn(KILL.withHold(Duration.ofMillis(10)), file(Map.of())));
 
         assertThat(nemesis.await(Duration.ofMinutes(1))).isTrue();
         assertThat(triggers()).containsExactly("ends although its trigger never fired: file");
@@ -105,7 +106,7 @@ class TriggerTest {
     @ParameterizedTest
     @CsvSource({"10ms, false", "1h, true"})
     void doesNotCountAFaultWhoseTriggerNeverFired(String within, boolean stop) throws InterruptedException {
-        start(KILL.startingOn(file(Map.of("within", within))));
+        start(startingOn(KILL, file(Map.of("within", within))));
         if (stop) {
             nemesis.stop();
         }
@@ -127,7 +128,7 @@ class TriggerTest {
     })
     void rejectsATriggerThatCannotFire(String event, String condition, String value, String message) {
         assertThatIllegalArgumentException()
-                .isThrownBy(() -> start(KILL.startingOn(new Trigger(event, Map.of(condition, value)))))
+                .isThrownBy(() -> start(startingOn(KILL, new Trigger(event, Map.of(condition, value)))))
                 .withMessageContaining(message);
     }
 
@@ -184,5 +185,31 @@ class TriggerTest {
             armed.countDown();
             return subscription;
         }
+    }
+
+    static PlannedFault startingOn(PlannedFault fault, Trigger trigger) {
+        return new PlannedFault(
+                fault.id(),
+                fault.at(),
+                fault.hold(),
+                fault.fault(),
+                fault.variant(),
+                fault.seed(),
+                fault.parameters(),
+                Optional.of(trigger),
+                fault.until());
+    }
+
+    private static PlannedFault endingOn(PlannedFault fault, Trigger trigger) {
+        return new PlannedFault(
+                fault.id(),
+                fault.at(),
+                fault.hold(),
+                fault.fault(),
+                fault.variant(),
+                fault.seed(),
+                fault.parameters(),
+                fault.on(),
+                Optional.of(trigger));
     }
 }

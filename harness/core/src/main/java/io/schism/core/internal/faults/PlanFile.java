@@ -25,7 +25,7 @@ import java.util.Set;
 import java.util.function.Predicate;
 
 /** The faults of {@code --plan}: a run's {@code faults.jsonl}, a handwritten file, or a built-in plan. */
-public final class PlanFile implements FaultSource {
+final class PlanFile implements FaultSource {
     private final FaultCatalog catalog;
     private final Duration timeLimit;
     private final Plan plan;
@@ -46,15 +46,6 @@ public final class PlanFile implements FaultSource {
         if (plan.faults().isEmpty() && !RunStore.isFaultLog(file)) {
             throw new IllegalArgumentException("--plan " + file + " has no faults; add one, or use --faults none");
         }
-    }
-
-    /**
-     * Reads the planned faults.
-     *
-     * @throws IllegalArgumentException if the file is unreadable or is not a valid plan
-     */
-    public static Plan read(Plugins plugins, Path file) {
-        return Plan.fromMaps(objects(plugins, file));
     }
 
     @Override

@@ -24,7 +24,7 @@ public record SoakOptions(
         }
     }
 
-    /** The options with their defaults and help texts. Picocli or the setters fill them in. Not thread-safe. */
+    /** The options with their defaults and help texts. Picocli fills them in. Not thread-safe. */
     public static final class Builder {
         @Option(
                 names = "--fail-fast",
@@ -55,12 +55,6 @@ public record SoakOptions(
         /** Turns {@code --fail-fast} on, unless it was set explicitly. */
         public Builder failFastByDefault() {
             failFast = !Boolean.FALSE.equals(failFast);
-            return this;
-        }
-
-        /** Sets the amount of data to write before the workload starts, such as {@code 1GB}. */
-        public Builder preload(String size) {
-            preload = size;
             return this;
         }
 

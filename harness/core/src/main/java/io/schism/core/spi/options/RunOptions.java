@@ -521,12 +521,6 @@ public final class RunOptions {
         return this;
     }
 
-    /** Selects a running cluster by the client addresses of its members, as {@link Endpoint#parse} accepts them. */
-    public RunOptions endpoints(List<String> addresses) {
-        this.endpoints = addresses;
-        return this;
-    }
-
     public RunOptions nodes(int number) {
         this.nodes = number;
         return this;
@@ -548,11 +542,6 @@ public final class RunOptions {
         return this;
     }
 
-    public RunOptions optionalFaults() {
-        this.optionalFaults = true;
-        return this;
-    }
-
     public RunOptions faultInterval(Duration interval) {
         this.faultInterval = interval;
         return this;
@@ -560,11 +549,6 @@ public final class RunOptions {
 
     public RunOptions plan(Path file) {
         this.plan = file;
-        return this;
-    }
-
-    public RunOptions scenarios(Path file) {
-        this.scenarios = file;
         return this;
     }
 
@@ -634,10 +618,6 @@ public final class RunOptions {
         return this;
     }
 
-    public RunOptions concurrency(int processes) {
-        return concurrency(Integer.toString(processes));
-    }
-
     /** Sets the concurrency, such as {@code 7}, or {@code 3n} for three per node. */
     public RunOptions concurrency(String processes) {
         this.concurrency = processes;
@@ -647,11 +627,6 @@ public final class RunOptions {
     /** Turns {@code --fail-fast} on, unless it was set explicitly. */
     public void failFastByDefault() {
         soak.failFastByDefault();
-    }
-
-    /** Returns the options for long runs, such as {@code --fail-fast}. */
-    public SoakOptions.Builder soak() {
-        return soak;
     }
 
     /** Sets the command that reproduces the run. */

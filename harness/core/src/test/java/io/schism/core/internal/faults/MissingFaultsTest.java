@@ -38,6 +38,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import picocli.CommandLine;
 
 /** Tests which faults a run must exercise, because it is unknown otherwise. */
 class MissingFaultsTest {
@@ -73,8 +74,10 @@ class MissingFaultsTest {
 
     @Test
     void requiresAnyOneOfOptionalFaults() {
-        for (RunOptions options :
-                List.of(run(), run().faults("all"), run().faults("kill,pause").optionalFaults())) {
+        for (RunOptions options : List.of(
+                run(),
+                run().faults("all"),
+                CommandLine.populateCommand(run().faults("kill,pause"), "--optional-faults"))) {
             assertThat(missing(options, fault -> fault.id() > 1)).isEmpty();
             assertThat(missing(options, fault -> true)).hasValue("no fault was injected: no luck");
         }
@@ -126,7 +129,7 @@ class MissingFaultsTest {
         Path plan = plan(KILL.formatted(1, 5, "") + KILL.formatted(2, 9, "").replace("\"event\":\"planned\",", event));
 
         assertThatIllegalArgumentException()
-                .isThrownBy(() -> PlanFile.read(Plugins.installed(), plan))
+                .isThrownBy(() -> new PlanFile(Plugins.installed(), plan, Duration.ofMinutes(1)))
                 .withMessageStartingWith("plan line 2: \"event\"");
     }
 

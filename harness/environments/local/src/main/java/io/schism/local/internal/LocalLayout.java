@@ -4,7 +4,6 @@ import io.schism.nemesis.control.Node;
 import java.nio.file.Path;
 import java.util.HashSet;
 import java.util.List;
-import java.util.stream.IntStream;
 
 /**
  * The nodes of a local environment and their directories.
@@ -26,15 +25,9 @@ public record LocalLayout(
     }
 
     /**
-     * Returns a layout of nodes {@code n1} to {@code n<count>}, with logs in {@code nodes/} and data in {@code data/}
-     * under the run directory. The data is deleted after the run.
+     * Returns a layout with logs in {@code nodes/} and data in {@code data/} under the run directory. The data is deleted
+     * after the run.
      */
-    public static LocalLayout of(int count, Path runDirectory) {
-        return of(
-                IntStream.rangeClosed(1, count).mapToObj(i -> new Node("n" + i)).toList(), runDirectory);
-    }
-
-    /** Returns a layout like {@link #of(int, Path)} for the given nodes. */
     public static LocalLayout of(List<Node> nodes, Path runDirectory) {
         return new LocalLayout(nodes, runDirectory.resolve("nodes"), runDirectory.resolve("data"), false, 0, false);
     }

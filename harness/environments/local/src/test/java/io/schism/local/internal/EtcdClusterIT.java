@@ -38,7 +38,7 @@ final class EtcdClusterIT {
     @BeforeEach
     void startCluster() {
         Assumptions.assumeTrue(EtcdFixture.installed(), "etcd is not on PATH (Debian: apt install etcd-server)");
-        environment = LocalEnvironment.create(LocalLayout.of(3, run), Optional.empty(), Optional.empty());
+        environment = LocalEnvironment.create(LocalNodes.layout(3, run), Optional.empty(), Optional.empty());
         environment.start(etcd);
         awaitHealthy();
     }

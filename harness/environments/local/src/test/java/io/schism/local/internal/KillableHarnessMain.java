@@ -13,8 +13,8 @@ final class KillableHarnessMain {
     private KillableHarnessMain() {}
 
     public static void main(String[] arguments) throws InterruptedException {
-        LocalEnvironment environment =
-                LocalEnvironment.create(LocalLayout.of(3, Path.of(arguments[0])), Optional.empty(), Optional.empty());
+        LocalEnvironment environment = LocalEnvironment.create(
+                LocalNodes.layout(3, Path.of(arguments[0])), Optional.empty(), Optional.empty());
         // Each node also has a child process, because a node may be a wrapper script.
         environment.start(ScriptedSystem.shell("sleep 600 & echo $!; wait"));
         environment.processes().pause(new Node("n2"));

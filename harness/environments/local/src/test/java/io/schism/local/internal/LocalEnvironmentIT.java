@@ -47,7 +47,7 @@ final class LocalEnvironmentIT {
     }
 
     private ProcessControl startCluster(ScriptedSystem system) {
-        environment = LocalEnvironment.create(LocalLayout.of(2, run), Optional.empty(), Optional.empty());
+        environment = LocalEnvironment.create(LocalNodes.layout(2, run), Optional.empty(), Optional.empty());
         environment.start(system);
         return environment.processes();
     }
@@ -233,7 +233,8 @@ final class LocalEnvironmentIT {
 
     @Test
     void keepsDataOnRequest() {
-        environment = LocalEnvironment.create(LocalLayout.of(1, run).keepingData(), Optional.empty(), Optional.empty());
+        environment =
+                LocalEnvironment.create(LocalNodes.layout(1, run).keepingData(), Optional.empty(), Optional.empty());
         environment.close();
         assertThat(run.resolve("data/n1")).exists();
     }
@@ -293,7 +294,8 @@ final class LocalEnvironmentIT {
     @Test
     void reportsUnwritableDirectoryInOneLine() throws IOException {
         Path file = Files.writeString(run.resolve("file"), "x");
-        assertThatThrownBy(() -> LocalEnvironment.create(LocalLayout.of(1, file), Optional.empty(), Optional.empty()))
+        assertThatThrownBy(
+                        () -> LocalEnvironment.create(LocalNodes.layout(1, file), Optional.empty(), Optional.empty()))
                 .isInstanceOf(EnvironmentException.class)
                 .hasMessageContaining(file.toString())
                 .hasMessageNotContaining("\n");
@@ -303,7 +305,7 @@ final class LocalEnvironmentIT {
     void rejectsNonEmptyDataDirectory() throws IOException {
         Files.createDirectories(run.resolve("data/n1"));
         Files.writeString(run.resolve("data/n1/file"), "x");
-        assertThatThrownBy(() -> LocalEnvironment.create(LocalLayout.of(1, run), Optional.empty(), Optional.empty()))
+        assertThatThrownBy(() -> LocalEnvironment.create(LocalNodes.layout(1, run), Optional.empty(), Optional.empty()))
                 .isInstanceOf(EnvironmentException.class)
                 .hasMessageContaining("is not empty");
     }

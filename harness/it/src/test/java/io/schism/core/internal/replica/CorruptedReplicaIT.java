@@ -17,7 +17,7 @@ import io.schism.core.internal.event.EventBus;
 import io.schism.core.spi.plugin.Plugins;
 import io.schism.linux.Requires;
 import io.schism.local.internal.LocalEnvironment;
-import io.schism.local.internal.LocalLayout;
+import io.schism.local.internal.LocalNodes;
 import io.schism.nemesis.control.AdminControl.Action;
 import io.schism.nemesis.control.Node;
 import io.schism.results.internal.store.ObservationLog;
@@ -158,7 +158,7 @@ class CorruptedReplicaIT {
 
     private LocalEnvironment started(Database system) {
         LocalEnvironment nodes =
-                LocalEnvironment.create(LocalLayout.of(3, directory), Optional.empty(), Optional.empty());
+                LocalEnvironment.create(LocalNodes.layout(3, directory), Optional.empty(), Optional.empty());
         nodes.start(system);
         Readiness.await(nodes, system, START_TIMEOUT);
         return nodes;

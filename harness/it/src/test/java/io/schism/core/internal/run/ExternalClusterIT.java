@@ -41,6 +41,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import picocli.CommandLine;
 
 /** Tests {@code --endpoints} against etcd processes that the test starts itself. */
 class ExternalClusterIT {
@@ -221,9 +222,8 @@ class ExternalClusterIT {
     }
 
     private RunOptions options(String... endpoints) {
-        return RunConfiguration.builder()
+        return CommandLine.populateCommand(RunConfiguration.builder(), "--endpoints=" + String.join(",", endpoints))
                 .system("etcd")
-                .endpoints(List.of(endpoints))
                 .timeLimit(Duration.ofMillis(1500))
                 .callTimeout(Duration.ofSeconds(10))
                 .seed(1)

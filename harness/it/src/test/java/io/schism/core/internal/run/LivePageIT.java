@@ -7,7 +7,6 @@ import io.schism.checkers.CheckResult;
 import io.schism.checkers.Verdict;
 import io.schism.checkers.history.FaultPeriod;
 import io.schism.cli.Main;
-import io.schism.core.internal.faults.PlanFile;
 import io.schism.core.spi.options.RunConfiguration;
 import io.schism.core.spi.options.RunOptions;
 import io.schism.core.spi.plugin.Plugins;
@@ -22,6 +21,7 @@ import io.schism.learn.internal.play.Playground;
 import io.schism.learn.internal.play.Stage;
 import io.schism.linux.Requires;
 import io.schism.nemesis.schedule.PlannedFault;
+import io.schism.results.spi.store.RunStore;
 import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -286,7 +286,7 @@ class LivePageIT {
 
     private static void assertReplayable(RunOutcome outcome) {
         Path file = outcome.directory().resolve("faults.jsonl");
-        List<PlannedFault> plan = PlanFile.read(Plugins.installed(), file).faults();
+        List<PlannedFault> plan = RunStore.open(outcome.directory()).readPlan().faults();
         Object timeLimit = outcome.record().info().configuration().get("time-limit");
 
         assertThat(outcome.record().faults()).singleElement().matches(FaultPeriod::verified);

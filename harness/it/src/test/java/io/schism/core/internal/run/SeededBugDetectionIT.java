@@ -96,7 +96,7 @@ class SeededBugDetectionIT {
                 .settings(Map.of("read", read))
                 .plan(Path.of("builtin:drop-inbound-then-partition-leader"))
                 .rate(300)
-                .concurrency(60)
+                .concurrency("60")
                 .timeLimit(Duration.ofSeconds(23))
                 .runs(runs);
     }

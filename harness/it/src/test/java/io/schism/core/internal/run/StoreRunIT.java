@@ -9,10 +9,8 @@ import io.schism.checkers.history.Operation;
 import io.schism.checkers.replay.StoreRequest.Put;
 import io.schism.checkers.replay.StoreResponse;
 import io.schism.cli.PublishedSchemas;
-import io.schism.core.internal.faults.PlanFile;
 import io.schism.core.spi.options.RunConfiguration;
 import io.schism.core.spi.options.RunOptions;
-import io.schism.core.spi.plugin.Plugins;
 import io.schism.core.spi.run.TestRun;
 import io.schism.core.spi.verdict.RunOutcome;
 import io.schism.linux.Requires;
@@ -20,6 +18,7 @@ import io.schism.nemesis.Coverage;
 import io.schism.nemesis.catalog.FaultCatalog;
 import io.schism.nemesis.spi.run.Scenarios;
 import io.schism.results.spi.CoverageSummary;
+import io.schism.results.spi.store.RunStore;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -34,6 +33,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import picocli.CommandLine;
 
 /** Runs the store workload on real clusters: linearizable configurations pass, and weaker ones are detected. */
 @Timeout(600)
@@ -91,17 +91,15 @@ class StoreRunIT {
                 {"hold": "1T", "fault": "partition", "variant": "client-node", "until": {"event": "role"}}
                 """);
 
-        RunOutcome outcome = WholeRun.of(store("ratis")
+        RunOutcome outcome = WholeRun.of(CommandLine.populateCommand(store("ratis"), "--scenarios=" + scenarios)
                 .settings(Map.of("read", "logged"))
-                .scenarios(scenarios)
                 .seed(1)
                 .timeLimit(Duration.ofSeconds(10)));
 
         assertThat(outcome.result().verdict()).as(outcome.result().reason()).isEqualTo(Verdict.VALID);
         assertThat(outcome.record().info().configuration()).containsEntry("faults", "targeted");
         PublishedSchemas.assertValidVerdict(outcome.directory());
-        assertThat(PlanFile.read(Plugins.installed(), outcome.directory().resolve("faults.jsonl"))
-                        .faults())
+        assertThat(RunStore.open(outcome.directory()).readPlan().faults())
                 .hasSameSizeAs(outcome.record().faults())
                 .anyMatch(fault -> fault.fault().equals("lag"))
                 .filteredOn(fault -> !fault.fault().equals("lag"))
@@ -185,7 +183,7 @@ class StoreRunIT {
     void startsFromPreloadedDataThatTheCheckersDoNotSee() {
         Requires.etcd();
         RunOptions options = store("etcd").faults("none").rate(100).timeLimit(Duration.ofSeconds(3));
-        options.soak().preload("5MB");
+        CommandLine.populateCommand(options, "--preload=5MB");
 
         RunOutcome outcome = WholeRun.of(options);
 

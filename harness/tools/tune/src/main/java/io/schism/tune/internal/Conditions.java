@@ -94,21 +94,6 @@ public record Conditions(
         }
     }
 
-    /** Creates conditions with the system's default settings. */
-    public Conditions(String system, int nodes, Duration roundTrip, Duration jitter, double loss, Duration diskDelay) {
-        this(
-                system,
-                Topology.uniform(nodes, roundTrip),
-                jitter,
-                loss,
-                diskDelay,
-                false,
-                Map.of(),
-                Optional.empty(),
-                Optional.empty(),
-                Plugins.installed());
-    }
-
     /**
      * Returns a copy with the network and disk latencies measured on these hosts.
      *

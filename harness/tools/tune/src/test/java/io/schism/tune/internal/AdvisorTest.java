@@ -20,7 +20,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** Tests the decision for typical clusters with etcd's default timeouts. */
 class AdvisorTest {
     private static final Conditions ETCD =
-            new Conditions("etcd", 3, Duration.ofMillis(12), Duration.ZERO, 0, Duration.ZERO);
+            SampleConditions.of("etcd", 3, Duration.ofMillis(12), Duration.ZERO, 0, Duration.ZERO);
 
     @ParameterizedTest
     @CsvSource({
@@ -59,7 +59,7 @@ class AdvisorTest {
 
     @Test
     void fsyncSpikesDoNotStallARatisLeader() {
-        Conditions ratis = new Conditions("ratis", 3, Duration.ZERO, Duration.ZERO, 0, Duration.ZERO);
+        Conditions ratis = SampleConditions.of("ratis", 3, Duration.ZERO, Duration.ZERO, 0, Duration.ZERO);
 
         assertThat(ratis.stallsOf(List.of(Spike.parse("3s/1m"))).longest()).isZero();
     }

@@ -131,7 +131,7 @@ class CheckTest {
 
     private static Check check(Timeouts timeouts, int roundTrip, int pause) {
         Conditions conditions =
-                new Conditions("etcd", 3, Duration.ofMillis(roundTrip), Duration.ZERO, 0, Duration.ZERO);
+                SampleConditions.of("etcd", 3, Duration.ofMillis(roundTrip), Duration.ZERO, 0, Duration.ZERO);
         return new Check(conditions, timeouts, Duration.ofMillis(pause), Optional.of(Duration.ofSeconds(5)));
     }
 

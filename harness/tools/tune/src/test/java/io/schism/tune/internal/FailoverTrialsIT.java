@@ -19,7 +19,7 @@ class FailoverTrialsIT {
     @Timeout(value = 5, unit = TimeUnit.MINUTES)
     void measuresFailoverTimeOfRealCluster(@TempDir Path directory) {
         // Given
-        Conditions conditions = new Conditions("ratis", 3, Duration.ZERO, Duration.ZERO, 0, Duration.ZERO);
+        Conditions conditions = SampleConditions.of("ratis", 3, Duration.ZERO, Duration.ZERO, 0, Duration.ZERO);
         Timeouts timeouts = new Timeouts(Duration.ofMillis(250), Duration.ofMillis(1000));
         List<Integer> progress = new ArrayList<>();
 

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 class GridTest {
     private static final Duration PAUSE = Duration.ofMillis(300);
     private static final Conditions CONDITIONS =
-            new Conditions("etcd", 3, Duration.ofMillis(10), Duration.ZERO, 0, Duration.ZERO);
+            SampleConditions.of("etcd", 3, Duration.ofMillis(10), Duration.ZERO, 0, Duration.ZERO);
 
     private static final Consistency LINEARIZABLE = new Consistency(Verdict.VALID, "all is explained", 100);
 
@@ -36,7 +36,7 @@ class GridTest {
     @Test
     void includesDefaultAndCurrentSettingInCandidates() {
         for (String system : List.of("etcd", "ratis")) {
-            Conditions conditions = new Conditions(system, 3, Duration.ZERO, Duration.ZERO, 0, Duration.ZERO);
+            Conditions conditions = SampleConditions.of(system, 3, Duration.ZERO, Duration.ZERO, 0, Duration.ZERO);
 
             Timeouts current = new Timeouts(Duration.ofMillis(333), Duration.ofMillis(7777));
             assertThat(Grid.candidates(conditions, Duration.ofMillis(10), current))

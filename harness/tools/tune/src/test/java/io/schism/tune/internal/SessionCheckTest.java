@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 class SessionCheckTest {
     private static final Timeouts DEFAULTS = new Timeouts(Duration.ofMillis(100), Duration.ofSeconds(1));
     private static final Conditions CONDITIONS =
-            new Conditions("etcd", 3, Duration.ofMillis(10), Duration.ZERO, 0, Duration.ZERO);
+            SampleConditions.of("etcd", 3, Duration.ofMillis(10), Duration.ZERO, 0, Duration.ZERO);
 
     @Test
     void rejectsSessionTimeoutBelowPauseWithoutMeasuring() {

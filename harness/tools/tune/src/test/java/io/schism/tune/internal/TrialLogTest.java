@@ -25,7 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 class TrialLogTest {
     private static final Timeouts FIRST = new Timeouts(Duration.ofMillis(100), Duration.ofSeconds(1));
     private static final Conditions CONDITIONS =
-            new Conditions("etcd", 3, Duration.ofMillis(10), Duration.ZERO, 0, Duration.ZERO);
+            SampleConditions.of("etcd", 3, Duration.ofMillis(10), Duration.ZERO, 0, Duration.ZERO);
 
     @TempDir
     Path directory;

@@ -16,6 +16,7 @@ import io.schism.tune.internal.Measurement;
 import io.schism.tune.internal.Measurement.Consistency;
 import io.schism.tune.internal.Measurement.Failover;
 import io.schism.tune.internal.Recommendation;
+import io.schism.tune.internal.SampleConditions;
 import io.schism.tune.internal.StallProfile;
 import io.schism.tune.internal.observation.Observations;
 import java.time.Duration;
@@ -104,7 +105,7 @@ class TuneReportTest {
 
     @Test
     void reportsPauseTrialsWhenCheckPasses() {
-        Conditions conditions = new Conditions("etcd", 3, Duration.ZERO, Duration.ZERO, 0, Duration.ZERO);
+        Conditions conditions = SampleConditions.of("etcd", 3, Duration.ZERO, Duration.ZERO, 0, Duration.ZERO);
         Check check = new Check(conditions, CHOSEN, Duration.ofMillis(400), Optional.empty());
         Measurement measured = measured(CHOSEN, 20, 700, 20, 0);
         Forecast simulated =
@@ -130,7 +131,7 @@ class TuneReportTest {
     }
 
     private static TuneReport report(String system, Timeouts proposed, Measurement... measured) {
-        Conditions conditions = new Conditions(system, 3, Duration.ZERO, Duration.ZERO, 0, Duration.ZERO);
+        Conditions conditions = SampleConditions.of(system, 3, Duration.ZERO, Duration.ZERO, 0, Duration.ZERO);
         Duration pause = Duration.ofMillis(400);
         Forecast current =
                 new Forecast(DEFAULTS, Duration.ofMillis(1250), Duration.ofMillis(1700), Duration.ofMillis(820), true);
