@@ -13,9 +13,6 @@ public interface Leases {
     /** Sends one keep-alive, without retries, and returns the new TTL. */
     Duration keepAlive(long lease);
 
-    /** Revokes the lease and deletes its keys. */
-    void revoke(long lease);
-
     /** Writes a key that is attached to the lease. */
     void put(String key, String value, long lease);
 

@@ -34,11 +34,6 @@ final class MemoryLeases implements Leases {
     }
 
     @Override
-    public void revoke(long lease) {
-        cluster.call(() -> requireExists(cluster.store.revoke(lease)));
-    }
-
-    @Override
     public void put(String key, String value, long lease) {
         var unused = member.run(Txn.of(new Put(key, value, lease, false)));
     }

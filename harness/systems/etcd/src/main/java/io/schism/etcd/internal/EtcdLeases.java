@@ -121,13 +121,6 @@ final class EtcdLeases implements Leases {
         }
     }
 
-    @Override
-    public void revoke(long lease) {
-        var unused = channel.call(
-                LeaseGrpc.getLeaseRevokeMethod(),
-                LeaseRevokeRequest.newBuilder().setID(lease).build());
-    }
-
     /** Revokes the leases concurrently, ignoring those that no longer exist. */
     void revokeAll(List<Long> leases) {
         List<LeaseRevokeRequest> requests = leases.stream()

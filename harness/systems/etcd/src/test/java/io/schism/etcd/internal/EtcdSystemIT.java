@@ -9,6 +9,7 @@ import io.schism.api.system.Database;
 import io.schism.checkers.replay.Comparison;
 import io.schism.checkers.replay.Entry;
 import io.schism.checkers.replay.KeyRange;
+import io.schism.checkers.replay.StoreRequest;
 import io.schism.checkers.replay.StoreRequest.Delete;
 import io.schism.checkers.replay.StoreRequest.Get;
 import io.schism.checkers.replay.StoreRequest.Put;
@@ -24,6 +25,7 @@ import io.schism.workloads.client.KeyValue;
 import io.schism.workloads.client.KeyValue.Versioned;
 import io.schism.workloads.client.Leases;
 import io.schism.workloads.client.Leases.Lease;
+import io.schism.workloads.client.RevisionedStore;
 import io.schism.workloads.client.Session;
 import io.schism.workloads.client.SessionFactory;
 import io.schism.workloads.client.StoreException;
@@ -54,7 +56,9 @@ class EtcdSystemIT extends SystemContract {
             assertThat(leases.keepAlive(lease.id())).isEqualTo(lease.timeToLive());
             assertThat(store.get("leased")).isPresent();
 
-            leases.revoke(lease.id());
+            var unused = session.capability(RevisionedStore.class)
+                    .orElseThrow()
+                    .execute(new StoreRequest.Revoke(lease.id()));
 
             assertThat(store.get("leased")).isEmpty();
             assertThat(kindOf(() -> leases.keepAlive(lease.id()))).isEqualTo(Kind.NOT_FOUND);
