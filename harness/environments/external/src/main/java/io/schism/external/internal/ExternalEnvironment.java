@@ -6,20 +6,17 @@ import io.schism.api.environment.Launcher;
 import io.schism.api.environment.NodeConfig;
 import io.schism.nemesis.FaultException;
 import io.schism.nemesis.control.ClockControl;
-import io.schism.nemesis.control.Link;
-import io.schism.nemesis.control.LinkImpairment;
 import io.schism.nemesis.control.NetworkControl;
 import io.schism.nemesis.control.Node;
 import io.schism.nemesis.control.ProcessControl;
 import java.net.InetSocketAddress;
-import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
 /** A running cluster, known only by its client addresses. Starts and stops nothing, and refuses every fault. */
-final class ExternalEnvironment implements Environment, ProcessControl, NetworkControl {
+final class ExternalEnvironment implements Environment, ProcessControl {
     private static final String NO_FAULTS = "Schism injects no faults into a running cluster; use --env local";
 
     private final List<Node> nodes;
@@ -69,7 +66,7 @@ final class ExternalEnvironment implements Environment, ProcessControl, NetworkC
 
     @Override
     public NetworkControl network() {
-        return this;
+        return NetworkControl.unsupported(NO_FAULTS);
     }
 
     @Override
@@ -113,16 +110,6 @@ final class ExternalEnvironment implements Environment, ProcessControl, NetworkC
 
     @Override
     public void resume(Node node) {}
-
-    @Override
-    public Optional<String> unsupportedReason(LinkImpairment impairment) {
-        return Optional.of(NO_FAULTS);
-    }
-
-    @Override
-    public ActiveLinkImpairment impair(LinkImpairment impairment, Collection<Link> links) {
-        throw new FaultException(NO_FAULTS);
-    }
 
     @Override
     public void close() {}

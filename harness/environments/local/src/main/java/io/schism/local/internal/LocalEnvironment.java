@@ -204,7 +204,10 @@ public final class LocalEnvironment implements Environment, Tappable {
 
     @Override
     public NetworkControl network() {
-        return layout.udpPeers() ? new UdpNetwork() : proxy;
+        return layout.udpPeers()
+                ? NetworkControl.unsupported(
+                        "the nodes use UDP, which cannot be impaired locally; use --env docker, or other faults such as kill,pause")
+                : proxy;
     }
 
     @Override
