@@ -6,7 +6,7 @@ import io.schism.checkers.history.Operation;
 import io.schism.checkers.history.OperationKind;
 import io.schism.core.internal.coverage.CoverageCheck;
 import io.schism.core.internal.engine.Engine;
-import io.schism.core.internal.replica.RoleFile;
+import io.schism.core.internal.recording.NodeFiles;
 import io.schism.nemesis.Coverage;
 import io.schism.nemesis.spi.run.FaultSource;
 import java.time.Duration;
@@ -18,16 +18,16 @@ import java.util.concurrent.atomic.AtomicLong;
 /** Tells the fault sources what the run has achieved so far. Thread-safe. */
 public final class CoverageFeedback implements FaultSource.Feedback {
     private final CoverageCheck coverage;
-    private final RoleFile roles;
+    private final NodeFiles nodes;
     private final Engine clients;
     /** When each process invoked its pending write. */
     private final Map<Integer, Long> pendingWrites = new ConcurrentHashMap<>();
     /** The latest time at which a write was invoked that has succeeded. */
     private final AtomicLong latestWrite = new AtomicLong(-1);
 
-    public CoverageFeedback(EventStream events, CoverageCheck coverage, RoleFile roles, Engine clients) {
+    public CoverageFeedback(EventStream events, CoverageCheck coverage, NodeFiles nodes, Engine clients) {
         this.coverage = coverage;
-        this.roles = roles;
+        this.nodes = nodes;
         this.clients = clients;
         events.subscribeDirect(OperationRecorded.class, event -> trackWrite(event.operation()));
     }
@@ -56,7 +56,7 @@ public final class CoverageFeedback implements FaultSource.Feedback {
     @Override
     public boolean lacks(Coverage condition) {
         return condition == Coverage.SNAPSHOT_INSTALLED
-                ? Long.valueOf(0).equals(roles.installedSnapshots())
+                ? Long.valueOf(0).equals(nodes.installedSnapshots())
                 : missing().contains(condition);
     }
 

@@ -21,7 +21,6 @@ import io.schism.core.internal.engine.Recorder;
 import io.schism.core.internal.engine.Segments;
 import io.schism.core.internal.event.EventBus;
 import io.schism.core.internal.recognition.Excerpt;
-import io.schism.core.internal.replica.RoleFile;
 import io.schism.core.internal.supervisor.IncidentLog;
 import io.schism.core.spi.verdict.CheckedRun;
 import io.schism.results.Activity;
@@ -45,7 +44,7 @@ public final class RunRecording implements AutoCloseable {
     public final RunInfo info;
     public final Recorder recorder;
     public final FaultRecorder faults;
-    public final RoleFile roles;
+    public final NodeFiles nodes;
     public final ClusterLog cluster;
     public final IncidentLog incidents;
     public final Activity.Builder activity;
@@ -55,7 +54,6 @@ public final class RunRecording implements AutoCloseable {
     public final OnlineChecking checking;
 
     private final EventBus events;
-    private final SampleFiles samples;
     private boolean coverageFailed;
 
     /**
@@ -74,14 +72,13 @@ public final class RunRecording implements AutoCloseable {
         SegmentRetention retention = new SegmentRetention(events, directory);
         recorder = openHistory(new Segments(directory.history(), options.diskBudget(), retention), clock);
         faults = new FaultRecorder(events, info, recorder, directory.faultsFile());
-        roles = new RoleFile(events, directory.rolesFile());
+        nodes = new NodeFiles(events, directory);
         cluster = ClusterEvents.follow(events);
-        samples = new SampleFiles(events, directory);
         incidents = new IncidentLog(directory.incidentsFile());
 
         activity = Activity.builder(info);
         coverage = new CoverageCheck(
-                info, () -> new ClusterEvents(cluster.faults(), cluster.roles(), roles.installedSnapshots()));
+                info, () -> new ClusterEvents(cluster.faults(), cluster.roles(), nodes.installedSnapshots()));
         outages = new Outages(info::nodeOf);
         events.subscribeRequired(OperationRecorded.class, this::count);
         events.subscribeDirect(FaultChanged.class, event -> unsaved.record(event.fault(), recorder.size()));
@@ -174,8 +171,7 @@ public final class RunRecording implements AutoCloseable {
     @Override
     public void close() {
         try (events;
-                roles;
-                samples;
+                nodes;
                 faults) {
             recorder.close();
         }

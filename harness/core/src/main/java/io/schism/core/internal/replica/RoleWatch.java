@@ -50,7 +50,7 @@ public final class RoleWatch implements AutoCloseable {
     private final Thread reader = DaemonThread.of("schism-roles", this::read);
 
     /** A node installed {@code count} more snapshots. A count of 0 announces that its log would report them. */
-    record SnapshotsInstalled(long time, Node node, long count) implements RunEvent {}
+    public record SnapshotsInstalled(long time, Node node, long count) implements RunEvent {}
 
     private RoleWatch(Database system, Environment environment, EventStream events) {
         this.events = events;

@@ -144,7 +144,7 @@ public final class TestRun {
             }
             progress().enter(Phase.RUNNING);
             failFast.workloadStarted();
-            run.planning().start(nemesis, new CoverageFeedback(events(), recording.coverage, recording.roles, clients));
+            run.planning().start(nemesis, new CoverageFeedback(events(), recording.coverage, recording.nodes, clients));
             load.runMainPhase(clients, failFast::triggered);
             if (run.planning().interactive()) {
                 conclusion.storeAsReplay();
