@@ -1,7 +1,6 @@
 package io.schism.checkers;
 
 import io.schism.checkers.history.FaultTimeline;
-import io.schism.checkers.history.History;
 import io.schism.checkers.history.Operation;
 import io.schism.checkers.history.OperationPair;
 import java.util.ArrayDeque;
@@ -82,23 +81,6 @@ public abstract class PairedCheck implements IncrementalCheck {
     public final CheckResult finish() {
         while (!held.isEmpty()) {
             release();
-        }
-        return result();
-    }
-
-    /** Checks a whole history, instead of {@link #accept} and {@link #finish}, without holding operations back. */
-    public final CheckResult check(History history) {
-        for (int i = 0; i < history.size(); i++) {
-            Operation operation = history.get(i);
-            faults.accept(operation);
-            Operation other = history.pairOf(i) == History.NONE ? null : history.get(history.pairOf(i));
-            if (operation.ofClient()) {
-                step(
-                        operation,
-                        other != null && operation.type() != Operation.Type.INVOKE
-                                ? new OperationPair(other, operation)
-                                : new OperationPair(operation, other));
-            }
         }
         return result();
     }
