@@ -95,6 +95,7 @@ class ReportTest {
                 0,
                 1,
                 run.info().started(),
+                null,
                 run.info().ended(),
                 List.of("./schism", "explore"),
                 Map.of("binary", "3.7"),
