@@ -336,8 +336,8 @@ class CoverageCheckerTest {
 
     @Test
     void aSingleNodeMissesNoConditionThatTakesSeveral() {
-        RunInfo alone =
-                new RunInfo("w", "s", "local", List.of("n1"), 3, 1, Instant.EPOCH, null, List.of(), Map.of(), Map.of());
+        RunInfo alone = new RunInfo(
+                "w", "s", "local", List.of("n1"), 3, 1, Instant.EPOCH, null, null, List.of(), Map.of(), Map.of());
         roles.add(new RoleChange("n1", 0, 0, Role.LEADER, 2));
 
         CheckResult result = new CoverageChecker(alone, faults, roles, snapshots).check(history(), Budget.ofDefaults());

@@ -68,7 +68,13 @@ class RequirementsTest {
 
     private static CampaignTarget localWithDisks(String system) {
         return new CampaignTarget(
-                "other", List.of("--system", system, "--env", "local"), List.of("store"), List.of("disk:full"), 1);
+                "other",
+                List.of("--system", system, "--env", "local"),
+                List.of("store"),
+                List.of("disk:full"),
+                1,
+                Map.of(),
+                "");
     }
 
     @Test
