@@ -92,6 +92,8 @@ public enum RaftRule {
         RECOVERED,
         /** The unsynced entry replaces one that the member had written. */
         TRUNCATED,
+        /** The recovered log extends past the acknowledged entry, but ends in an earlier term. */
+        RESURRECTED,
         /** The member sent the term in a rejection. */
         REJECTION,
         /** The read index is the leader's first entry of its term. */

@@ -150,6 +150,23 @@ class LockStepIT {
     }
 
     @Test
+    void recognizesResurrectedEntriesOnlyAfterASnapshot() throws IOException {
+        NeedsEtcd.version("3.7");
+        String replay = "replay ../../docs/found/etcd-resurrected-entries.schedule --binary 3.7";
+
+        assertThat(Path.of(run(0, replay).get("directory").asText(), "verdict.json"))
+                .content()
+                .contains("known: etcd-resurrected-entries");
+        assertThat(Path.of(
+                        run(0, replay + " --set snapshot-threshold=100")
+                                .get("directory")
+                                .asText(),
+                        "verdict.json"))
+                .content()
+                .doesNotContain("etcd-resurrected-entries");
+    }
+
+    @Test
     void startsWithALearner() throws IOException {
         run(0, "replay " + schedule("voters=3 learners=1", "read-local n4\nheal"));
     }

@@ -142,6 +142,7 @@ final class DurabilityRules {
             long index = ack.message().index();
             tally.report(
                     RaftRule.ACK_SURVIVES_RESTART,
+                    request.index() > index ? Circumstance.RESURRECTED : Circumstance.ANY,
                     "%s acknowledged entry %s of term %s before its restart, and its log ended at entry %s of term %s after it"
                             .formatted(
                                     request.from(),

@@ -364,6 +364,7 @@ class RecognitionTest extends RecognitionFixture {
                         "etcd-renewed-after-revocation",
                         "etcd-renewed-while-running-out",
                         "etcd-first-event-lacks-previous-value",
+                        "etcd-resurrected-entries",
                         "etcd-panic",
                         "kine-revision-reused",
                         "kine-lost-put",

@@ -40,6 +40,10 @@ final class BugPage {
                 etcd 3.5 to 3.7. The first events of a new watch can lack their `prev_kv`. The race is too rare for `./schism bugs`,
                 but it occurs in long runs of `store`. [The report](../found/etcd-first-event-lacks-previous-value.md) has a script that reproduces it.
 
+                ## etcd-resurrected-entries
+
+                etcd 3.4 to 3.7. Truncated log entries can return after a restart. [The report](../found/etcd-resurrected-entries.md) has a schedule that reproduces it.
+
                 ## etcd-panic
 
                 etcd 3.7.5. A member exits with a nil pointer dereference. [The report](../found/etcd-panic.md) withholds the trigger.

@@ -254,6 +254,13 @@ final class EtcdBugs {
             Signature.of(LeaseSymptom.RENEWED_WHILE_EXPIRING, Map.of()).seenIn("3.5", "3.6", "3.7"),
             "give leases a TTL that outlasts a stall of the disk, and renew them early");
 
+    /** etcd#22442. It takes lock-step to reproduce, for which {@code docs/found} has a schedule. */
+    static final Recognizable RESURRECTED_ENTRIES = new Recognizable(
+            "etcd-resurrected-entries",
+            Signature.of(Symptom.deviation("etcd-resurrected-entries"), Map.of())
+                    .seenIn("3.4", "3.5", "3.6", "3.7"),
+            "write a key just before a planned restart, so that a snapshot is unlikely to end the log");
+
     /** A nil pointer dereference. It has no reproduction, because triggers of server crashes are not published. */
     static final Recognizable PANIC = new Recognizable(
             "etcd-panic",

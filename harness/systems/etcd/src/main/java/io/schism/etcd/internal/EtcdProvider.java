@@ -368,7 +368,11 @@ public final class EtcdProvider
     public List<Recognizable> recognizableBugs() {
         return Stream.concat(
                         KnownBugs.super.recognizableBugs().stream(),
-                        Stream.of(EtcdBugs.MISSING_PREV_KV, EtcdBugs.RENEWED_WHILE_EXPIRING, EtcdBugs.PANIC))
+                        Stream.of(
+                                EtcdBugs.MISSING_PREV_KV,
+                                EtcdBugs.RENEWED_WHILE_EXPIRING,
+                                EtcdBugs.RESURRECTED_ENTRIES,
+                                EtcdBugs.PANIC))
                 .map(JetcdBugs::withWorkaround)
                 .toList();
     }

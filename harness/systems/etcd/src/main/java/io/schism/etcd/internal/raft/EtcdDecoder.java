@@ -6,6 +6,7 @@ import io.schism.checkers.raft.RaftRule;
 import io.schism.checkers.raft.RaftRule.Circumstance;
 import io.schism.checkers.raft.RaftRule.Deviation;
 import io.schism.nemesis.control.Node;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -39,12 +40,13 @@ public final class EtcdDecoder implements RaftProtocol.Decoder {
                     RaftRule.ACK_SYNCED,
                     RaftRule.LEADER_SYNCED);
         }
-        List<Deviation> bugs = Deviation.of(
+        List<Deviation> bugs = new ArrayList<>(Deviation.of(
                 "etcd-unsynced-recovery",
                 Circumstance.RECOVERED,
                 RaftRule.TERM_SYNCED,
                 RaftRule.VOTE_SYNCED,
-                RaftRule.ACK_SYNCED);
+                RaftRule.ACK_SYNCED));
+        bugs.addAll(Deviation.of("etcd-resurrected-entries", Circumstance.RESURRECTED, RaftRule.ACK_SURVIVES_RESTART));
         return knownRelease ? bugs : bugs.stream().map(Deviation::suspected).toList();
     }
 
