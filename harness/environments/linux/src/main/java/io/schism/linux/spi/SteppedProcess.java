@@ -51,6 +51,7 @@ public final class SteppedProcess implements AutoCloseable {
     private final ThreadStates threads;
     private @Nullable FrozenClock clock;
     private long nanos;
+    private boolean clockMoved;
     private OptionalInt exitStatus = OptionalInt.empty();
 
     private SteppedProcess(Tracer tracer, long nanos) {
@@ -121,8 +122,12 @@ public final class SteppedProcess implements AutoCloseable {
             boolean idle = clock != null && threads.idle(heldSyncs.getAsInt());
             // Look for a stop last, because a stopped thread seems to be in its last system call.
             if (!handle(tracer.poll(false))) {
-                if (idle) {
+                if (idle && !clockMoved) {
                     return;
+                } else if (idle) {
+                    // Only now is it certain which threads poll, and that none is about to with the old reading.
+                    threads.interruptPolls();
+                    clockMoved = false;
                 }
                 if (System.nanoTime() - start > IDLE_TIMEOUT.toNanos()) {
                     throw new IOException("it was not idle after " + IDLE_TIMEOUT.toSeconds()
@@ -146,12 +151,12 @@ public final class SteppedProcess implements AutoCloseable {
         return !(event instanceof Event.None);
     }
 
-    /** Sets the clocks of an idle process to a later time, in nanoseconds since the epoch, and wakes its timers. */
+    /** Sets the clocks to a later time, in nanoseconds since the epoch. The next {@link #awaitIdle} wakes its timers. */
     public void advanceTo(long newNanos) throws IOException {
         nanos = newNanos;
         if (clock != null && exitStatus.isEmpty()) {
             clock.set(nanos);
-            threads.interruptPolls();
+            clockMoved = true;
         }
     }
 
