@@ -1,7 +1,6 @@
 package io.schism.linux.internal.network;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.schism.nemesis.control.Link;
 import io.schism.nemesis.control.LinkImpairment;
@@ -20,11 +19,16 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.EnabledIfEnvironmentVariable;
 
 /**
  * Tests netem impairments on a real kernel, and checks that healing removes them completely. All tests share one VM.
  */
 @Timeout(120)
+@EnabledIfEnvironmentVariable(
+        named = "SCHISM_NETEM_VM",
+        matches = ".+",
+        disabledReason = "needs sch_netem in a virtual machine; run netem-in-a-vm.sh")
 class NetemMachineIT {
     private static final List<Node> NODES =
             IntStream.rangeClosed(1, 3).mapToObj(i -> new Node("n" + i)).toList();
@@ -52,11 +56,7 @@ class NetemMachineIT {
     }
 
     private static Path vmDirectory() {
-        String vmDirectory = System.getenv("SCHISM_NETEM_VM");
-        assumeTrue(
-                vmDirectory != null,
-                "needs sch_netem in a virtual machine: run harness/environments/linux/src/test/netem/netem-in-a-vm.sh");
-        return Path.of(String.valueOf(vmDirectory));
+        return Path.of(System.getenv("SCHISM_NETEM_VM"));
     }
 
     private static NetemLinks links(VirtualMachine machine) {
