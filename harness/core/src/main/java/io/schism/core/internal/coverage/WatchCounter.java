@@ -10,7 +10,7 @@ import java.util.Map;
 
 /** Counts the {@link Coverage} conditions of watch polls that wait for a revision. Not thread-safe. */
 final class WatchCounter {
-    /** The backlog above which a server sends it in several batches, in revisions. */
+    /** A watch that is more revisions behind than this catches up in several batches. */
     private static final long FAR_BEHIND = 1_000;
 
     private final Map<Coverage, Long> counts = new EnumMap<>(Coverage.class);

@@ -47,7 +47,7 @@ public record CheckedRun(
     /**
      * Returns the verdict: attributes each violation to a known bug or to none, and applies the baseline.
      *
-     * @param onProblem is told why the violations could not be attributed; they then count as new
+     * @param onProblem receives the reason if the violations cannot be attributed; they then count as new
      */
     public RunVerdict verdict(Baseline baseline, Consumer<String> onProblem) {
         Classification classification;

@@ -311,7 +311,7 @@ final class VolumeFileSystem {
         });
     }
 
-    /** Returns whether a removal or rename took effect. A fault can fail one after it has. */
+    /** Returns whether a removal or rename was applied. An injected error can follow one that was. */
     private boolean isGone(String path) {
         return Files.notExists(volume.backingPath(path), LinkOption.NOFOLLOW_LINKS);
     }

@@ -45,7 +45,7 @@ final class UnixSockets implements AutoCloseable {
         channel.bind(UnixDomainSocketAddress.of(socket));
     }
 
-    /** Connects to a node's socket and sends a request. If the node does not listen, the input ends at once. */
+    /** Connects to a node and sends a request. If the connection is refused, calls {@link Receiver#ended} at once. */
     Optional<Connection> connect(Node node, Path socket, byte[] request, Receiver receiver) throws IOException {
         SocketChannel channel = SocketChannel.open(StandardProtocolFamily.UNIX);
         try {

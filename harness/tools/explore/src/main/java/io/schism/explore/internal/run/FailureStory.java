@@ -17,7 +17,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * A failure, told in steps.
+ * A description of a failure that refers to steps instead of times.
  *
  * @param violation what went wrong, in one sentence
  * @param rule the statement and source of the broken rule, if the failure is one
