@@ -83,6 +83,14 @@ public interface LockStep {
         /** Hands a message to its receiver, which is running. */
         void deliver(Message message) throws IOException;
 
+        /**
+         * Returns whether the system has such a request. A step whose request is not supported does not apply. By
+         * default, all but {@link Request.Replace} and {@link Request.Compact} are.
+         */
+        default boolean supports(Request request) {
+            return !(request instanceof Request.Replace || request instanceof Request.Compact);
+        }
+
         /** Sends a client request to a running node, once. A later {@link #poll} passes on the response, if any. */
         void invoke(Node node, Request request, Consumer<Response> response) throws IOException;
 
@@ -129,6 +137,12 @@ public interface LockStep {
 
         /** Removes a member. */
         record Remove(Node member) implements Request {}
+
+        /** Exchanges a member for a voter that has never been one, in a single change. */
+        record Replace(Node member, Node replacement) implements Request {}
+
+        /** Makes the node take a snapshot and discard the log before it, so that a lagging peer needs the snapshot. */
+        record Compact() implements Request {}
     }
 
     /**

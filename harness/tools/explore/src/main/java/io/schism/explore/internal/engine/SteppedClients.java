@@ -73,8 +73,9 @@ final class SteppedClients {
         this.log = log;
     }
 
+    /** Returns the append of the next number, which is used up only by {@link #invoke}. */
     Request.Append nextAppend(boolean large) {
-        return new Request.Append(++elements, large);
+        return new Request.Append(elements + 1, large);
     }
 
     long openAt(Node node) {
@@ -84,6 +85,9 @@ final class SteppedClients {
     Invocation invoke(Node node, Request request) {
         Invocation call = new Invocation(invocations++, node, request);
         open.add(call);
+        if (request instanceof Request.Append append) {
+            elements = append.element();
+        }
         record(call, Operation.Type.INVOKE, null);
         if (call.isLinearizableRead()) {
             traceOwnRead(call, MessageType.READ_INDEX);
@@ -139,6 +143,10 @@ final class SteppedClients {
             return "the promotion of " + promote.member();
         } else if (request instanceof Request.Remove remove) {
             return "the removal of " + remove.member();
+        } else if (request instanceof Request.Replace replace) {
+            return "the replacement of " + replace.member() + " by " + replace.replacement();
+        } else if (request instanceof Request.Compact) {
+            return "the compaction";
         }
         return "the transfer to " + ((Request.Transfer) request).member();
     }

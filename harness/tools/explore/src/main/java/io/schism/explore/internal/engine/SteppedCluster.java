@@ -164,6 +164,10 @@ final class SteppedCluster implements LockStep.Host, AutoCloseable {
         settle(message.to());
     }
 
+    boolean supports(Request request) {
+        return driver.supports(request);
+    }
+
     Invocation invoke(SteppedNode node, Request request) throws IOException {
         Invocation call = clients.invoke(node.name(), request);
         driver.invoke(node.name(), request, response -> responses.put(call, response));

@@ -34,6 +34,16 @@ public final class SteppedNode {
     private long term;
     private long commit;
 
+    /** The end of its log, and the term in which that was seen. */
+    private long lastIndex;
+
+    private long lastIndexTerm;
+
+    /** Whether the message that it is handling would truncate or replace its log. */
+    private boolean rewriting;
+
+    private int rebuilds;
+
     /** Creates a node. Its number offsets its clock, so that the nodes get different seeds. */
     SteppedNode(Node name, int number, SyncGate gate) {
         this.name = name;
@@ -66,6 +76,11 @@ public final class SteppedNode {
         return holdsSyncs;
     }
 
+    /** Returns how often it has restarted, truncated its log or installed a snapshot, as far as messages show that. */
+    public int rebuilds() {
+        return rebuilds;
+    }
+
     /** Returns a value that changes whenever its role, term or commit index does. */
     public RaftState state() {
         return new RaftState(role, term, commit);
@@ -75,6 +90,7 @@ public final class SteppedNode {
     public record RaftState(Role role, long term, long commit) {}
 
     void restarted() {
+        rebuilds += started ? 1 : 0;
         role = Role.FOLLOWER;
         followsLeader = false;
         holdsSyncs = false;
@@ -92,6 +108,8 @@ public final class SteppedNode {
         if (leads() && message.term() > term && !mayBeIgnored) {
             steppedDown();
         }
+        rewriting = message.type() == RaftMessage.MessageType.SNAPSHOT
+                || (!message.entries().isEmpty() && message.index() < lastIndex && message.term() > lastIndexTerm);
     }
 
     void sent(RaftMessage message) {
@@ -104,6 +122,7 @@ public final class SteppedNode {
             case APPEND, HEARTBEAT, SNAPSHOT -> {
                 become(Role.LEADER, message.term());
                 commit = Math.max(commit, message.commit());
+                logReaches(message.index() + message.entries().size());
             }
             case VOTE_RESPONSE -> become(message.term() > term ? Role.FOLLOWER : role, message.term());
             case APPEND_RESPONSE, HEARTBEAT_RESPONSE, SNAPSHOT_RESPONSE -> {
@@ -112,8 +131,20 @@ public final class SteppedNode {
                     become(Role.FOLLOWER, message.term());
                     followsLeader = true;
                 }
+                if (message.index() > 0 && !message.rejected()) {
+                    rebuilds += rewriting ? 1 : 0;
+                    rewriting = false;
+                    logReaches(message.index());
+                }
             }
             case PRE_VOTE_RESPONSE, READ_INDEX, READ_INDEX_RESPONSE -> {}
+        }
+    }
+
+    private void logReaches(long index) {
+        if (index > 0) {
+            lastIndex = term > lastIndexTerm ? index : Math.max(lastIndex, index);
+            lastIndexTerm = term;
         }
     }
 

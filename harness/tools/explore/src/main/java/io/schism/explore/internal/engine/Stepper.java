@@ -221,13 +221,8 @@ public final class Stepper {
             case CRASH -> restart(node, false);
             case POWER -> shape.disks() && restart(node, true);
             case HOLD_SYNC, SYNC -> shape.disks() && holdSyncs(node, step.kind() == StepKind.HOLD_SYNC);
-            case WRITE, WRITE_LARGE ->
-                accepts(node) && invoke(node, cluster.clients.nextAppend(step.kind() == StepKind.WRITE_LARGE));
-            case READ, READ_LOCAL ->
-                accepts(node) && invoke(node, new Request.Read(step.kind() == StepKind.READ_LOCAL));
-            case TRANSFER, ADD_VOTER, ADD_LEARNER, PROMOTE, REMOVE ->
-                accepts(node) && administer(node, step.kind(), step.nodes().get(1));
             case DELIVER, JOIN, HEAL -> throw new IllegalArgumentException(step + " needs no running node");
+            default -> invoke(node, step);
         };
     }
 
@@ -296,30 +291,45 @@ public final class Stepper {
         return true;
     }
 
-    private boolean accepts(SteppedNode node) {
-        return cluster.clients.openAt(node.name()) < MAX_OPEN_REQUESTS;
-    }
-
-    private boolean invoke(SteppedNode node, Request request) throws IOException {
+    /** Sends a request that is supported, names the right kinds of node, and finds room at its receiver. */
+    private boolean invoke(SteppedNode node, ScheduleStep step) throws IOException {
+        Request request = request(step);
+        Optional<Node> newcomer = step.newcomer();
+        List<Node> members = step.nodes().subList(0, step.nodes().size() - (newcomer.isPresent() ? 1 : 0));
+        if (!cluster.supports(request)
+                || cluster.clients.openAt(node.name()) >= MAX_OPEN_REQUESTS
+                || newcomer.flatMap(cluster::find).isPresent()
+                || !members.stream().allMatch(this::hasStarted)) {
+            return false;
+        }
+        if (newcomer.isPresent()) {
+            var unused = cluster.add(newcomer.get());
+        }
+        if (step.kind() == StepKind.REMOVE || step.kind() == StepKind.REPLACE) {
+            cluster.find(members.get(1)).orElseThrow().removalRequested = true;
+        }
         var unused = cluster.invoke(node, request);
         return true;
     }
 
-    private boolean administer(SteppedNode node, StepKind kind, Node member) throws IOException {
-        Optional<SteppedNode> known = cluster.find(member);
-        if (kind == StepKind.ADD_VOTER || kind == StepKind.ADD_LEARNER) {
-            if (known.isPresent()) {
-                return false;
-            }
-            var unused = cluster.add(member);
-            return invoke(node, new Request.Add(member, kind == StepKind.ADD_LEARNER));
-        } else if (known.isEmpty() || !known.get().started) {
-            return false;
-        } else if (kind == StepKind.REMOVE) {
-            known.get().removalRequested = true;
-            return invoke(node, new Request.Remove(member));
-        }
-        return invoke(node, kind == StepKind.PROMOTE ? new Request.Promote(member) : new Request.Transfer(member));
+    private boolean hasStarted(Node node) {
+        return cluster.find(node).filter(found -> found.started).isPresent();
+    }
+
+    private Request request(ScheduleStep step) {
+        StepKind kind = step.kind();
+        Node last = step.nodes().get(step.nodes().size() - 1);
+        return switch (kind) {
+            case WRITE, WRITE_LARGE -> cluster.clients.nextAppend(kind == StepKind.WRITE_LARGE);
+            case READ, READ_LOCAL -> new Request.Read(kind == StepKind.READ_LOCAL);
+            case TRANSFER -> new Request.Transfer(last);
+            case ADD_VOTER, ADD_LEARNER -> new Request.Add(last, kind == StepKind.ADD_LEARNER);
+            case PROMOTE -> new Request.Promote(last);
+            case REMOVE -> new Request.Remove(last);
+            case REPLACE -> new Request.Replace(step.nodes().get(1), last);
+            case COMPACT -> new Request.Compact();
+            default -> throw new IllegalArgumentException(step + " is no request");
+        };
     }
 
     private Episode check() throws IOException {

@@ -3,6 +3,7 @@ package io.schism.explore.internal.schedule;
 import io.schism.nemesis.control.Node;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -27,7 +28,7 @@ public record ScheduleStep(StepKind kind, List<Node> nodes, String message, int 
         nodes = List.copyOf(nodes);
         if (nodes.size() != kind.nodes()) {
             throw new IllegalArgumentException(kind.id() + " takes "
-                    + List.of("no node", "one node", "two nodes").get(kind.nodes()));
+                    + List.of("no node", "one node", "two nodes", "three nodes").get(kind.nodes()));
         }
     }
 
@@ -68,6 +69,12 @@ public record ScheduleStep(StepKind kind, List<Node> nodes, String message, int 
             throw new IllegalArgumentException("nodes are named n1 to n" + MAX_NODES);
         }
         return new Node(name);
+    }
+
+    /** Returns the node that this step proposes as a new member, if it does. */
+    public Optional<Node> newcomer() {
+        boolean adds = kind == StepKind.ADD_VOTER || kind == StepKind.ADD_LEARNER || kind == StepKind.REPLACE;
+        return adds ? Optional.of(nodes.get(nodes.size() - 1)) : Optional.empty();
     }
 
     @Override

@@ -2,7 +2,7 @@ package io.schism.explore.internal.schedule;
 
 import java.util.Locale;
 
-/** What a {@link ScheduleStep} does. A is the step's first node, and B its second. */
+/** What a {@link ScheduleStep} does. A, B and C are the step's nodes, in order. */
 public enum StepKind {
     /** Hands B a message that A has sent. */
     DELIVER(2),
@@ -40,6 +40,10 @@ public enum StepKind {
     PROMOTE(2),
     /** Asks A to remove B. */
     REMOVE(2),
+    /** Asks A to exchange B for C, which has never been a member, in a single change. */
+    REPLACE(3),
+    /** Asks A to take a snapshot and to discard the log before it. */
+    COMPACT(1),
     /** Starts A for the first time, once a member has applied its addition. */
     JOIN(1),
     /** Drops all waiting messages, then runs all nodes fairly until each has served a new write. */
@@ -59,9 +63,24 @@ public enum StepKind {
     /** Returns whether a step of this kind sends a client request to its first node. */
     public boolean isRequest() {
         return switch (this) {
-            case WRITE, WRITE_LARGE, READ, READ_LOCAL, TRANSFER, ADD_VOTER, ADD_LEARNER, PROMOTE, REMOVE -> true;
+            case WRITE,
+                    WRITE_LARGE,
+                    READ,
+                    READ_LOCAL,
+                    TRANSFER,
+                    ADD_VOTER,
+                    ADD_LEARNER,
+                    PROMOTE,
+                    REMOVE,
+                    REPLACE,
+                    COMPACT -> true;
             default -> false;
         };
+    }
+
+    /** Returns whether a step of this kind asks for a change of the membership. */
+    public boolean changesMembership() {
+        return this == ADD_VOTER || this == ADD_LEARNER || this == PROMOTE || this == REMOVE || this == REPLACE;
     }
 
     /** Returns the name in schedule files, such as {@code hold-sync}. */

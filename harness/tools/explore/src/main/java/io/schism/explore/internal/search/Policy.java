@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.BiPredicate;
 import java.util.random.RandomGenerator;
 import java.util.stream.Collectors;
 
@@ -27,6 +28,7 @@ abstract sealed class Policy permits SingleSteps, Rounds {
     private static final int MAX_LARGE_WRITES = 3;
     private static final int RECENT = 12;
     private static final int MAX_ADDITIONS = 2;
+    private static final List<Node> NODES = ClusterShape.nodes(ScheduleStep.MAX_NODES);
 
     final Stepper cluster;
     final RandomGenerator random;
@@ -56,7 +58,7 @@ abstract sealed class Policy permits SingleSteps, Rounds {
         this.cluster = cluster;
         this.random = random;
         double crashes = oneOf(0, 0.1, 0.5);
-        double changes = oneOf(0, 0, 0, 0.3);
+        double changes = oneOf(0, 0, 0, 0.3, 1);
         boolean disks = cluster.shape().disks();
         weights.put(StepKind.TIMEOUT, cluster.shape().voters() == 1 ? 0.2 : oneOf(0.2, 2, 4, 6));
         weights.put(StepKind.WAIT, oneOf(0, 0.2));
@@ -74,6 +76,8 @@ abstract sealed class Policy permits SingleSteps, Rounds {
         weights.put(StepKind.ADD_LEARNER, changes / 2);
         weights.put(StepKind.PROMOTE, changes);
         weights.put(StepKind.REMOVE, changes);
+        weights.put(StepKind.REPLACE, changes);
+        weights.put(StepKind.COMPACT, oneOf(0, 0, 1));
         staleResponses = oneOf(0.05, 0.3, 0.6);
         requestLoss = oneOf(0, 0.03, 0.12);
         responseLoss = oneOf(0.02, 0.15, 0.35);
@@ -112,19 +116,37 @@ abstract sealed class Policy permits SingleSteps, Rounds {
         return anyOf(!leaders.isEmpty() && chance(leader) ? leaders : running);
     }
 
-    /** Replaces the partition: with none, with random links, with an isolated node, or with two groups. */
+    /** Replaces the partition: with none, with random links, or with a minority. */
     final void repartition() {
-        blocked.clear();
-        int layout = random.nextInt(6);
-        Set<Node> group = new HashSet<>(Set.of(anyNode(0.6).name()));
-        if (layout == 5 && cluster.running().size() > 3) {
+        switch (random.nextInt(6)) {
+            case 0 -> block((from, to) -> false);
+            case 1 -> block((from, to) -> chance(0.33));
+            default -> isolateWithAllies(anyNode(0.6).name());
+        }
+    }
+
+    /**
+     * Separates a node from the others: alone, with one more, or with the nodes that join the cluster. The last lets it
+     * form a majority of a new configuration while the others form one of the old.
+     */
+    final void isolateWithAllies(Node node) {
+        Set<Node> group = new HashSet<>(Set.of(node));
+        int initial = cluster.shape().size();
+        if (cluster.nodeCount() > initial && chance(0.5)) {
+            group.addAll(NODES.subList(initial, NODES.size()));
+        }
+        if (cluster.running().size() > 3 && chance(0.3)) {
             group.add(anyNode(0).name());
         }
-        List<Node> nodes = ClusterShape.nodes(ScheduleStep.MAX_NODES);
-        for (Node from : nodes) {
-            for (Node to : nodes) {
+        block((from, to) -> group.contains(from) != group.contains(to));
+    }
+
+    private void block(BiPredicate<Node, Node> link) {
+        blocked.clear();
+        for (Node from : NODES) {
+            for (Node to : NODES) {
                 for (boolean appends : List.of(true, false)) {
-                    if (layout == 1 ? chance(0.33) : layout > 1 && group.contains(from) != group.contains(to)) {
+                    if (link.test(from, to)) {
                         blocked.add(new Channel(from, to, appends));
                     }
                 }
@@ -272,7 +294,7 @@ abstract sealed class Policy permits SingleSteps, Rounds {
                 yield !waiting.isEmpty() && chance(0.75) ? anyOf(waiting) : anyNode(0);
             }
             case TICK, TRANSFER, PROMOTE -> anyNode(0.9);
-            case WRITE, WRITE_LARGE, ADD_VOTER, ADD_LEARNER, REMOVE -> anyNode(0.75);
+            case WRITE, WRITE_LARGE, ADD_VOTER, ADD_LEARNER, REMOVE, REPLACE, COMPACT -> anyNode(0.75);
             default -> anyNode(0.25);
         };
     }
@@ -280,11 +302,18 @@ abstract sealed class Policy permits SingleSteps, Rounds {
     /** Applies a step at a node, and draws its second node if it has one. */
     final void act(StepKind kind, Node node) throws IOException {
         ClusterShape shape = cluster.shape();
+        boolean mayGrow = cluster.nodeCount() < shape.size() + MAX_ADDITIONS;
+        Node newcomer = ClusterShape.node(cluster.nodeCount() + 1);
         switch (kind) {
             case WRITE_LARGE -> apply(count(kind) < MAX_LARGE_WRITES ? kind : StepKind.WRITE, node);
             case ADD_VOTER, ADD_LEARNER -> {
-                if (cluster.nodeCount() < shape.size() + MAX_ADDITIONS) {
-                    apply(kind, node, ClusterShape.node(cluster.nodeCount() + 1));
+                if (mayGrow) {
+                    apply(kind, node, newcomer);
+                }
+            }
+            case REPLACE -> {
+                if (mayGrow) {
+                    apply(kind, node, anyNode(0.1).name(), newcomer);
                 }
             }
             // Raft cannot survive every removal from two voters: the one that stays may not learn of it.

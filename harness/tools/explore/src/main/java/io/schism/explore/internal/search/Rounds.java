@@ -4,8 +4,12 @@ import io.schism.explore.internal.engine.HeldMessages.Held;
 import io.schism.explore.internal.engine.SteppedNode;
 import io.schism.explore.internal.engine.Stepper;
 import io.schism.explore.internal.schedule.StepKind;
+import io.schism.nemesis.control.Node;
 import java.io.IOException;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.random.RandomGenerator;
 
 /**
@@ -25,6 +29,14 @@ final class Rounds extends Policy {
     private final double overlap = oneOf(0, 0.4);
     private final double lateness = oneOf(0.1, 0.3, 0.6);
 
+    /** How often a leader is isolated just before a request, which then stays unresolved in its log. */
+    private final double stranding = oneOf(0, 0.15, 0.4);
+
+    /** How often a node that has just rebuilt its state campaigns at once, before a leader can repair any damage. */
+    private final double succession = oneOf(0, 0.3, 0.7);
+
+    private final Map<Node, Integer> rebuildsSeen = new HashMap<>();
+
     Rounds(Stepper cluster, RandomGenerator random) {
         super(cluster, random);
     }
@@ -36,8 +48,12 @@ final class Rounds extends Policy {
             repartition();
         }
         followUp(0.4);
-        StepKind kind = drawKind();
-        SteppedNode node = drawNode(kind);
+        Optional<SteppedNode> successor = justRebuilt().filter(rebuilt -> chance(succession));
+        StepKind kind = successor.isPresent() ? StepKind.TIMEOUT : drawKind();
+        SteppedNode node = successor.orElseGet(() -> drawNode(kind));
+        if (node.leads() && (kind.changesMembership() || kind == StepKind.WRITE) && chance(stranding)) {
+            isolateWithAllies(node.name());
+        }
         if (kind == StepKind.TIMEOUT) {
             campaign(node);
         } else {
@@ -52,6 +68,18 @@ final class Rounds extends Policy {
         if (!chance(overlap) && !flow() && chance(abandonment)) {
             cluster.messages().all().forEach(this::delay);
         }
+    }
+
+    /** Returns a follower that has restarted, truncated its log or installed a snapshot since the last call. */
+    private Optional<SteppedNode> justRebuilt() {
+        Optional<SteppedNode> found = Optional.empty();
+        for (SteppedNode node : cluster.running()) {
+            if (node.rebuilds() > rebuildsSeen.getOrDefault(node.name(), 0) && !node.leads()) {
+                found = Optional.of(node);
+            }
+            rebuildsSeen.put(node.name(), node.rebuilds());
+        }
+        return found;
     }
 
     /** Lets the candidate's peers lose their trust in the old leader first, as they would in real time. */
