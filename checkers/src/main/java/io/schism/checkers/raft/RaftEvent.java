@@ -19,10 +19,10 @@ public sealed interface RaftEvent {
      * A new cluster begins, whose members have equal logs. It precedes the cluster's first election.
      *
      * @param epoch changes when the cluster is replaced, as by a restore. An event that repeats the epoch is ignored.
-     * @param changesOnApply whether a membership change takes effect, or is rejected, only when it is applied
+     * @param quorums how the members form quorums and change the voters
      * @param deviations how this implementation is known to break the rules
      */
-    record Bootstrapped(long time, long epoch, List<String> voters, boolean changesOnApply, List<Deviation> deviations)
+    record Bootstrapped(long time, long epoch, List<String> voters, Quorums quorums, List<Deviation> deviations)
             implements RaftEvent {
         public Bootstrapped {
             voters = List.copyOf(voters);
@@ -62,6 +62,21 @@ public sealed interface RaftEvent {
 
     /** A sync made the earlier writes to a file durable. */
     record Synced(long time, String member, long file) implements RaftEvent {}
+
+    /**
+     * A member reports the configuration that it uses. It must not report while it uses one from an entry that it has
+     * not applied.
+     *
+     * @param applied an index that the member had applied when its configuration was read
+     * @param oldVoters the outgoing voters of a joint configuration, otherwise empty
+     */
+    record Configured(long time, String member, long applied, List<String> voters, List<String> oldVoters)
+            implements RaftEvent {
+        public Configured {
+            voters = List.copyOf(voters);
+            oldVoters = List.copyOf(oldVoters);
+        }
+    }
 
     /** A member's process is about to start or restart. */
     record Started(long time, String member) implements RaftEvent {}

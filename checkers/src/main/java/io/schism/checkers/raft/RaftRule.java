@@ -24,6 +24,11 @@ public enum RaftRule {
     MEMBER_COMMIT_JUSTIFIED("A member commits only indexes that a leader could commit", "paper figure 2"),
     MEMBER_COMMIT_MATCHES("A member commits the same entry as the leader", "paper §5.4.3"),
     ONE_CHANGE_AT_A_TIME("A membership change waits until the previous one is committed", "dissertation §4.1"),
+    JOINT_CONSENSUS("A leader leaves a joint configuration only after it is committed", "paper §6"),
+    CHANGE_FROM_LATEST("A joint change starts from the leader's latest configuration", "paper §6"),
+    QUORUMS_INTERSECT("The quorums before and after a membership change intersect", "dissertation §4.1"),
+    CANDIDATE_ASKS_VOTERS("A candidate asks only the voters of its latest configuration", "dissertation §4.1"),
+    CONFIGURATION_MATCHES("Members at the same applied index use the same configuration", "dissertation §4.1"),
     ACK_WAS_DELIVERED("A member acknowledges only entries that it received or that are committed", "paper figure 2"),
     NO_ACK_TO_STALE_LEADER("A member accepts no entries in a term that it has left", "paper §5.1"),
     TERM_SYNCED("A member syncs a term before it sends it", "dissertation §3.8"),
@@ -90,13 +95,16 @@ public enum RaftRule {
         ANY,
         /** The unsynced data was written before the member's restart. */
         RECOVERED,
-        /** The unsynced entry replaces one that the member had written. */
+        /**
+         * The unsynced entry replaces one that the member had written; or the member acts on an earlier configuration,
+         * and got its latest one in an append that replaced entries.
+         */
         TRUNCATED,
         /** The recovered log extends past the acknowledged entry, but ends in an earlier term. */
         RESURRECTED,
         /** The member sent the term in a rejection. */
         REJECTION,
-        /** The read index is the leader's first entry of its term. */
+        /** The read index, or the membership change, is the leader's first entry of its term. */
         NEW_LEADER,
         /** The read index misses a commit of a later term. */
         STALE_LEADER,

@@ -2,7 +2,6 @@ package io.schism.results.spi;
 
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Guarantee;
-import io.schism.checkers.raft.RaftRule;
 import io.schism.checkers.spi.Formats;
 import io.schism.checkers.spi.raft.ProtocolReport;
 import io.schism.nemesis.Coverage;
@@ -40,8 +39,8 @@ public record Thoroughness(List<Guarantee> guarantees, List<Coverage> conditions
         long rules = run.find(ProtocolReport.NAME)
                 .flatMap(protocol -> protocol.details(ProtocolReport.class))
                 .filter(report -> report.elections() > 0)
-                .map(report -> Stream.of(RaftRule.values())
-                        .filter(rule -> report.cases().getOrDefault(rule.id(), 0L) == 0)
+                .map(report -> report.cases().values().stream()
+                        .filter(cases -> cases == 0)
                         .count())
                 .orElse(0L);
         return new Thoroughness(run.allGuarantees(), conditions, rules);

@@ -14,11 +14,13 @@ import java.util.stream.Stream;
 /** The rules about votes and leaders. A rule that relates two messages runs when either of them is sent. */
 final class ElectionRules {
     private final LeaderLogs logs;
+    private final MembershipRules membership;
     private final RuleTally tally;
     private final List<String> firstVoters;
     private boolean anyElected;
 
-    ElectionRules(List<String> firstVoters, LeaderLogs logs, RuleTally tally) {
+    ElectionRules(List<String> firstVoters, LeaderLogs logs, MembershipRules membership, RuleTally tally) {
+        this.membership = membership;
         this.firstVoters = firstVoters;
         this.logs = logs;
         this.tally = tally;
@@ -104,7 +106,8 @@ final class ElectionRules {
         term.baseTerm = campaign.message().logTerm();
         term.baseIndex = campaign.message().index();
         Map<String, Traced> grants = term.grantsTo(leader);
-        boolean elected = logs.quorum(term, term.baseIndex, voter -> voter.equals(leader) || grants.containsKey(voter));
+        Predicate<String> supports = voter -> voter.equals(leader) || grants.containsKey(voter);
+        boolean elected = logs.elects(term, supports);
         if (!elected && !anyElected) {
             // Only a leader can change the membership, so a stranger in the first election is a mistake in the trace.
             Stream.concat(Stream.of(leader), grants.keySet().stream())
@@ -116,11 +119,17 @@ final class ElectionRules {
         }
         anyElected = true;
         if (tally.violated(RaftRule.ELECTED_BY_QUORUM, elected)) {
+            Traced truncation = membership.ignoredChange(
+                    campaign,
+                    term,
+                    logs.configuration(term, term.baseIndex),
+                    earlier -> logs.elects(earlier, supports));
             tally.report(
                     RaftRule.ELECTED_BY_QUORUM,
+                    MembershipRules.circumstance(truncation),
                     "%s led term %s with %s besides its own"
                             .formatted(leader, term.number, Formats.count(grants.size(), "vote")),
-                    cite(campaign).citeAll(grants).cite(sent));
+                    cite(truncation).cite(campaign).citeAll(grants).cite(sent));
         }
         TermState checked = term;
         for (TermState earlier :

@@ -1,5 +1,6 @@
 package io.schism.checkers.internal.raft;
 
+import io.schism.checkers.raft.Quorums;
 import io.schism.checkers.raft.RaftEvent.Bootstrapped;
 import io.schism.checkers.raft.RaftMessage;
 import io.schism.checkers.raft.RaftMessage.Change;
@@ -13,6 +14,8 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Function;
+import java.util.function.IntUnaryOperator;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -33,28 +36,22 @@ public final class LeaderLogs {
     /** The first message with the highest commit index of any leader. */
     @Nullable Traced announcement;
 
+    final Quorums quorums;
+
     private final boolean changesOnApply;
     private final Map<String, MemberState> members = new HashMap<>();
     private final NavigableMap<LogEntry, Change> changes =
             new TreeMap<>(Comparator.comparingLong(LogEntry::index).thenComparingLong(LogEntry::term));
+    private final Set<LogEntry> uncheckedChanges = new HashSet<>();
     private final Map<Long, List<Voters>> configurationCache = new HashMap<>();
     /** The two configurations that precede {@link #changes}. */
     private List<Voters> settled;
 
     private long forgottenTerm;
 
-    /** The configuration from an index on. {@code outgoing} is empty unless it is joint. */
-    private record Voters(long index, Set<String> incoming, Set<String> outgoing) {
-        Voters after(long changeIndex, Change change) {
-            Set<String> next = new HashSet<>(change.voters().isEmpty() ? incoming : change.voters());
-            next.addAll(change.add());
-            change.remove().forEach(next::remove);
-            return new Voters(changeIndex, next, Set.copyOf(change.oldVoters()));
-        }
-    }
-
     LeaderLogs(Bootstrapped cluster) {
-        changesOnApply = cluster.changesOnApply();
+        quorums = cluster.quorums();
+        changesOnApply = quorums.changes() == Quorums.Changes.ON_APPLY;
         Voters initial = new Voters(0, Set.copyOf(cluster.voters()), Set.of());
         settled = List.of(initial, initial);
     }
@@ -125,10 +122,18 @@ public final class LeaderLogs {
                                 && termAt(later.number, ack.index()) != entryTerm);
     }
 
-    void addChange(LogEntry entry, Change change) {
-        if (entry.index() > settled.get(1).index()
-                && terms.containsKey(entry.term())
-                && changes.putIfAbsent(entry, change) == null) {
+    /** Records an entry that a leader has sent. */
+    void add(LogEntry entry) {
+        TermState author = terms.get(entry.term());
+        if (author == null || entry.index() <= bootstrapIndex) {
+            return;
+        }
+        if (entry.index() == Math.max(author.seen, author.baseIndex) + 1) {
+            author.seen = entry.index();
+        }
+        Change change = entry.change();
+        if (change != null && entry.index() > settled.get(1).index() && changes.putIfAbsent(entry, change) == null) {
+            uncheckedChanges.add(entry);
             configurationCache.clear();
             if (changes.size() > MAX_CHANGES) {
                 settle(changes.firstKey());
@@ -136,16 +141,40 @@ public final class LeaderLogs {
         }
     }
 
+    /** Returns true the first time that it is called for a recorded change. */
+    boolean markChecked(LogEntry change) {
+        return uncheckedChanges.remove(change);
+    }
+
+    /**
+     * Returns whether all entries of a leader's log up to an index have been seen. An isolated leader can append a
+     * change that never reaches the network.
+     */
+    boolean known(TermState leader, long index) {
+        TermState term = leader;
+        long end = index;
+        while (term != null && term.hasLeader() && (end <= term.baseIndex || end <= term.seen)) {
+            end = Math.min(end, term.baseIndex);
+            if (end <= Math.max(bootstrapIndex, term.commit())) {
+                return true;
+            }
+            term = term.baseTerm < term.number ? terms.get(term.baseTerm) : null;
+        }
+        return false;
+    }
+
     /** Forgets an old change. It stays in effect if it is in the committed log. */
     private void settle(LogEntry entry) {
         Change change = changes.remove(entry);
+        uncheckedChanges.remove(entry);
         if (change != null && termAt(committingTerm(), entry.index()) == entry.term()) {
             settled = List.of(settled.get(1), settled.get(1).after(entry.index(), change));
         }
         configurationCache.clear();
     }
 
-    private List<Voters> configurations(TermState term) {
+    /** Returns the recent configurations in a leader's log, oldest first. */
+    List<Voters> configurations(TermState term) {
         if (configurationCache.size() > MAX_TERMS) {
             configurationCache.clear();
         }
@@ -160,13 +189,13 @@ public final class LeaderLogs {
         });
     }
 
-    /** Returns the index of the last membership change before an index in the leader's log, or 0. */
-    long changeBefore(TermState term, long index) {
-        return configurations(term).stream()
-                .mapToLong(Voters::index)
-                .filter(at -> at < index)
-                .max()
-                .orElse(0);
+    /** Returns the configuration at an index of the leader's log, or the oldest that has not been forgotten. */
+    Voters configuration(TermState term, long index) {
+        List<Voters> all = configurations(term);
+        return all.stream()
+                .filter(voters -> voters.index() <= index)
+                .reduce((earlier, later) -> later)
+                .orElse(all.get(0));
     }
 
     boolean hasSingleVoter(TermState term) {
@@ -174,16 +203,31 @@ public final class LeaderLogs {
                 .anyMatch(voters -> voters.incoming().size() < 2);
     }
 
-    /** Returns whether the supporters are a quorum of any configuration that the leader may use for an index. */
+    /** Returns whether the supporters can commit in any configuration that the leader may use for an index. */
     boolean quorum(TermState term, long index, Predicate<String> supports) {
+        return quorum(term, index, supports, voters -> commitQuorum(term, voters));
+    }
+
+    /** Returns whether the supporters can elect the leader in any configuration that it may have campaigned with. */
+    boolean elects(TermState term, Predicate<String> supports) {
+        return quorum(term, term.baseIndex, supports, voters -> quorums::electionQuorum);
+    }
+
+    boolean elects(Voters voters, Predicate<String> supports) {
+        return voters.groups().stream().allMatch(group -> enough(group, supports, quorums::electionQuorum));
+    }
+
+    private boolean quorum(
+            TermState term, long index, Predicate<String> supports, Function<Voters, IntUnaryOperator> sizes) {
         List<Voters> all = configurations(term);
         // When a change is applied is not visible, but a member is at most one change behind its log.
         int remaining = changesOnApply ? 2 : 1;
         for (int i = all.size() - 1; i >= 0 && remaining > 0; i--) {
             Voters voters = all.get(i);
-            if (majority(voters.incoming(), supports)
-                    && (voters.outgoing().isEmpty()
-                            || majority(voters.outgoing(), supports)
+            IntUnaryOperator size = sizes.apply(voters);
+            if (enough(voters.incoming(), supports, size)
+                    && (!voters.joint()
+                            || enough(voters.outgoing(), supports, size)
                             || mayHaveLeft(term, voters, index))) {
                 return true;
             }
@@ -192,24 +236,35 @@ public final class LeaderLogs {
         return false;
     }
 
+    private IntUnaryOperator commitQuorum(TermState term, Voters voters) {
+        boolean mayBeCommitted = voters.index() <= Math.max(term.baseIndex, commit())
+                || enough(
+                        voters.incoming(), member -> term.holds(member, voters.index()), quorums::pendingCommitQuorum);
+        return mayBeCommitted ? quorums::commitQuorum : quorums::pendingCommitQuorum;
+    }
+
     /** A leader leaves a committed joint configuration before it sends the entry that says so. */
     private boolean mayHaveLeft(TermState term, Voters joint, long index) {
         return index > joint.index()
                 && (commit() >= joint.index()
-                        || majority(joint.outgoing(), member -> term.holds(member, joint.index())));
+                        || enough(
+                                joint.outgoing(),
+                                member -> term.holds(member, joint.index()),
+                                quorums::pendingCommitQuorum));
     }
 
-    private boolean majority(Set<String> voters, Predicate<String> supports) {
-        int lead = 0;
+    private boolean enough(Set<String> voters, Predicate<String> supports, IntUnaryOperator size) {
+        int supporters = 0;
+        int others = 0;
         for (String voter : voters) {
             if (supports.test(voter)) {
-                lead++;
+                supporters++;
             } else if (!changesOnApply || member(voter).active) {
                 // The addition of a member that never appears may have been rejected when it was applied.
-                lead--;
+                others++;
             }
         }
-        return lead > 0;
+        return supporters >= size.applyAsInt(supporters + others);
     }
 
     /** Returns a term up to the given one whose leader could commit the index, even if it never said so, or null. */

@@ -26,6 +26,9 @@ final class MemberDisk {
      */
     final Content possiblyDurable = new Content();
 
+    /** All entries that were delivered to the member, whether or not it stored them. */
+    private final Content received = new Content();
+
     @Nullable Traced lastWrite;
 
     @Nullable Traced lastSync;
@@ -139,6 +142,19 @@ final class MemberDisk {
     /** Notes a snapshot that may replace the log at any time from now on. */
     void offerSnapshot(long index) {
         snapshotOffered = Math.max(snapshotOffered, index);
+    }
+
+    long snapshotOffered() {
+        return snapshotOffered;
+    }
+
+    void offer(LogEntry entry) {
+        received.addEntry(entry.term(), entry.index());
+    }
+
+    /** Returns whether an entry, a later one of its term, or a snapshot with it was ever delivered to the member. */
+    boolean wasOffered(long entryTerm, long index) {
+        return index <= snapshotOffered || received.hasEntry(entryTerm, index);
     }
 
     void append(LogEntry entry) {

@@ -2,10 +2,14 @@ package io.schism.checkers.internal.raft;
 
 import io.schism.checkers.raft.RaftEvent.Sent;
 import io.schism.checkers.raft.RaftRule.Circumstance;
+import java.util.ArrayDeque;
+import java.util.Deque;
 import org.jspecify.annotations.Nullable;
 
 /** The restarts and the disk of one member. */
 final class MemberState {
+    private static final int MAX_TRUNCATIONS = 16;
+
     final MemberDisk disk = new MemberDisk();
     /** The message with the highest term, of the latest incarnation that sent any. */
     @Nullable Traced highestTerm;
@@ -23,7 +27,15 @@ final class MemberState {
     /** Whether the member has sent a message. */
     boolean active;
 
+    /** The last snapshot that was delivered to the member. */
+    @Nullable Traced snapshot;
+
     Loss loss = new Loss(-1, 0, 0);
+
+    private final Deque<Truncation> truncations = new ArrayDeque<>();
+
+    /** An append with a membership change that may have truncated the log of an incarnation. */
+    private record Truncation(Traced append, long incarnation) {}
 
     /** The last incarnation whose data was destroyed, and the highest term and index that it may have known. */
     record Loss(long incarnation, long term, long index) {}
@@ -36,6 +48,24 @@ final class MemberState {
     /** Returns whether a sent message still binds the member. */
     boolean boundBy(Traced sent) {
         return incarnationOf(sent) > loss.incarnation();
+    }
+
+    void addTruncation(Traced append) {
+        truncations.addFirst(new Truncation(append, incarnation));
+        if (truncations.size() > MAX_TRUNCATIONS) {
+            truncations.removeLast();
+        }
+    }
+
+    /** Returns the truncating append that brought an entry to an incarnation, or null. */
+    @Nullable Traced truncationWith(long entryTerm, long index, long receiver) {
+        return truncations.stream()
+                .filter(truncation -> truncation.incarnation() == receiver)
+                .map(Truncation::append)
+                .filter(append -> append.message().entries().stream()
+                        .anyMatch(entry -> entry.term() == entryTerm && entry.index() == index))
+                .findFirst()
+                .orElse(null);
     }
 
     boolean lostPowerAfter(Traced event) {

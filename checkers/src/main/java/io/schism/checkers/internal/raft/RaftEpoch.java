@@ -1,7 +1,9 @@
 package io.schism.checkers.internal.raft;
 
+import io.schism.checkers.raft.Quorums;
 import io.schism.checkers.raft.RaftEvent;
 import io.schism.checkers.raft.RaftEvent.Bootstrapped;
+import io.schism.checkers.raft.RaftEvent.Configured;
 import io.schism.checkers.raft.RaftEvent.DataLost;
 import io.schism.checkers.raft.RaftEvent.Delivered;
 import io.schism.checkers.raft.RaftEvent.PowerLost;
@@ -29,6 +31,7 @@ public final class RaftEpoch {
     private final LeaderLogs logs;
     private final ElectionRules elections;
     private final ReplicationRules replication;
+    private final MembershipRules membership;
     private final DurabilityRules durability;
     private final ReadIndexRules reads;
     /** The furthest vote or acknowledgement that was sent on each route. */
@@ -46,14 +49,18 @@ public final class RaftEpoch {
         this.tally = tally;
         number = cluster.epoch();
         logs = new LeaderLogs(cluster);
-        elections = new ElectionRules(cluster.voters(), logs, tally);
+        membership = new MembershipRules(cluster.voters(), logs, tally);
+        elections = new ElectionRules(cluster.voters(), logs, membership, tally);
         replication = new ReplicationRules(logs, tally);
         durability = new DurabilityRules(logs, tally);
         reads = new ReadIndexRules(logs, tally);
         cluster.voters().forEach(voter -> logs.member(voter).active = true);
         tally.resume(cluster.deviations());
+        if (cluster.quorums().changes() != Quorums.Changes.JOINT) {
+            tally.optional(RaftRule.JOINT_CONSENSUS, RaftRule.CHANGE_FROM_LATEST);
+        }
         if (cluster.voters().size() < 2) {
-            tally.suspend(cluster.time(), ReplicationRules.SINGLE_VOTER);
+            tally.suspend(cluster.time(), MembershipRules.SINGLE_VOTER);
         }
     }
 
@@ -76,6 +83,8 @@ public final class RaftEpoch {
             replication.store(traced, write);
             durability.store(logs.member(write.member()), traced, write);
             logs.member(write.member()).disk.write(traced, write);
+        } else if (event instanceof Configured report) {
+            membership.configured(traced, report);
         } else if (event instanceof Synced sync) {
             logs.member(sync.member()).disk.sync(traced, sync.file());
         } else if (event instanceof Started start) {
@@ -110,7 +119,10 @@ public final class RaftEpoch {
             furthestSent.merge(Route.of(message), message, BinaryOperator.maxBy(PROGRESS));
         }
         switch (message.type()) {
-            case PRE_VOTE -> durability.preVote(sender, sent);
+            case PRE_VOTE -> {
+                durability.preVote(sender, sent);
+                membership.ask(sent);
+            }
             case PRE_VOTE_RESPONSE -> {}
             case READ_INDEX -> reads.request(sent);
             case READ_INDEX_RESPONSE -> reads.respond(sent);
@@ -128,10 +140,13 @@ public final class RaftEpoch {
     private void sendInTerm(MemberState sender, TermState term, Traced sent) {
         RaftMessage message = sent.message();
         switch (message.type()) {
-            case VOTE -> elections.campaign(term, sent);
+            case VOTE -> {
+                elections.campaign(term, sent);
+                membership.ask(sent);
+            }
             case APPEND, HEARTBEAT, SNAPSHOT -> lead(sender, term, sent);
             case SNAPSHOT_RESPONSE -> sender.disk.synced.addSnapshot(message.rejected() ? 0 : message.index());
-            default -> replication.memberCommit(sent, message.from(), message.commit());
+            default -> replication.reportedCommit(sent);
         }
         if (!sender.boundBy(sent)) {
             return;
@@ -158,6 +173,7 @@ public final class RaftEpoch {
         }
         highestIndex = Math.max(highestIndex, Traced.lastIndex(sent));
         replication.replicate(term, sent);
+        membership.replicate(term, sent);
         if (sent.message().commit() > Math.max(term.commit(), logs.bootstrapIndex)) {
             if (replication.commit(term, sent)) {
                 durability.commit(sender, term, sent);
@@ -184,8 +200,11 @@ public final class RaftEpoch {
                 return;
             }
         }
+        MemberState receiver = logs.member(message.to());
+        message.entries().forEach(receiver.disk::offer);
         if (message.type() == MessageType.SNAPSHOT) {
-            logs.member(message.to()).disk.offerSnapshot(message.index());
+            receiver.snapshot = traced;
+            receiver.disk.offerSnapshot(message.index());
         }
         TermState term = logs.terms.get(message.term());
         if (term == null) {
@@ -197,7 +216,10 @@ public final class RaftEpoch {
                     term.grantsTo(message.to()).putIfAbsent(message.from(), traced);
                 }
             }
-            case APPEND, SNAPSHOT -> term.offered.merge(message.to(), traced, Traced::further);
+            case APPEND, SNAPSHOT -> {
+                membership.deliver(term, traced);
+                term.offered.merge(message.to(), traced, Traced::further);
+            }
             case APPEND_RESPONSE, HEARTBEAT_RESPONSE, SNAPSHOT_RESPONSE -> {
                 if (message.to().equals(term.leader)) {
                     term.heard.merge(

@@ -5,16 +5,13 @@ import static io.schism.checkers.internal.raft.RuleTally.cite;
 import io.schism.checkers.raft.RaftEvent.HardState;
 import io.schism.checkers.raft.RaftEvent.Written;
 import io.schism.checkers.raft.RaftMessage;
-import io.schism.checkers.raft.RaftMessage.Change;
 import io.schism.checkers.raft.RaftMessage.LogEntry;
 import io.schism.checkers.raft.RaftMessage.MessageType;
 import io.schism.checkers.raft.RaftRule;
 import org.jspecify.annotations.Nullable;
 
-/** The rules about logs, acknowledgements, commits and membership changes. */
+/** The rules about logs, acknowledgements and commits. */
 final class ReplicationRules {
-    static final String SINGLE_VOTER = "a single voter elects itself and commits without messages";
-
     /** The number of recent log indexes whose payloads are compared. */
     private static final int WINDOW = 1 << 14;
 
@@ -41,11 +38,6 @@ final class ReplicationRules {
         for (LogEntry entry : message.entries()) {
             checkAppendOnly(term, sent, ++index, entry.term(), entry.index());
             checkPayload(entry, sent);
-            Change change = entry.change();
-            if (change != null && entry.index() > logs.bootstrapIndex) {
-                logs.addChange(entry, change);
-                checkChange(term, sent, entry);
-            }
         }
     }
 
@@ -90,22 +82,6 @@ final class ReplicationRules {
                     RaftRule.LOG_MATCHING,
                     "entry %s of term %s had two different payloads".formatted(entry.index(), entry.term()),
                     cite(first.source()).cite(source));
-        }
-    }
-
-    private void checkChange(TermState term, Traced sent, LogEntry entry) {
-        long previous = logs.changeBefore(term, entry.index());
-        // Some leaders begin their term by repeating the configuration.
-        if (entry.index() > term.baseIndex + 1
-                && tally.violated(RaftRule.ONE_CHANGE_AT_A_TIME, logs.committed(previous, term.number))) {
-            tally.report(
-                    RaftRule.ONE_CHANGE_AT_A_TIME,
-                    "%s changed the membership in entry %s before the change in entry %s was committed"
-                            .formatted(term.leader, entry.index(), previous),
-                    cite(sent).citeAll(term.matched));
-        }
-        if (logs.hasSingleVoter(term)) {
-            tally.suspend(sent.event().time(), SINGLE_VOTER);
         }
     }
 
@@ -195,8 +171,26 @@ final class ReplicationRules {
         }
     }
 
+    /** Checks the commit index in a response. The disk cannot decide it, because the entry may await its write. */
+    void reportedCommit(Traced sent) {
+        String member = sent.message().from();
+        long index = sent.message().commit();
+        TermState committer = memberCommit(sent, member, index);
+        TermState author = committer == null ? null : logs.terms.get(logs.termAt(committer.number, index));
+        if (author != null
+                && tally.violated(
+                        RaftRule.MEMBER_COMMIT_MATCHES,
+                        author.leader.equals(member) || logs.member(member).disk.wasOffered(author.number, index))) {
+            tally.report(
+                    RaftRule.MEMBER_COMMIT_MATCHES,
+                    "%s committed entry %s without having received the one of term %s"
+                            .formatted(member, index, author.number),
+                    cite(logs.announcement).cite(sent));
+        }
+    }
+
     /** Checks a commit index that a member stored or reported, and returns a term that justifies it, if any. */
-    @Nullable TermState memberCommit(Traced source, String member, long index) {
+    private @Nullable TermState memberCommit(Traced source, String member, long index) {
         if (index <= logs.bootstrapIndex) {
             return null;
         }

@@ -7,6 +7,7 @@ import io.schism.checkers.spi.Formats;
 import io.schism.checkers.spi.raft.ProtocolReport.Finding;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -25,6 +26,7 @@ public final class RuleTally {
     private final Map<Key, Long> counts = new HashMap<>();
     private final List<String> gaps = new ArrayList<>();
     private final Set<String> syncsNotSeen = new TreeSet<>();
+    private final Set<RaftRule> optional = EnumSet.noneOf(RaftRule.class);
     private List<Deviation> deviations = List.of();
     private boolean suspended;
     private long excused;
@@ -55,6 +57,11 @@ public final class RuleTally {
     void resume(List<Deviation> known) {
         deviations = known;
         suspended = false;
+    }
+
+    /** Leaves rules that the system need not exercise out of the {@link #cases}, unless it does. */
+    void optional(RaftRule... rules) {
+        optional.addAll(List.of(rules));
     }
 
     /** Stops checking until {@link #resume}. */
@@ -135,7 +142,9 @@ public final class RuleTally {
     public Map<String, Long> cases() {
         Map<String, Long> byRule = new LinkedHashMap<>();
         for (RaftRule rule : RaftRule.values()) {
-            byRule.put(rule.id(), cases[rule.ordinal()]);
+            if (cases[rule.ordinal()] > 0 || !optional.contains(rule)) {
+                byRule.put(rule.id(), cases[rule.ordinal()]);
+            }
         }
         return byRule;
     }

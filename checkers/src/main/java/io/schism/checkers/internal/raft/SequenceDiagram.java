@@ -1,6 +1,7 @@
 package io.schism.checkers.internal.raft;
 
 import io.schism.checkers.raft.RaftEvent;
+import io.schism.checkers.raft.RaftEvent.Configured;
 import io.schism.checkers.raft.RaftEvent.Delivered;
 import io.schism.checkers.raft.RaftEvent.HardState;
 import io.schism.checkers.raft.RaftEvent.PowerLost;
@@ -13,6 +14,7 @@ import io.schism.checkers.raft.RaftMessage.LogEntry;
 import io.schism.checkers.spi.Formats;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -36,6 +38,9 @@ public final class SequenceDiagram {
                 return local(event, write.member(), "write " + content(write));
             } else if (event instanceof Synced sync) {
                 return local(event, sync.member(), "last sync");
+            } else if (event instanceof Configured report) {
+                Voters voters = new Voters(0, Set.copyOf(report.voters()), Set.copyOf(report.oldVoters()));
+                return local(event, report.member(), "applied " + report.applied() + ", voters " + voters.describe());
             } else if (event instanceof Started start) {
                 return local(event, start.member(), "restart");
             }

@@ -37,6 +37,9 @@ final class TermState {
     /** The highest index that is known to have a quorum in this term. */
     long replicated;
 
+    /** The index up to which all entries of this term have been seen in messages. */
+    long seen;
+
     /** A member's first message of a later term, and the highest index that it could have acknowledged until then. */
     record Departure(Traced message, long index) {}
 

@@ -18,7 +18,7 @@ import java.util.stream.Collectors;
  * What a {@link RaftChecker} checked and found: the details of the result {@value #NAME}. Immutable.
  *
  * @param elections the number of elections that produced a leader
- * @param cases how often each rule was applied, by id
+ * @param cases how often each rule was applied, by id; without those of joint consensus for a system that has none
  * @param excused the cases in which a member relied on an unsynced write that may have survived a power failure
  * @param findings the broken rules, in the order of their first violations
  * @param syncsNotSeen the members whose messages needed a sync, but none of whose writes was observed

@@ -4,8 +4,11 @@ import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.JsonToken;
+import io.schism.checkers.raft.Quorums;
+import io.schism.checkers.raft.Quorums.Changes;
 import io.schism.checkers.raft.RaftEvent;
 import io.schism.checkers.raft.RaftEvent.Bootstrapped;
+import io.schism.checkers.raft.RaftEvent.Configured;
 import io.schism.checkers.raft.RaftEvent.DataLost;
 import io.schism.checkers.raft.RaftEvent.Delivered;
 import io.schism.checkers.raft.RaftEvent.Gap;
@@ -79,7 +82,7 @@ public final class RaftTraceReader {
                         time,
                         line.number("epoch"),
                         line.names("voters"),
-                        line.flag("changesOnApply"),
+                        quorums(line),
                         line.objects("deviations", RaftTraceReader::deviation));
             case "sent" -> new Sent(time, message(line), line.number("incarnation"));
             case "delivered" ->
@@ -96,6 +99,13 @@ public final class RaftTraceReader {
                                         term, line.take("vote", String.class).orElse(""), line.number("commit")))
                                 .orElse(null),
                         line.number("snapshot"));
+            case "configured" ->
+                new Configured(
+                        time,
+                        line.text("member"),
+                        line.number("applied"),
+                        line.names("voters"),
+                        line.names("oldVoters"));
             case "synced" -> new Synced(time, line.text("member"), line.number("file"));
             case "started" -> new Started(time, line.text("member"));
             case "power-lost" -> new PowerLost(time, line.text("member"));
@@ -103,6 +113,20 @@ public final class RaftTraceReader {
             case "gap" -> new Gap(time, line.text("reason"));
             default -> throw new IllegalArgumentException("unknown event " + event);
         };
+    }
+
+    private static Quorums quorums(Fields line) {
+        Changes changes = line.unread().containsKey("changes")
+                ? line.choice("changes", Changes.values(), Changes::id)
+                : Changes.ON_APPEND;
+        return new Quorums(changes, sizes(line, "electionQuorums"), sizes(line, "commitQuorums"));
+    }
+
+    private static Map<Integer, Integer> sizes(Fields line, String name) {
+        Map<Integer, Integer> sizes = new HashMap<>();
+        line.objects(name, quorum -> Map.entry((int) quorum.number("voters"), (int) quorum.number("size")))
+                .forEach(quorum -> sizes.put(quorum.getKey(), quorum.getValue()));
+        return sizes;
     }
 
     private static Deviation deviation(Fields fields) {

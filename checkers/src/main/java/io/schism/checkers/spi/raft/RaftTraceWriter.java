@@ -4,6 +4,7 @@ import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonGenerator;
 import io.schism.checkers.raft.RaftEvent;
 import io.schism.checkers.raft.RaftEvent.Bootstrapped;
+import io.schism.checkers.raft.RaftEvent.Configured;
 import io.schism.checkers.raft.RaftEvent.DataLost;
 import io.schism.checkers.raft.RaftEvent.Delivered;
 import io.schism.checkers.raft.RaftEvent.Gap;
@@ -20,6 +21,8 @@ import io.schism.checkers.raft.RaftRule.Deviation;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 
 /** Writes Raft events as the JSON lines of {@code docs/reference/raft-trace.md}. Not thread-safe. */
 public final class RaftTraceWriter implements AutoCloseable {
@@ -43,6 +46,11 @@ public final class RaftTraceWriter implements AutoCloseable {
             }
         } else if (event instanceof Written write) {
             written(write);
+        } else if (event instanceof Configured report) {
+            local("configured", report.member());
+            number("applied", report.applied());
+            names("voters", report.voters());
+            names("oldVoters", report.oldVoters());
         } else if (event instanceof Synced sync) {
             local("synced", sync.member());
             number("file", sync.file());
@@ -67,7 +75,9 @@ public final class RaftTraceWriter implements AutoCloseable {
         json.writeStringField("event", "bootstrapped");
         number("epoch", cluster.epoch());
         names("voters", cluster.voters());
-        json.writeBooleanField("changesOnApply", cluster.changesOnApply());
+        json.writeStringField("changes", cluster.quorums().changes().id());
+        sizes("electionQuorums", cluster.quorums().election());
+        sizes("commitQuorums", cluster.quorums().commit());
         json.writeArrayFieldStart("deviations");
         for (Deviation deviation : cluster.deviations()) {
             json.writeStartObject();
@@ -75,6 +85,20 @@ public final class RaftTraceWriter implements AutoCloseable {
             json.writeStringField("rule", deviation.rule().id());
             json.writeStringField("circumstance", deviation.circumstance().id());
             json.writeBooleanField("excused", deviation.excused());
+            json.writeEndObject();
+        }
+        json.writeEndArray();
+    }
+
+    private void sizes(String field, Map<Integer, Integer> sizes) throws IOException {
+        if (sizes.isEmpty()) {
+            return;
+        }
+        json.writeArrayFieldStart(field);
+        for (Map.Entry<Integer, Integer> quorum : new TreeMap<>(sizes).entrySet()) {
+            json.writeStartObject();
+            number("voters", quorum.getKey());
+            number("size", quorum.getValue());
             json.writeEndObject();
         }
         json.writeEndArray();

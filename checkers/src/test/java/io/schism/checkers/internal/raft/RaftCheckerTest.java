@@ -10,6 +10,8 @@ import static io.schism.checkers.internal.raft.RaftScript.vote;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.schism.checkers.Verdict;
+import io.schism.checkers.raft.Quorums;
+import io.schism.checkers.raft.Quorums.Changes;
 import io.schism.checkers.raft.RaftEvent.Bootstrapped;
 import io.schism.checkers.raft.RaftEvent.DataLost;
 import io.schism.checkers.raft.RaftEvent.Delivered;
@@ -114,7 +116,7 @@ final class RaftCheckerTest {
 
     @Test
     void restoredClusterMayRepeatTerms() {
-        script.add(new Bootstrapped(0, 1, List.of("a", "b", "c"), false, List.of()))
+        script.add(new Bootstrapped(0, 1, List.of("a", "b", "c"), Quorums.majorities(Changes.ON_APPEND), List.of()))
                 .elect("c", "b", 1, 1, 50)
                 .commit("c", 1, 50)
                 .assertClean();
@@ -132,7 +134,7 @@ final class RaftCheckerTest {
 
     @Test
     void singleVoterIsNotChecked() {
-        script.replicate("a", "b", 1, configuration(1, 2, List.of("a"), List.of()))
+        script.replicate("a", "b", 1, configuration(1, 2, List.of("a"), List.of("a", "b", "c")))
                 .commit("a", 2, 9);
 
         assertThat(script.broken()).isEmpty();
@@ -150,7 +152,7 @@ final class RaftCheckerTest {
 
     @Test
     void memberThatAppliesChangesMayBeOneBehindButNotTwo() {
-        RaftScript lagging = new RaftScript(true)
+        RaftScript lagging = new RaftScript(Quorums.majorities(Changes.ON_APPLY))
                 .firstTerm()
                 .replicate("a", "b", 1, adding(1, 2, "d"))
                 .pass(ack("d", "a", 1, 0))
@@ -296,16 +298,21 @@ final class RaftCheckerTest {
 
     @Test
     void remembersTheMembershipOfForgottenTerms() {
-        script.replicate("a", "d", 1, configuration(1, 2, List.of("a", "d", "e"), List.of()))
-                .commit("a", 1, 2);
+        script.replicate("a", "b", 1, configuration(1, 2, List.of("a", "d", "e"), List.of("a", "b", "c")))
+                .replicate("a", "d", 1, entry(1, 2))
+                .replicate("a", "d", 1, configuration(1, 3, List.of("a", "d", "e"), List.of()))
+                .commit("a", 1, 3);
         long term = 2;
         for (; term < LeaderLogs.MAX_TERMS + 50; term++) {
-            script.elect("a", "d", term, term - 1, term)
-                    .replicate("a", "d", term, entry(term, term + 1))
-                    .commit("a", term, term + 1);
+            script.elect("a", "d", term, term - 1, term + 1)
+                    .replicate("a", "d", term, entry(term, term + 2))
+                    .commit("a", term, term + 2);
         }
 
-        ProtocolReport report = script.elect("a", "b", term, term - 1, term).report();
+        ProtocolReport report = script.send(campaign("a", "d", term, term - 1, term + 1))
+                .pass(vote("b", "a", term))
+                .send(append("a", "d", term))
+                .report();
 
         assertThat(report.findings()).singleElement().satisfies(finding -> {
             assertThat(finding.rule()).isEqualTo("elected-by-quorum");

@@ -4,6 +4,7 @@ import static io.schism.checkers.internal.raft.RaftScript.ack;
 import static io.schism.checkers.internal.raft.RaftScript.adding;
 import static io.schism.checkers.internal.raft.RaftScript.append;
 import static io.schism.checkers.internal.raft.RaftScript.campaign;
+import static io.schism.checkers.internal.raft.RaftScript.configuration;
 import static io.schism.checkers.internal.raft.RaftScript.entry;
 import static io.schism.checkers.internal.raft.RaftScript.heartbeat;
 import static io.schism.checkers.internal.raft.RaftScript.vote;
@@ -15,6 +16,7 @@ import io.schism.checkers.raft.RaftMessage.MessageType;
 import io.schism.checkers.raft.RaftRule;
 import io.schism.checkers.raft.RaftRule.Circumstance;
 import io.schism.checkers.raft.RaftRule.Deviation;
+import java.util.List;
 import java.util.function.LongFunction;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
@@ -23,6 +25,9 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** A seeded bug and a control for every rule. */
 final class RaftRulesTest {
+    private static final List<String> ABC = List.of("a", "b", "c");
+    private static final List<String> ABD = List.of("a", "b", "d");
+
     static RaftScript script(RaftRule rule, boolean bug) {
         RaftScript s = new RaftScript().firstTerm();
         return switch (rule) {
@@ -65,6 +70,15 @@ final class RaftRulesTest {
                         .pass(append("a", "d", 1, adding(1, 2, "d")))
                         .passUnless(bug, ack("d", "a", 1, 2))
                         .send(append("a", "b", 1, adding(1, 3, "e")));
+            case JOINT_CONSENSUS ->
+                s.pass(append("a", "b", 1, configuration(1, 2, ABD, ABC)))
+                        .passUnless(bug, ack("b", "a", 1, 2))
+                        .send(append("a", "b", 1, configuration(1, 3, ABD, List.of())));
+            case CHANGE_FROM_LATEST -> s.send(append("a", "b", 1, configuration(1, 2, ABD, bug ? ABD : ABC)));
+            case QUORUMS_INTERSECT ->
+                s.send(append("a", "b", 1, configuration(1, 2, bug ? ABD : List.of("a", "b"), List.of())));
+            case CANDIDATE_ASKS_VOTERS -> s.send(campaign("b", bug ? "d" : "c", 2, 1, 1));
+            case CONFIGURATION_MATCHES -> s.reports("b", 1, "a", "b", bug ? "d" : "c");
             case ACK_WAS_DELIVERED ->
                 s.passUnless(bug, append("a", "b", 1, entry(1, 2))).send(ack("b", "a", 1, 2));
             case NO_ACK_TO_STALE_LEADER ->

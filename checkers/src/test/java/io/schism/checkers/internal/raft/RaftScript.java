@@ -2,8 +2,11 @@ package io.schism.checkers.internal.raft;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.schism.checkers.raft.Quorums;
+import io.schism.checkers.raft.Quorums.Changes;
 import io.schism.checkers.raft.RaftEvent;
 import io.schism.checkers.raft.RaftEvent.Bootstrapped;
+import io.schism.checkers.raft.RaftEvent.Configured;
 import io.schism.checkers.raft.RaftEvent.Delivered;
 import io.schism.checkers.raft.RaftEvent.HardState;
 import io.schism.checkers.raft.RaftEvent.Sent;
@@ -25,11 +28,11 @@ final class RaftScript {
     final List<RaftEvent> events = new ArrayList<>();
 
     RaftScript(Deviation... deviations) {
-        this(false, deviations);
+        this(Quorums.majorities(Changes.ON_APPEND), deviations);
     }
 
-    RaftScript(boolean changesOnApply, Deviation... deviations) {
-        add(new Bootstrapped(0, 0, List.of("a", "b", "c"), changesOnApply, List.of(deviations)));
+    RaftScript(Quorums quorums, Deviation... deviations) {
+        add(new Bootstrapped(0, 0, List.of("a", "b", "c"), quorums, List.of(deviations)));
         start("a").start("b").start("c");
     }
 
@@ -124,6 +127,10 @@ final class RaftScript {
     /** Syncs the log, or else another file. */
     RaftScript syncUnless(boolean skipped, String member) {
         return add(new Synced(now(), member, skipped ? 2 : 1));
+    }
+
+    RaftScript reports(String member, long applied, String... voters) {
+        return add(new Configured(now(), member, applied, List.of(voters), List.of()));
     }
 
     RaftScript start(String member) {

@@ -3,6 +3,8 @@ package io.schism.checkers.internal.raft;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.schism.checkers.Verdict;
+import io.schism.checkers.raft.Quorums;
+import io.schism.checkers.raft.Quorums.Changes;
 import io.schism.checkers.raft.RaftEvent;
 import io.schism.checkers.raft.RaftEvent.DataLost;
 import io.schism.checkers.raft.RaftEvent.Delivered;
@@ -24,6 +26,7 @@ import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Random;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -48,7 +51,8 @@ final class RaftTraceTest {
     @Test
     void readsWhatWasWritten() throws IOException {
         List<RaftEvent> events = new RaftScript(
-                        true, new Deviation("known", RaftRule.ACK_SYNCED, Circumstance.POWER_LOSS))
+                        new Quorums(Changes.ON_APPLY, Map.of(5, 4), Map.of(4, 2, 5, 2)),
+                        new Deviation("known", RaftRule.ACK_SYNCED, Circumstance.POWER_LOSS))
                 .add(new PowerLost(1, "a"))
                 .add(new DataLost(2, "b"))
                 .add(new Gap(3, "\"why\"\n"))

@@ -1,5 +1,6 @@
 package io.schism.api.system;
 
+import io.schism.checkers.raft.Quorums;
 import io.schism.checkers.raft.RaftEvent.HardState;
 import io.schism.checkers.raft.RaftMessage;
 import io.schism.checkers.raft.RaftMessage.LogEntry;
@@ -35,9 +36,9 @@ public interface RaftProtocol {
 
     /** Decodes the connections and files of one cluster. It names each initial member after its node. */
     interface Decoder {
-        /** Returns whether a membership change takes effect when it is applied, instead of when it is appended. */
-        default boolean changesOnApply() {
-            return false;
+        /** Returns how the members form quorums and change the voters. */
+        default Quorums quorums() {
+            return Quorums.majorities(Quorums.Changes.ON_APPEND);
         }
 
         /** Returns the name of the member that last ran on a node. */

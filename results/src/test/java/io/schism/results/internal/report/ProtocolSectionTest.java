@@ -3,6 +3,8 @@ package io.schism.results.internal.report;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.schism.checkers.CheckResult;
+import io.schism.checkers.raft.Quorums;
+import io.schism.checkers.raft.Quorums.Changes;
 import io.schism.checkers.raft.RaftEvent.Bootstrapped;
 import io.schism.checkers.raft.RaftEvent.Sent;
 import io.schism.checkers.raft.RaftMessage;
@@ -20,7 +22,8 @@ import org.junit.jupiter.api.Test;
 final class ProtocolSectionTest {
     private static ProtocolReport doubleVote(Deviation... deviations) {
         RaftChecker checker = new RaftChecker();
-        checker.accept(new Bootstrapped(0, 0, List.of("a", "b", "c"), false, List.of(deviations)));
+        checker.accept(new Bootstrapped(
+                0, 0, List.of("a", "b", "c"), Quorums.majorities(Changes.ON_APPEND), List.of(deviations)));
         checker.accept(new Sent(1, RaftMessage.of(MessageType.VOTE_RESPONSE, "b", "a", 1), 0));
         checker.accept(new Sent(2, RaftMessage.of(MessageType.VOTE_RESPONSE, "b", "<c>", 1), 0));
         return checker.report();

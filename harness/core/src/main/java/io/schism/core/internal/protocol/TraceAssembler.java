@@ -92,11 +92,7 @@ final class TraceAssembler {
 
     private void bootstrap(long time) {
         events.accept(new Bootstrapped(
-                time,
-                epoch,
-                voters.stream().map(Node::name).toList(),
-                decoder.changesOnApply(),
-                protocol.raftDeviations()));
+                time, epoch, voters.stream().map(Node::name).toList(), decoder.quorums(), protocol.raftDeviations()));
     }
 
     void changed(long time, Node node, NodeChange change) {

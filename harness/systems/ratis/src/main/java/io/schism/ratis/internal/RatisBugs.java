@@ -134,6 +134,8 @@ final class RatisBugs {
             deviation("ratis-unwritten-acks"),
             deviation("ratis-early-read-index"),
             deviation("ratis-unsynced-term"),
+            deviation("ratis-ignored-configuration"),
+            deviation("ratis-skipped-joint-consensus"),
             new KnownBugs.Recognizable(
                     ForgottenVote.ID,
                     Signature.of(new ForgottenVote(), Map.of()).seenIn("3.3.0"),
@@ -185,6 +187,14 @@ final class RatisBugs {
                     new Deviation("ratis-linearizable-reads", RaftRule.READ_INDEX_CURRENT, Circumstance.STALE_LEADER));
         }
         known.add(new Deviation("ratis-early-read-index", RaftRule.READ_INDEX_CURRENT, Circumstance.NEW_LEADER));
+        known.addAll(Deviation.of(
+                "ratis-ignored-configuration",
+                Circumstance.TRUNCATED,
+                RaftRule.CONFIGURATION_MATCHES,
+                RaftRule.CANDIDATE_ASKS_VOTERS,
+                RaftRule.ELECTED_BY_QUORUM,
+                RaftRule.CHANGE_FROM_LATEST));
+        known.add(new Deviation("ratis-skipped-joint-consensus", RaftRule.JOINT_CONSENSUS, Circumstance.NEW_LEADER));
         return known;
     }
 

@@ -1,6 +1,7 @@
 package io.schism.etcd.internal.raft;
 
 import io.schism.api.system.RaftProtocol;
+import io.schism.checkers.raft.Quorums;
 import io.schism.checkers.raft.RaftMessage;
 import io.schism.checkers.raft.RaftRule;
 import io.schism.checkers.raft.RaftRule.Circumstance;
@@ -51,8 +52,8 @@ public final class EtcdDecoder implements RaftProtocol.Decoder {
     }
 
     @Override
-    public boolean changesOnApply() {
-        return true;
+    public Quorums quorums() {
+        return Quorums.majorities(Quorums.Changes.ON_APPLY);
     }
 
     @Override

@@ -1,6 +1,7 @@
 package io.schism.ratis.internal.raft;
 
 import io.schism.api.system.RaftProtocol;
+import io.schism.checkers.raft.Quorums;
 import io.schism.checkers.raft.RaftEvent.HardState;
 import io.schism.checkers.raft.RaftMessage;
 import io.schism.checkers.raft.RaftMessage.MessageType;
@@ -42,6 +43,11 @@ public final class RatisDecoder implements RaftProtocol.Decoder {
                 .map(type -> RaftMessage.of(type, client.name(), server.name(), 0)
                         .withRequest(type == MessageType.READ_INDEX ? ++reads : 0))
                 .map(template -> new ServerCall(template, initialIndex, messages)));
+    }
+
+    @Override
+    public Quorums quorums() {
+        return Quorums.majorities(Quorums.Changes.JOINT);
     }
 
     @Override

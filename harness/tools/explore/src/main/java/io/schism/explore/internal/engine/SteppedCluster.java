@@ -80,11 +80,7 @@ final class SteppedCluster implements LockStep.Host, AutoCloseable {
         driver = servers.drive(voters, this);
         decoder = driver.decoder();
         log.trace.add(new RaftEvent.Bootstrapped(
-                log.now(),
-                0,
-                voters.stream().map(Node::name).toList(),
-                decoder.changesOnApply(),
-                servers.raftDeviations()));
+                log.now(), 0, voters.stream().map(Node::name).toList(), decoder.quorums(), servers.raftDeviations()));
     }
 
     /** Returns the nodes that are or were members, or whose addition has been requested. */
