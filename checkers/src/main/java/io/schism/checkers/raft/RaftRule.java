@@ -62,7 +62,8 @@ public enum RaftRule {
 
     /**
      * A known way in which a release, or one of its settings, breaks a rule. Violations of the rule in other
-     * circumstances are still reported as new.
+     * circumstances are still reported as new. A violation of another rule belongs to the deviation only if the trace
+     * shows that it follows from one, as a second leader follows from a second vote.
      *
      * @param name the name of the known bug or of its report
      * @param excused whether its violations leave the verdict alone; see {@link #suspected}
@@ -100,12 +101,17 @@ public enum RaftRule {
          * and got its latest one in an append that replaced entries.
          */
         TRUNCATED,
-        /** The recovered log extends past the acknowledged entry, but ends in an earlier term. */
+        /**
+         * The member restarted from a snapshot, has appended nothing after it, and acts as if its log still had the
+         * replaced entries that followed the snapshot's index.
+         */
         RESURRECTED,
         /** The member sent the term in a rejection. */
         REJECTION,
         /** The read index, or the membership change, is the leader's first entry of its term. */
         NEW_LEADER,
+        /** A quorum had reported the read index as committed, so it may have confirmed an earlier read. */
+        CONFIRMED_EARLIER,
         /** The read index misses a commit of a later term. */
         STALE_LEADER,
         /** The member lost power after it sent the term or vote that it forgot. */

@@ -10,6 +10,9 @@ import io.schism.checkers.raft.RaftEvent.Written;
 import io.schism.checkers.raft.RaftMessage;
 import io.schism.checkers.raft.RaftRule;
 import io.schism.checkers.raft.RaftRule.Circumstance;
+import io.schism.checkers.raft.RaftRule.Deviation;
+import io.schism.checkers.spi.raft.ProtocolReport.Harm;
+import java.util.Optional;
 import java.util.function.Predicate;
 
 /** The rules about syncs, which need the member's disk, and about restarts, which do not. */
@@ -34,7 +37,8 @@ final class DurabilityRules {
                     hasTerm,
                     message.rejected() ? Circumstance.REJECTION : Circumstance.ANY,
                     message.from() + " sent term " + message.term(),
-                    cite(sent));
+                    sent,
+                    new Proof());
         }
         Traced highest = member.highestTerm;
         if (highest != null && incarnationOf(sent) < incarnationOf(highest)) {
@@ -50,11 +54,16 @@ final class DurabilityRules {
                         RaftRule.TERM_SURVIVES_RESTART,
                         message.term() >= before.message().term())) {
             tally.report(
-                    RaftRule.TERM_SURVIVES_RESTART,
-                    member.forgot(before, sent),
-                    "%s sent term %s before its restart, and term %s after it"
-                            .formatted(message.from(), before.message().term(), message.term()),
-                    cite(before).cite(member.powerLoss).cite(member.start).cite(sent));
+                            RaftRule.TERM_SURVIVES_RESTART,
+                            member.forgot(before, sent),
+                            "%s sent term %s before its restart, and term %s after it"
+                                    .formatted(message.from(), before.message().term(), message.term()),
+                            cite(before)
+                                    .cite(member.powerLoss)
+                                    .cite(member.start)
+                                    .cite(sent)
+                                    .dueTo(before))
+                    .ifPresent(deviation -> tally.blame(sent, deviation));
         }
         long previous = highest == null ? 0 : highest.message().term();
         if (message.term() > previous) {
@@ -87,7 +96,8 @@ final class DurabilityRules {
                     hasVote,
                     Circumstance.ANY,
                     sent.message().from() + " sent its vote for " + candidate + " in term " + term.number,
-                    cite(term.campaigns.get(candidate)).cite(sent));
+                    sent,
+                    cite(term.campaigns.get(candidate)));
         }
     }
 
@@ -108,7 +118,11 @@ final class DurabilityRules {
                                     ElectionRules.candidate(vote.message()),
                                     state.term(),
                                     incarnationOf(vote) < member.incarnation ? "after its restart" : "later"),
-                    cite(vote).cite(member.powerLoss).cite(member.start).cite(traced));
+                    cite(vote)
+                            .cite(member.powerLoss)
+                            .cite(member.start)
+                            .cite(traced)
+                            .dueTo(vote));
         }
     }
 
@@ -125,7 +139,8 @@ final class DurabilityRules {
                     hasEntry,
                     member.disk.replaces(entryTerm, ack.index()) ? Circumstance.TRUNCATED : Circumstance.ANY,
                     ack.from() + " acknowledged entry " + ack.index() + " of term " + entryTerm,
-                    cite(term.offered.get(ack.from())).cite(sent));
+                    sent,
+                    cite(term.offered.get(ack.from())));
         } else {
             member.lastAck = sent;
         }
@@ -142,7 +157,9 @@ final class DurabilityRules {
             long index = ack.message().index();
             tally.report(
                     RaftRule.ACK_SURVIVES_RESTART,
-                    request.index() > index ? Circumstance.RESURRECTED : Circumstance.ANY,
+                    request.index() > member.startSnapshot && logs.fitsResurrectedLog(request.from(), request)
+                            ? Circumstance.RESURRECTED
+                            : Circumstance.ANY,
                     "%s acknowledged entry %s of term %s before its restart, and its log ended at entry %s of term %s after it"
                             .formatted(
                                     request.from(),
@@ -166,7 +183,11 @@ final class DurabilityRules {
                     RaftRule.ACK_SURVIVES_RESTART,
                     "%s acknowledged entry %s before its restart, and lacked entry %s after it"
                             .formatted(rejection.from(), ack.message().index(), rejection.index()),
-                    cite(ack).cite(member.powerLoss).cite(member.start).cite(sent));
+                    cite(ack)
+                            .cite(member.powerLoss)
+                            .cite(member.start)
+                            .cite(sent)
+                            .dueTo(ack));
         }
     }
 
@@ -182,8 +203,30 @@ final class DurabilityRules {
                     suffices,
                     leader.disk.replaces(term.number, index) ? Circumstance.TRUNCATED : Circumstance.ANY,
                     term.leader + " counted its own copy of entry " + index,
-                    cite(sent).citeAll(term.matched));
+                    sent,
+                    new Proof().citeAll(term.matched));
         }
+    }
+
+    /** Blames on its deviation each early message whose data the restart may have lost. */
+    void restart(MemberState member) {
+        member.sentEarly.values().removeIf(early -> early.needed().test(member.disk.synced));
+        member.sentEarly.forEach((sent, early) -> {
+            if (member.lostPowerAfter(sent) || !early.needed().test(member.disk.recovered)) {
+                tally.blame(sent, early.deviation());
+            }
+        });
+    }
+
+    /** Notes a heartbeat that commits an entry which a deviation made its receiver lose. */
+    void heartbeat(TermState term, Traced delivered) {
+        RaftMessage heartbeat = delivered.message();
+        Content synced = logs.member(heartbeat.to()).disk.synced;
+        long time = delivered.event().time();
+        tally.blamed(term.acknowledged.get(heartbeat.to()))
+                .filter(deviation -> !synced.hasEntry(logs.termAt(term.number, heartbeat.commit()), heartbeat.commit()))
+                .ifPresent(
+                        deviation -> tally.harm(new Harm(deviation.name(), Optional.of(heartbeat.to()), time, time)));
     }
 
     private boolean unsynced(RaftRule rule, MemberState member, Predicate<Content> needed) {
@@ -203,17 +246,19 @@ final class DurabilityRules {
             Predicate<Content> needed,
             Circumstance otherwise,
             String action,
+            Traced sent,
             Proof proof) {
         MemberDisk disk = member.disk;
-        proof.cite(disk.lastSync).cite(disk.lastWrite);
-        if (needed.test(disk.recovered)) {
-            tally.report(
-                    rule,
-                    Circumstance.RECOVERED,
-                    action + ", which it wrote before its restart and never synced",
-                    proof.cite(disk.writeBeforeRestart).cite(member.start));
-        } else {
-            tally.report(rule, otherwise, action + " before syncing it", proof);
-        }
+        proof.cite(sent).cite(disk.lastSync).cite(disk.lastWrite);
+        Optional<Deviation> known = needed.test(disk.recovered)
+                ? tally.report(
+                        rule,
+                        Circumstance.RECOVERED,
+                        action + ", which it wrote before its restart and never synced",
+                        proof.cite(disk.writeBeforeRestart).cite(member.start))
+                : tally.report(rule, otherwise, action + " before syncing it", proof);
+        // A member that never syncs is released from all its messages when it loses power.
+        known.filter(deviation -> deviation.circumstance() != Circumstance.ANY)
+                .ifPresent(deviation -> member.sentEarly.put(sent, new MemberState.EarlyMessage(needed, deviation)));
     }
 }

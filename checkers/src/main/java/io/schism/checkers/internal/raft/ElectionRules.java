@@ -1,15 +1,17 @@
 package io.schism.checkers.internal.raft;
 
+import static io.schism.checkers.internal.raft.MemberState.incarnationOf;
 import static io.schism.checkers.internal.raft.RuleTally.cite;
 
+import io.schism.checkers.internal.raft.RuleTally.Proof;
 import io.schism.checkers.raft.RaftMessage;
 import io.schism.checkers.raft.RaftMessage.MessageType;
 import io.schism.checkers.raft.RaftRule;
+import io.schism.checkers.raft.RaftRule.Circumstance;
 import io.schism.checkers.spi.Formats;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Predicate;
-import java.util.stream.Stream;
 
 /** The rules about votes and leaders. A rule that relates two messages runs when either of them is sent. */
 final class ElectionRules {
@@ -50,12 +52,22 @@ final class ElectionRules {
         String chosen = candidate(first.message());
         if (tally.violated(RaftRule.ONE_VOTE_PER_TERM, chosen.equals(candidate(sent.message())))) {
             MemberState member = logs.member(voter);
+            term.secondVotes.put(voter, sent);
             tally.report(
-                    RaftRule.ONE_VOTE_PER_TERM,
-                    member.forgot(first, sent),
-                    "%s voted for both %s and %s in term %s"
-                            .formatted(voter, chosen, candidate(sent.message()), term.number),
-                    cite(first).cite(member.powerLoss).cite(member.start).cite(sent));
+                            RaftRule.ONE_VOTE_PER_TERM,
+                            member.forgot(first, sent),
+                            "%s voted for both %s and %s in term %s"
+                                    .formatted(voter, chosen, candidate(sent.message()), term.number),
+                            cite(first)
+                                    .cite(member.powerLoss)
+                                    .cite(member.start)
+                                    .cite(sent)
+                                    .dueTo(first))
+                    .ifPresent(deviation -> tally.blame(sent, deviation));
+        }
+        Traced campaign = term.campaigns.get(chosen);
+        if (first.equals(sent) && campaign != null && logs.fitsResurrectedLog(voter, campaign.message())) {
+            term.resurrected.add(voter);
         }
         logs.terms.headMap(term.number).values().forEach(earlier -> checkRestriction(voter, earlier, term));
     }
@@ -77,20 +89,43 @@ final class ElectionRules {
         }
         boolean same = sender.equals(term.leader);
         Traced campaign = term.campaigns.get(sender);
-        if (!same || (campaign != null && campaign.message().index() != term.baseIndex)) {
+        Circumstance again = same ? reelection(term, sent) : Circumstance.ANY;
+        boolean once = same && again != Circumstance.POWER_LOSS;
+        if (!once || (campaign != null && campaign.message().index() != term.baseIndex)) {
             suspendIfElectedWithLoss(term, sender, loss -> loss.term() >= term.number);
         }
-        if (tally.violated(RaftRule.ONE_LEADER_PER_TERM, same)) {
-            tally.report(
-                    RaftRule.ONE_LEADER_PER_TERM,
-                    "%s and %s both led term %s".formatted(term.leader, sender, term.number),
-                    cite(term.led)
-                            .citeAll(term.grantsTo(term.leader))
-                            .citeAll(term.grantsTo(sender))
-                            .cite(sent));
+        if (tally.violated(RaftRule.ONE_LEADER_PER_TERM, once)) {
+            Proof proof = cite(term.led)
+                    .citeAll(term.grantsTo(term.leader))
+                    .citeAll(term.grantsTo(sender))
+                    .cite(sent);
+            List<String> supporters = term.supporters(sender);
+            List<String> both = supporters.stream()
+                    .filter(term.supporters(term.leader)::contains)
+                    .toList();
+            if (logs.elects(term, supporters::contains)) {
+                both.forEach(voter -> proof.dueTo(term.secondVotes.get(voter)));
+            }
+            if (both.isEmpty()) {
+                proof.dueTo(membership.unsafeChange);
+            }
+            String message = same
+                    ? "%s led term %s again after a power failure".formatted(sender, term.number)
+                    : "%s and %s both led term %s".formatted(term.leader, sender, term.number);
+            tally.report(RaftRule.ONE_LEADER_PER_TERM, again, message, proof)
+                    .ifPresent(deviation ->
+                            tally.decidedElection(deviation, sent.event().time()));
             tally.suspend(sent.event().time(), "the log of a term with two leaders is ambiguous");
         }
-        return same;
+        return once;
+    }
+
+    /** Returns {@code POWER_LOSS} if the leader of a term lost power, and then campaigned in that term again. */
+    private Circumstance reelection(TermState term, Traced sent) {
+        Traced campaign = term.campaigns.get(term.leader);
+        return term.led == null || campaign == null || incarnationOf(sent) < incarnationOf(campaign)
+                ? Circumstance.ANY
+                : logs.member(term.leader).forgot(term.led, campaign);
     }
 
     private void elect(TermState term, Traced sent) {
@@ -110,7 +145,7 @@ final class ElectionRules {
         boolean elected = logs.elects(term, supports);
         if (!elected && !anyElected) {
             // Only a leader can change the membership, so a stranger in the first election is a mistake in the trace.
-            Stream.concat(Stream.of(leader), grants.keySet().stream())
+            term.supporters(leader).stream()
                     .filter(member -> !firstVoters.contains(member))
                     .findFirst()
                     .ifPresent(member -> tally.suspend(
@@ -118,6 +153,12 @@ final class ElectionRules {
                             member + " takes part in the first election, but is not among the voters"));
         }
         anyElected = true;
+        if (elected && logs.terms.tailMap(term.number, false).values().stream().anyMatch(TermState::hasLeader)) {
+            // The campaign is blamed if its candidate had forgotten those later terms.
+            tally.blamed(campaign)
+                    .ifPresent(deviation ->
+                            tally.decidedElection(deviation, sent.event().time()));
+        }
         if (tally.violated(RaftRule.ELECTED_BY_QUORUM, elected)) {
             Traced truncation = membership.ignoredChange(
                     campaign,
@@ -125,11 +166,13 @@ final class ElectionRules {
                     logs.configuration(term, term.baseIndex),
                     earlier -> logs.elects(earlier, supports));
             tally.report(
-                    RaftRule.ELECTED_BY_QUORUM,
-                    MembershipRules.circumstance(truncation),
-                    "%s led term %s with %s besides its own"
-                            .formatted(leader, term.number, Formats.count(grants.size(), "vote")),
-                    cite(truncation).cite(campaign).citeAll(grants).cite(sent));
+                            RaftRule.ELECTED_BY_QUORUM,
+                            MembershipRules.circumstance(truncation),
+                            "%s led term %s with %s besides its own"
+                                    .formatted(leader, term.number, Formats.count(grants.size(), "vote")),
+                            cite(truncation).cite(campaign).citeAll(grants).cite(sent))
+                    .ifPresent(deviation ->
+                            tally.decidedElection(deviation, sent.event().time()));
         }
         TermState checked = term;
         for (TermState earlier :
@@ -146,7 +189,7 @@ final class ElectionRules {
         Traced ack = earlier.acknowledged.get(voter);
         Traced vote = later.votes.get(voter);
         Traced campaign = vote == null ? null : later.campaigns.get(candidate(vote.message()));
-        if (ack == null || campaign == null) {
+        if (ack == null || vote == null || campaign == null) {
             return;
         }
         long index = ack.message().index();
@@ -154,10 +197,16 @@ final class ElectionRules {
         RaftMessage last = campaign.message();
         if (tally.violated(RaftRule.ELECTION_RESTRICTION, logs.mayEndAt(last, ack.message(), later.number))) {
             tally.report(
-                    RaftRule.ELECTION_RESTRICTION,
-                    "%s acknowledged entry %s of term %s, but voted for %s, whose log ends at entry %s of term %s"
-                            .formatted(voter, index, entryTerm, last.from(), last.index(), last.logTerm()),
-                    cite(ack).cite(logs.member(voter).start).cite(campaign).cite(vote));
+                            RaftRule.ELECTION_RESTRICTION,
+                            later.resurrected.contains(voter) ? Circumstance.RESURRECTED : Circumstance.ANY,
+                            "%s acknowledged entry %s of term %s, but voted for %s, whose log ends at entry %s of term %s"
+                                    .formatted(voter, index, entryTerm, last.from(), last.index(), last.logTerm()),
+                            cite(ack)
+                                    .cite(logs.member(voter).start)
+                                    .cite(campaign)
+                                    .cite(vote)
+                                    .dueTo(ack))
+                    .ifPresent(deviation -> tally.blame(vote, deviation));
         }
     }
 
@@ -172,14 +221,24 @@ final class ElectionRules {
                     later, later.leader, loss -> differ(earlier, later, Math.min(index, loss.index())));
         }
         if (tally.violated(RaftRule.LEADER_COMPLETENESS, !lacks)) {
+            List<String> supporters = later.supporters(later.leader);
+            Proof proof = cite(earlier.announcement)
+                    .cite(later.campaigns.get(later.leader))
+                    .citeAll(later.grantsTo(later.leader))
+                    .cite(later.led);
+            supporters.forEach(voter -> proof.dueTo(later.votes.get(voter)));
+            if (supporters.stream().noneMatch(voter -> earlier.holds(voter, index))) {
+                proof.dueTo(membership.unsafeChange);
+            }
             tally.report(
-                    RaftRule.LEADER_COMPLETENESS,
-                    "%s led term %s without entry %s, which %s committed in term %s"
-                            .formatted(later.leader, later.number, index, earlier.leader, earlier.number),
-                    cite(earlier.announcement)
-                            .cite(later.campaigns.get(later.leader))
-                            .citeAll(later.grantsTo(later.leader))
-                            .cite(later.led));
+                            RaftRule.LEADER_COMPLETENESS,
+                            supporters.stream().anyMatch(later.resurrected::contains)
+                                    ? Circumstance.RESURRECTED
+                                    : Circumstance.ANY,
+                            "%s led term %s without entry %s, which %s committed in term %s"
+                                    .formatted(later.leader, later.number, index, earlier.leader, earlier.number),
+                            proof)
+                    .ifPresent(deviation -> tally.decidedElection(deviation, proof.time()));
         }
     }
 
@@ -192,7 +251,7 @@ final class ElectionRules {
     /** Raft guarantees nothing once an election has depended on data that a fault destroyed. */
     private void suspendIfElectedWithLoss(TermState term, String leader, Predicate<MemberState.Loss> explains) {
         Traced campaign = term.campaigns.get(leader);
-        Stream.concat(Stream.of(leader), term.grantsTo(leader).keySet().stream())
+        term.supporters(leader).stream()
                 .filter(voter -> explains.test(logs.member(voter).loss))
                 .findFirst()
                 .ifPresent(voter -> tally.suspend(

@@ -122,6 +122,37 @@ public final class LeaderLogs {
                                 && termAt(later.number, ack.index()) != entryTerm);
     }
 
+    /**
+     * Returns whether a member would accept the log of a vote request if replaced entries had returned to its own. That
+     * takes a restart from a snapshot, earlier entries beyond the snapshot that differ from the committed log, and no
+     * append beyond the snapshot that would replace them again.
+     */
+    boolean fitsResurrectedLog(String name, RaftMessage request) {
+        MemberState member = member(name);
+        long snapshot = member.startSnapshot;
+        TermState committer = snapshot > bootstrapIndex ? committer(snapshot, Long.MAX_VALUE) : null;
+        if (committer == null) {
+            return false;
+        }
+        long snapshotTerm = termAt(committer.number, snapshot);
+        boolean fits = false;
+        for (TermState term : terms.values()) {
+            boolean led = term.leader.equals(name);
+            if (termAt(term.number, snapshot) == snapshotTerm) {
+                if (Traced.lastIndex(term.acknowledged.get(name)) > snapshot || (led && term.baseIndex >= snapshot)) {
+                    return false;
+                }
+            } else if (led || Traced.lastIndex(term.offered.get(name)) > snapshot) {
+                // Only its disk shows how far the log of a leader went.
+                long tail = termAt(term.number, snapshot + 1);
+                fits |= tail != UNKNOWN
+                        && (!member.disk.observed() || member.disk.synced.hasEntry(tail, snapshot + 1))
+                        && (request.logTerm() > tail || (request.logTerm() == tail && request.index() > snapshot));
+            }
+        }
+        return fits;
+    }
+
     /** Records an entry that a leader has sent. */
     void add(LogEntry entry) {
         TermState author = terms.get(entry.term());

@@ -29,6 +29,9 @@ final class MemberDisk {
     /** All entries that were delivered to the member, whether or not it stored them. */
     private final Content received = new Content();
 
+    /** The index of the newest snapshot that was written. */
+    long snapshotWritten;
+
     @Nullable Traced lastWrite;
 
     @Nullable Traced lastSync;
@@ -111,6 +114,7 @@ final class MemberDisk {
             possiblyDurable.removeFrom(entry);
         }
         content.addSnapshot(write.snapshot());
+        snapshotWritten = Math.max(snapshotWritten, write.snapshot());
         HardState state = write.state();
         if (state != null) {
             content.addVote(state.term(), state.vote());

@@ -2,8 +2,12 @@ package io.schism.checkers.internal.raft;
 
 import io.schism.checkers.raft.RaftEvent.Sent;
 import io.schism.checkers.raft.RaftRule.Circumstance;
+import io.schism.checkers.raft.RaftRule.Deviation;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.Map;
+import java.util.WeakHashMap;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** The restarts and the disk of one member. */
@@ -24,6 +28,12 @@ final class MemberState {
     @Nullable Traced start;
 
     @Nullable Traced powerLoss;
+    /** The index of the snapshot that the latest incarnation started from, or 0. */
+    long startSnapshot;
+
+    /** The messages that a deviation let the member send before their sync, while a rule can cite them. */
+    final Map<Traced, EarlyMessage> sentEarly = new WeakHashMap<>();
+
     /** Whether the member has sent a message. */
     boolean active;
 
@@ -39,6 +49,9 @@ final class MemberState {
 
     /** The last incarnation whose data was destroyed, and the highest term and index that it may have known. */
     record Loss(long incarnation, long term, long index) {}
+
+    /** What a message needed on the disk, and why it did not wait for that. */
+    record EarlyMessage(Predicate<MemberDisk.Content> needed, Deviation deviation) {}
 
     /** Returns the incarnation that created a sent message. */
     static long incarnationOf(Traced sent) {

@@ -9,6 +9,7 @@ import io.schism.checkers.raft.RaftMessage;
 import io.schism.checkers.raft.RaftMessage.LogEntry;
 import io.schism.checkers.raft.RaftRule;
 import io.schism.checkers.raft.RaftRule.Circumstance;
+import io.schism.checkers.raft.RaftRule.Deviation;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;
@@ -34,6 +35,9 @@ final class MembershipRules {
     private final Set<String> everVoters = new HashSet<>();
     /** The first report after each change, by the index of the change. */
     private final NavigableMap<Long, Traced> reports = new TreeMap<>();
+
+    /** The latest change that a deviation caused, after which two quorums need not intersect. */
+    @Nullable Traced unsafeChange;
 
     MembershipRules(List<String> firstVoters, LeaderLogs logs, RuleTally tally) {
         this.logs = logs;
@@ -72,37 +76,54 @@ final class MembershipRules {
             Traced truncation =
                     first ? ignoredChange(campaign, term, previous, earlier -> continues(earlier, next)) : null;
             tally.report(
-                    RaftRule.CHANGE_FROM_LATEST,
-                    circumstance(truncation),
-                    "%s appended the configuration %s in entry %s, which does not follow from %s in entry %s"
-                            .formatted(
-                                    term.leader, next.describe(), next.index(), previous.describe(), previous.index()),
-                    cite(truncation).cite(campaign).cite(sent));
+                            RaftRule.CHANGE_FROM_LATEST,
+                            circumstance(truncation),
+                            "%s appended the configuration %s in entry %s, which does not follow from %s in entry %s"
+                                    .formatted(
+                                            term.leader,
+                                            next.describe(),
+                                            next.index(),
+                                            previous.describe(),
+                                            previous.index()),
+                            cite(truncation).cite(campaign).cite(sent))
+                    .ifPresent(deviation -> blame(sent, deviation));
             return;
         }
         RaftRule rule = previous.joint() ? RaftRule.JOINT_CONSENSUS : RaftRule.ONE_CHANGE_AT_A_TIME;
         if (tally.violated(rule, logs.committed(previous.index(), term.number))) {
             tally.report(
-                    rule,
-                    first && !next.joint() ? Circumstance.NEW_LEADER : Circumstance.ANY,
-                    "%s changed the membership to %s in entry %s before %s in entry %s was committed"
-                            .formatted(
-                                    term.leader, next.describe(), next.index(), previous.describe(), previous.index()),
-                    cite(first ? campaign : null).cite(sent).citeAll(term.matched));
+                            rule,
+                            first && !next.joint() ? Circumstance.NEW_LEADER : Circumstance.ANY,
+                            "%s changed the membership to %s in entry %s before %s in entry %s was committed"
+                                    .formatted(
+                                            term.leader,
+                                            next.describe(),
+                                            next.index(),
+                                            previous.describe(),
+                                            previous.index()),
+                            cite(first ? campaign : null).cite(sent).citeAll(term.matched))
+                    .ifPresent(deviation -> blame(sent, deviation));
         }
         Optional<String> disjoint = disjointQuorums(previous, next);
         if (tally.violated(RaftRule.QUORUMS_INTERSECT, disjoint.isEmpty())) {
             tally.report(
-                    RaftRule.QUORUMS_INTERSECT,
-                    "%s changed the membership from %s to %s in entry %s, although %s"
-                            .formatted(
-                                    term.leader,
-                                    previous.describe(),
-                                    next.describe(),
-                                    next.index(),
-                                    disjoint.orElseThrow()),
-                    cite(sent));
+                            RaftRule.QUORUMS_INTERSECT,
+                            Circumstance.ANY,
+                            "%s changed the membership from %s to %s in entry %s, although %s"
+                                    .formatted(
+                                            term.leader,
+                                            previous.describe(),
+                                            next.describe(),
+                                            next.index(),
+                                            disjoint.orElseThrow()),
+                            cite(sent))
+                    .ifPresent(deviation -> blame(sent, deviation));
         }
+    }
+
+    private void blame(Traced change, Deviation deviation) {
+        unsafeChange = change;
+        tally.blame(change, deviation);
     }
 
     private static boolean continues(Voters previous, Voters next) {

@@ -90,7 +90,9 @@ public final class RaftEpoch {
         } else if (event instanceof Started start) {
             MemberState member = logs.member(start.member());
             member.start = member.incarnation++ == 0 ? null : traced;
+            member.startSnapshot = Math.max(start.snapshot(), member.disk.snapshotWritten);
             member.disk.restart();
+            durability.restart(member);
         } else if (event instanceof PowerLost loss) {
             MemberState member = logs.member(loss.member());
             member.powerLoss = traced;
@@ -110,6 +112,7 @@ public final class RaftEpoch {
         member.highestTerm = null;
         member.termBeforeRestart = null;
         member.lastAck = null;
+        member.disk.snapshotWritten = 0;
         logs.terms.values().forEach(term -> term.release(name));
     }
 
@@ -220,12 +223,16 @@ public final class RaftEpoch {
                 membership.deliver(term, traced);
                 term.offered.merge(message.to(), traced, Traced::further);
             }
+            case HEARTBEAT -> durability.heartbeat(term, traced);
             case APPEND_RESPONSE, HEARTBEAT_RESPONSE, SNAPSHOT_RESPONSE -> {
                 if (message.to().equals(term.leader)) {
                     term.heard.merge(
                             message.from(),
                             traced,
                             (old, next) -> ((Delivered) old.event()).sentTime() > delivered.sentTime() ? old : next);
+                    if (!message.rejected()) {
+                        term.reportedCommits.merge(message.from(), message.commit(), Math::max);
+                    }
                     if (!message.rejected() && message.type() != MessageType.HEARTBEAT_RESPONSE) {
                         term.matched.merge(message.from(), traced, Traced::further);
                     }

@@ -70,6 +70,7 @@ final class ReadIndexRules {
         if (tally.violated(RaftRule.READ_INDEX_CONFIRMED, ledTerm(response, confirmed) != null)) {
             tally.report(
                     RaftRule.READ_INDEX_CONFIRMED,
+                    unconfirmed(response, latest),
                     describe(response) + ", although no quorum had responded since the request",
                     cite(request.sent()).citeAll(latest.heard).cite(sent));
         }
@@ -84,6 +85,18 @@ final class ReadIndexRules {
                             .cite(request.sent())
                             .cite(sent));
         }
+    }
+
+    private Circumstance unconfirmed(RaftMessage response, TermState latest) {
+        long index = response.index();
+        Predicate<TermState> reported = term -> logs.quorum(
+                term,
+                index,
+                member -> member.equals(term.leader) || term.reportedCommits.getOrDefault(member, -1L) >= index);
+        if (index > 0 && ledTerm(response, reported) != null) {
+            return Circumstance.CONFIRMED_EARLIER;
+        }
+        return index == latest.baseIndex + 1 ? Circumstance.NEW_LEADER : Circumstance.ANY;
     }
 
     private static Circumstance staleness(RaftMessage response, @Nullable TermState led, @Nullable Traced commit) {

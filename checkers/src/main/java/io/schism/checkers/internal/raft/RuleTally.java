@@ -5,6 +5,7 @@ import io.schism.checkers.raft.RaftRule.Circumstance;
 import io.schism.checkers.raft.RaftRule.Deviation;
 import io.schism.checkers.spi.Formats;
 import io.schism.checkers.spi.raft.ProtocolReport.Finding;
+import io.schism.checkers.spi.raft.ProtocolReport.Harm;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.EnumSet;
@@ -15,6 +16,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.WeakHashMap;
 import org.jspecify.annotations.Nullable;
 
 /** Counts the cases and violations of each rule, and keeps the first violation of each kind with its events. */
@@ -27,6 +29,11 @@ public final class RuleTally {
     private final List<String> gaps = new ArrayList<>();
     private final Set<String> syncsNotSeen = new TreeSet<>();
     private final Set<RaftRule> optional = EnumSet.noneOf(RaftRule.class);
+    private final Map<List<String>, Harm> harms = new LinkedHashMap<>();
+
+    /** The messages that a deviation caused, or made their sender forget, for as long as a rule can cite them. */
+    private final Map<Traced, Deviation> blamed = new WeakHashMap<>();
+
     private List<Deviation> deviations = List.of();
     private boolean suspended;
     private long excused;
@@ -36,12 +43,29 @@ public final class RuleTally {
     /** Events that prove a violation. Ignores absent events, and those that it has. */
     static final class Proof {
         private final Set<Traced> events = new TreeSet<>(Comparator.comparingLong(Traced::position));
+        private final List<Traced> causes = new ArrayList<>();
+
+        /** Notes that the violation follows from a deviation if this message is {@linkplain #blame blamed} on one. */
+        Proof dueTo(@Nullable Traced message) {
+            if (message != null) {
+                causes.add(message);
+            }
+            return this;
+        }
 
         Proof cite(@Nullable Traced event) {
             if (event != null) {
                 events.add(event);
             }
             return this;
+        }
+
+        /** Returns the time of the last event. */
+        long time() {
+            return events.stream()
+                    .mapToLong(traced -> traced.event().time())
+                    .max()
+                    .orElse(0);
         }
 
         Proof citeAll(Map<String, Traced> byMember) {
@@ -108,8 +132,12 @@ public final class RuleTally {
         report(rule, Circumstance.ANY, message, proof);
     }
 
-    void report(RaftRule rule, Circumstance circumstance, String message, Proof proof) {
-        Optional<Deviation> known = deviation(rule, circumstance);
+    /** Counts a violation, and returns the deviation that it is or follows from. */
+    Optional<Deviation> report(RaftRule rule, Circumstance circumstance, String message, Proof proof) {
+        Optional<Deviation> known = deviation(rule, circumstance)
+                .or(() -> proof.causes.stream()
+                        .flatMap(cause -> blamed(cause).stream())
+                        .findFirst());
         Key key = new Key(rule, known.map(Deviation::name));
         if (counts.merge(key, 1L, Long::sum) == 1) {
             List<SequenceDiagram.Step> steps = proof.events.stream()
@@ -130,6 +158,33 @@ public final class RuleTally {
                             message + caveat,
                             steps));
         }
+        return known;
+    }
+
+    /** Notes that a deviation caused a message, or made its sender forget it. */
+    void blame(Traced message, Deviation deviation) {
+        blamed.put(message, deviation);
+    }
+
+    Optional<Deviation> blamed(@Nullable Traced message) {
+        return message == null ? Optional.empty() : Optional.ofNullable(blamed.get(message));
+    }
+
+    /** Ends the check, because Raft guarantees nothing once a deviation has decided an election. */
+    void decidedElection(Deviation deviation, long time) {
+        harm(new Harm(deviation.name(), Optional.empty(), time, Long.MAX_VALUE));
+        suspend(time, deviation.name() + " decided an election");
+    }
+
+    void harm(Harm harm) {
+        harms.merge(
+                List.of(harm.deviation(), harm.member().orElse("")),
+                harm,
+                (first, next) -> new Harm(first.deviation(), first.member(), first.from(), next.to()));
+    }
+
+    public List<Harm> harms() {
+        return List.copyOf(harms.values());
     }
 
     Optional<Deviation> deviation(RaftRule rule, Circumstance circumstance) {

@@ -1,7 +1,11 @@
 package io.schism.checkers.internal.raft;
 
 import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** What the members did in one term. All maps are keyed by member. */
@@ -11,6 +15,10 @@ final class TermState {
     final Map<String, Traced> campaigns = new HashMap<>();
     /** The first vote or vote request that each member sent. */
     final Map<String, Traced> votes = new HashMap<>();
+    /** The last vote that each member sent for another candidate than its first. */
+    final Map<String, Traced> secondVotes = new HashMap<>();
+    /** The members whose vote fits a {@linkplain LeaderLogs#fitsResurrectedLog resurrected log}. */
+    final Set<String> resurrected = new HashSet<>();
     /** The votes that were delivered, by candidate and voter. */
     final Map<String, Map<String, Traced>> grants = new HashMap<>();
     /** The furthest append or snapshot that was delivered to each member. */
@@ -21,6 +29,8 @@ final class TermState {
     final Map<String, Traced> matched = new HashMap<>();
     /** The response of each member that was sent last, of those that reached the leader. */
     final Map<String, Traced> heard = new HashMap<>();
+    /** The highest commit index that each member reported to the leader. */
+    final Map<String, Long> reportedCommits = new HashMap<>();
 
     final Map<String, Departure> departures = new HashMap<>();
 
@@ -62,6 +72,12 @@ final class TermState {
 
     Map<String, Traced> grantsTo(String candidate) {
         return grants.computeIfAbsent(candidate, first -> new HashMap<>());
+    }
+
+    /** Returns a candidate, and the members whose votes it has received. */
+    List<String> supporters(String candidate) {
+        return Stream.concat(Stream.of(candidate), grantsTo(candidate).keySet().stream())
+                .toList();
     }
 
     /** Releases a member from what it has sent. What others received from it still justifies their steps. */

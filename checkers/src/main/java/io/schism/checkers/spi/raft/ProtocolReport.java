@@ -21,6 +21,7 @@ import java.util.stream.Collectors;
  * @param cases how often each rule was applied, by id; without those of joint consensus for a system that has none
  * @param excused the cases in which a member relied on an unsynced write that may have survived a power failure
  * @param findings the broken rules, in the order of their first violations
+ * @param harms what known deviations did to the cluster, which other checkers may notice
  * @param syncsNotSeen the members whose messages needed a sync, but none of whose writes was observed
  * @param notChecked why the trace, or a part of it, was not checked
  */
@@ -32,10 +33,20 @@ public record ProtocolReport(
         Map<String, Long> cases,
         long excused,
         List<Finding> findings,
+        List<Harm> harms,
         List<String> syncsNotSeen,
         List<String> notChecked) {
     /** The name of the result. */
     public static final String NAME = "protocol";
+
+    /**
+     * A period in which a known deviation explains the failures of other checkers. Times are in nanoseconds since the
+     * start of the run.
+     *
+     * @param member the member that was told to commit an entry which it had lost, and may exit for that reason; empty
+     *     if the deviation decided an election, after which any guarantee can be violated
+     */
+    public record Harm(String deviation, Optional<String> member, long from, long to) {}
 
     /**
      * The violations of one rule that are all new, or all belong to one known deviation.
@@ -96,7 +107,7 @@ public record ProtocolReport(
 
     /** Returns the report of a run whose protocol cannot be observed. */
     public static ProtocolReport notChecked(String reason) {
-        return new ProtocolReport(0, 0, 0, 0, Map.of(), 0, List.of(), List.of(), List.of(reason));
+        return new ProtocolReport(0, 0, 0, 0, Map.of(), 0, List.of(), List.of(), List.of(), List.of(reason));
     }
 
     /** Returns a message as findings show it, such as {@code vote: term 5, index 90, log term 4}. */

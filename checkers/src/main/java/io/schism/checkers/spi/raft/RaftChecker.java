@@ -60,6 +60,7 @@ public final class RaftChecker implements Consumer<RaftEvent> {
                 cases,
                 tally.excused(),
                 tally.findings(),
+                tally.harms(),
                 tally.syncsNotSeen(),
                 gaps);
     }

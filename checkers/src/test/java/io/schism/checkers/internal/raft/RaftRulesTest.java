@@ -14,10 +14,7 @@ import io.schism.checkers.raft.RaftMessage;
 import io.schism.checkers.raft.RaftMessage.LogEntry;
 import io.schism.checkers.raft.RaftMessage.MessageType;
 import io.schism.checkers.raft.RaftRule;
-import io.schism.checkers.raft.RaftRule.Circumstance;
-import io.schism.checkers.raft.RaftRule.Deviation;
 import java.util.List;
-import java.util.function.LongFunction;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -124,21 +121,6 @@ final class RaftRulesTest {
 
         voted.get().write("c", 2, "b", 0).assertClean();
         assertThat(voted.get().write("c", 2, "", 0).broken()).containsExactly("vote-survives-restart");
-    }
-
-    @Test
-    void tellsAResurrectedTailFromALostEntry() {
-        Deviation known = Deviation.of("known", Circumstance.RESURRECTED, RaftRule.ACK_SURVIVES_RESTART)
-                .get(0);
-        LongFunction<RaftScript> restartedAt = index -> new RaftScript(known)
-                .firstTerm()
-                .elect("b", "a", 2, 1, 1)
-                .replicate("b", "a", 2, entry(2, 2))
-                .start("a")
-                .send(RaftMessage.of(MessageType.PRE_VOTE, "a", "c", 3).at(1, index));
-
-        assertThat(restartedAt.apply(3).report().findings().get(0).deviation()).contains("known");
-        assertThat(restartedAt.apply(1).report().findings().get(0).deviation()).isEmpty();
     }
 
     @Test

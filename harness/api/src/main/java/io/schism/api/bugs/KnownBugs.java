@@ -2,9 +2,12 @@ package io.schism.api.bugs;
 
 import io.schism.api.system.DatabaseProvider;
 import io.schism.checkers.Evidence;
+import io.schism.checkers.raft.RaftRule.Circumstance;
+import io.schism.checkers.raft.RaftRule.Deviation;
 import io.schism.results.BugLabel;
 import io.schism.results.Cause;
 import io.schism.results.RunRecord;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -27,6 +30,31 @@ public interface KnownBugs {
      */
     default List<Recognizable> recognizableBugs() {
         return knownBugs().stream().flatMap(bug -> bug.recognizable().stream()).toList();
+    }
+
+    /**
+     * Returns the {@linkplain Signature#deviations deviations} of the bugs that a cluster's settings enable, for {@link
+     * io.schism.api.system.RaftProtocol#raftDeviations}. Documented behavior is excused in every build, and a bug only in
+     * a release that has it. In any other build, a bug is {@linkplain Deviation#suspected suspected}.
+     *
+     * @param description the version and the settings, as the system describes them
+     * @param release whether the build is known to be the unmodified release of that version
+     */
+    default List<Deviation> raftDeviations(Map<String, String> description, boolean release) {
+        String version = description.getOrDefault("version", "");
+        return recognizableBugs().stream()
+                .filter(bug -> description
+                        .entrySet()
+                        .containsAll(bug.signature().settings().entrySet()))
+                // The first deviation that fits counts, and a setting explains more than a bug.
+                .sorted(Comparator.comparing(bug -> !bug.documented()))
+                .flatMap(bug -> bug.signature().deviations().entrySet().stream()
+                        .map(broken -> new Deviation(
+                                bug.id(),
+                                broken.getKey(),
+                                broken.getValue(),
+                                bug.documented() || (release && bug.signature().affects(version)))))
+                .toList();
     }
 
     /**
@@ -73,6 +101,14 @@ public interface KnownBugs {
      * @param documented whether this is {@linkplain KnownBug#documented documented behavior}
      */
     record Recognizable(String id, Signature signature, String workaround, boolean documented) {
+        /** @throws IllegalArgumentException if a bug breaks a rule of Raft without a circumstance */
+        public Recognizable {
+            if (!documented && signature.deviations().containsValue(Circumstance.ANY)) {
+                throw new IllegalArgumentException(id + " would hide every other bug that breaks the same rule of Raft;"
+                        + " give a circumstance other than ANY, or mark it as documented");
+            }
+        }
+
         /** Describes a bug. */
         public Recognizable(String id, Signature signature, String workaround) {
             this(id, signature, workaround, false);

@@ -1,39 +1,72 @@
 package io.schism.api.bugs;
 
+import io.schism.checkers.raft.RaftRule;
+import io.schism.checkers.raft.RaftRule.Circumstance;
 import io.schism.results.RunInfo;
 import java.lang.module.ModuleDescriptor.Version;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
- * The conditions that identify a known bug in a failed run. Immutable.
+ * The conditions that identify a known bug in a run. Immutable.
  *
- * @param symptom what a violation must show
+ * @param symptom what a violation must show, unless it is one of the deviations
  * @param settings the required settings, by their names in {@code run.json}; {@code workload} is one of them
  * @param releases the affected versions or release series, such as {@code 3.5}; empty for all
  * @param fixed the first fixed version of each release series, oldest first; empty if there is no fix
+ * @param deviations the rules of Raft that the bug breaks, each with the evidence that the trace must show. What
+ *     follows from them in the trace belongs to the bug too. If they decide an election, so does every later violation
+ *     in any checker.
+ * @param ceiling how often and how long the bug may occur
  */
-public record Signature(Symptom symptom, Map<String, String> settings, List<String> releases, List<String> fixed) {
+public record Signature(
+        Symptom symptom,
+        Map<String, String> settings,
+        List<String> releases,
+        List<String> fixed,
+        Map<RaftRule, Circumstance> deviations,
+        Ceiling ceiling) {
     public Signature {
         settings = Map.copyOf(settings);
         releases = List.copyOf(releases);
         fixed = List.copyOf(fixed);
+        deviations = Collections.unmodifiableMap(new TreeMap<>(deviations));
     }
 
     /** Returns the signature of a bug that affects every version. */
     public static Signature of(Symptom symptom, Map<String, String> settings) {
-        return new Signature(symptom, settings, List.of(), List.of());
+        return new Signature(symptom, settings, List.of(), List.of(), Map.of(), Ceiling.UNMEASURED);
+    }
+
+    /** Returns the signature of a bug that shows only in the rules that it {@linkplain #deviates deviates} from. */
+    public static Signature inProtocol(Map<String, String> settings) {
+        return of(violation -> false, settings);
     }
 
     /** Restricts the bug to the versions or release series in which it has been observed. */
     public Signature seenIn(String... versions) {
-        return new Signature(symptom, settings, List.of(versions), fixed);
+        return new Signature(symptom, settings, List.of(versions), fixed, deviations, ceiling);
     }
 
     /** Restricts the bug to the versions before the given fixes, one per release series. */
     public Signature fixedIn(String... versions) {
-        return new Signature(symptom, settings, releases, List.of(versions));
+        return new Signature(symptom, settings, releases, List.of(versions), deviations, ceiling);
+    }
+
+    /** Adds rules of Raft that the bug breaks in one circumstance. */
+    public Signature deviates(Circumstance circumstance, RaftRule... rules) {
+        Map<RaftRule, Circumstance> all = new TreeMap<>(deviations);
+        Stream.of(rules).forEach(rule -> all.put(rule, circumstance));
+        return new Signature(symptom, settings, releases, fixed, all, ceiling);
+    }
+
+    /** Limits the bug to what has been measured. */
+    public Signature upTo(Ceiling measured) {
+        return new Signature(symptom, settings, releases, fixed, deviations, measured);
     }
 
     /** Returns whether a run had these settings. */
@@ -48,7 +81,10 @@ public record Signature(Symptom symptom, Map<String, String> settings, List<Stri
 
     /** Returns whether the version that a run tested is known to have the bug. */
     public boolean affects(RunInfo run) {
-        String version = version(run);
+        return affects(version(run));
+    }
+
+    boolean affects(String version) {
         return (releases.isEmpty() || releases.stream().anyMatch(release -> (version + ".").startsWith(release + ".")))
                 && (fixed.isEmpty() || beforeFix(version));
     }

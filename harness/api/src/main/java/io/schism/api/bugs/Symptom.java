@@ -1,6 +1,5 @@
 package io.schism.api.bugs;
 
-import io.schism.checkers.spi.raft.ProtocolReport;
 import io.schism.results.Cause;
 import io.schism.results.RecordedCall;
 import io.schism.results.RunRecord;
@@ -17,16 +16,6 @@ public interface Symptom {
     /** Returns the symptom of a bug that explains every violation with the given cause. */
     static Symptom causedBy(Cause.Rule rule) {
         return new CauseSymptom(rule);
-    }
-
-    /** Returns the symptom of a bug that {@code --protocol strict} reports as the known deviation with this name. */
-    static Symptom deviation(String name) {
-        return violation -> violation
-                .evidence()
-                .details(ProtocolReport.Details.class)
-                .flatMap(ProtocolReport.Details::deviation)
-                .filter(name::equals)
-                .isPresent();
     }
 
     /** Returns whether a violation is of the kind that this bug causes. */

@@ -26,7 +26,10 @@ public interface RaftProtocol {
         return Optional.empty();
     }
 
-    /** Returns the known ways in which this release and its settings break the rules. */
+    /**
+     * Returns the known ways in which this release and its settings break the rules. Take them from the system's {@link
+     * io.schism.api.bugs.KnownBugs#raftDeviations known bugs}, so that a baseline can accept them.
+     */
     default List<Deviation> raftDeviations() {
         return List.of();
     }

@@ -42,7 +42,8 @@ final class DeviationRecognitionTest extends RecognitionFixture {
     }
 
     private void report(Finding... findings) {
-        ProtocolReport report = new ProtocolReport(9, 9, 1, 0, Map.of(), 0, List.of(findings), List.of(), List.of());
+        ProtocolReport report =
+                new ProtocolReport(9, 9, 1, 0, Map.of(), 0, List.of(findings), List.of(), List.of(), List.of());
         checker = new Checker() {
             @Override
             public String name() {

@@ -87,6 +87,12 @@ final class BugPage {
                 `./schism bugs NAME` reproduces them too. `builtin:known-bugs` does not accept them, but [your baseline can](../how-to/gate-ci-on-a-campaign.md#accept-a-setting-with-a-weaker-guarantee).
                 """);
         BUGS.all().stream().filter(KnownBug::documented).forEach(entry -> page.append(section("###", entry)));
+        page.append("""
+
+                ### ratis-leader-lease
+
+                With `read=lease`, a lease replaces the heartbeats that confirm a read index. That fails a run only with `--protocol strict`.
+                """);
         return page.toString();
     }
 

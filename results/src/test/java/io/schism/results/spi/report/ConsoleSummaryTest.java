@@ -212,7 +212,7 @@ class ConsoleSummaryTest {
     }
 
     private static String summaryWith(List<Finding> findings) {
-        ProtocolReport report = new ProtocolReport(9, 9, 1, 0, Map.of(), 0, findings, List.of(), List.of());
+        ProtocolReport report = new ProtocolReport(9, 9, 1, 0, Map.of(), 0, findings, List.of(), List.of(), List.of());
         CheckResult result = CheckResult.compose(
                 "run",
                 List.of(CheckResult.of("set", Verdict.VALID, "fine", Map.of()), report.result(ProtocolMode.ADVISORY)));

@@ -40,7 +40,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Attributes each violation of a run to a known bug, or to none. A violation is attributed only if the version is
- * affected, the settings match, and it has the bug's {@link Symptom}. This includes the violations that a checker counts
+ * affected, the settings match, and it the bug's {@link BugMatcher} explains it. This includes the violations that a checker counts
  * but does not list. The run's label is confirmed only if known bugs explain all of them; otherwise the run at most
  * resembles a bug.
  */
@@ -56,6 +56,7 @@ public final class Recognition {
     private final BudgetMeter meter;
     private final Surroundings surroundings;
     private final Map<String, Optional<CheckResult>> rechecked = new HashMap<>();
+    private final Map<String, BugMatcher> matchers = new HashMap<>();
 
     private Recognition(
             RunRecord run, HistoryArchive archive, KnownBugs system, List<Checker> checkers, Budget budget) {
@@ -90,11 +91,32 @@ public final class Recognition {
         List<Recognizable> candidates = configured.stream()
                 .filter(bug -> bug.signature().affects(run.info()))
                 .toList();
-        List<Failure> failures = recognition.attributeAll(result, candidates);
+        List<Failure> failures = new ArrayList<>();
+        Optional<BugLabel> tooOften = Optional.empty();
+        for (Failure failure : recognition.attributeAll(result, candidates)) {
+            Optional<BugLabel> exceeded = recognition.exceededCeiling(failure, candidates);
+            failures.add(exceeded.isPresent() ? failure.causedBy("") : failure);
+            tooOften = tooOften.or(() -> exceeded);
+        }
         return new Classification(
-                failures,
-                recognition.label(failures, configured, result).map(bugs::withStandaloneReproduction),
+                Failure.merge(failures.stream()),
+                tooOften.or(() -> recognition.label(failures, configured, result))
+                        .map(bugs::withStandaloneReproduction),
                 Causes.ofFirst(run, bugs));
+    }
+
+    /** Returns the label of a failure that is too frequent for the bug that it was attributed to. */
+    private Optional<BugLabel> exceededCeiling(Failure failure, List<Recognizable> candidates) {
+        return candidates.stream()
+                .filter(bug -> bug.id().equals(failure.bug()))
+                .findFirst()
+                .flatMap(bug -> matcher(bug)
+                        .tooOften(failure)
+                        .map(reason -> new BugLabel(bug.id(), false, reason, bug.workaround(), "", bug.documented())));
+    }
+
+    private BugMatcher matcher(Recognizable bug) {
+        return matchers.computeIfAbsent(bug.id(), id -> new BugMatcher(bug, run));
     }
 
     /**
@@ -205,6 +227,13 @@ public final class Recognition {
     /** Returns the failures that one check found, each attributed to the first candidate that explains it. */
     private List<Failure> attribute(Check part, List<Recognizable> candidates) {
         List<Failure> unexplained = part.failures();
+        for (Recognizable bug : candidates) {
+            if (matcher(bug).precedesAll(part.result())) {
+                return unexplained.stream()
+                        .map(failure -> failure.causedBy(bug.id()))
+                        .toList();
+            }
+        }
         try {
             if (isLinearizability(part)) {
                 return explained(part, run.history(), candidates).orElseGet(() -> attributeKeys(part, candidates));
@@ -245,11 +274,9 @@ public final class Recognition {
                 long count = deviation.isPresent() ? finding.orElseThrow().count() : 1;
                 examined += count;
                 String bug = candidates.stream()
-                        .filter(each -> deviation.equals(Optional.of(each.id()))
-                                || each.signature()
-                                        .symptom()
-                                        .missingEvidence(violation, (int) Math.min(total.count(), Integer.MAX_VALUE))
-                                        .isEmpty())
+                        .filter(each -> matcher(each)
+                                .missingEvidence(violation, (int) Math.min(total.count(), Integer.MAX_VALUE))
+                                .isEmpty())
                         .map(Recognizable::id)
                         .findFirst()
                         .orElse("");
@@ -270,8 +297,8 @@ public final class Recognition {
     private Optional<List<Failure>> explained(Check part, History history, List<Recognizable> candidates) {
         long keys = part.invalidKeyCount();
         return candidates.stream()
-                .filter(bug -> missingInLinearizability(bug.signature().symptom(), part, history)
-                        .isEmpty())
+                .filter(bug ->
+                        missingInLinearizability(matcher(bug), part, history).isEmpty())
                 .findFirst()
                 .map(bug -> part.failures().stream()
                         .map(failure ->
@@ -312,7 +339,7 @@ public final class Recognition {
      */
     private List<Failure> behindKnownBug(Check part, History history, List<Recognizable> candidates) {
         for (Recognizable bug : candidates) {
-            Symptom symptom = bug.signature().symptom();
+            Symptom symptom = matcher(bug);
             if (run.isExcerpt() || missingInEach(symptom, part).isPresent()) {
                 continue;
             }
@@ -365,8 +392,8 @@ public final class Recognition {
         Optional<BugLabel> resembled = Optional.empty();
         for (Recognizable bug : bugs) {
             if ((resembled.isEmpty() || bug.signature().affects(run.info()))
-                    && violations(result).anyMatch(bug.signature().symptom()::resembles)) {
-                String reason = whyNot(bug.signature(), result);
+                    && violations(result).anyMatch(matcher(bug)::resembles)) {
+                String reason = whyNot(bug, result);
                 resembled = Optional.of(new BugLabel(bug.id(), false, reason, bug.workaround(), "", bug.documented()));
             }
         }
@@ -374,11 +401,12 @@ public final class Recognition {
     }
 
     /** Returns why a bug does not explain all violations of the run. */
-    private String whyNot(Signature signature, CheckResult result) {
+    private String whyNot(Recognizable bug, CheckResult result) {
+        Signature signature = bug.signature();
         if (!signature.affects(run.info())) {
             return signature.describe(run.info()) + " is not known to be affected";
         }
-        Symptom symptom = signature.symptom();
+        Symptom symptom = matcher(bug);
         try {
             return Check.in(result).stream()
                     .filter(part -> !part.checker().equals(Assessment.LIMITS))

@@ -7,6 +7,8 @@ import io.schism.api.bugs.KnownBug.Requirement;
 import io.schism.api.bugs.KnownBugs.Recognizable;
 import io.schism.api.bugs.Signature;
 import io.schism.api.bugs.Symptom;
+import io.schism.checkers.raft.RaftRule;
+import io.schism.checkers.raft.RaftRule.Circumstance;
 import io.schism.results.Cause;
 import java.util.List;
 import java.util.Map;
@@ -215,7 +217,12 @@ final class EtcdBugs {
                             A restarted member reads its last WAL records from the page cache, and relies on them \
                             without syncing them. It can thus send a term, a vote or an acknowledgement that a power \
                             failure would undo. The control run kills the member just after the fsync""")
-                    .recognizedBy(Signature.of(Symptom.deviation("etcd-unsynced-recovery"), Map.of())
+                    .recognizedBy(Signature.inProtocol(Map.of())
+                            .deviates(
+                                    Circumstance.RECOVERED,
+                                    RaftRule.TERM_SYNCED,
+                                    RaftRule.VOTE_SYNCED,
+                                    RaftRule.ACK_SYNCED)
                             .seenIn("3.4", "3.5", "3.6", "3.7"))
                     .reproduction(STRICT + " --plan builtin:restart-while-syncing")
                     .control(STRICT + " --plan builtin:restart-after-syncing")
@@ -233,8 +240,13 @@ final class EtcdBugs {
                     .documented()
                     .requires(onPath("3.4.23"))
                     .breaks("durability", "Writes are acknowledged without fsync, so a power failure loses them")
-                    .recognizedBy(
-                            Signature.of(Symptom.causedBy(Cause.Rule.POWER_LOSS), Map.of("unsafe-no-fsync", "on")))
+                    .recognizedBy(Signature.of(Symptom.causedBy(Cause.Rule.POWER_LOSS), Map.of("unsafe-no-fsync", "on"))
+                            .deviates(
+                                    Circumstance.ANY,
+                                    RaftRule.TERM_SYNCED,
+                                    RaftRule.VOTE_SYNCED,
+                                    RaftRule.ACK_SYNCED,
+                                    RaftRule.LEADER_SYNCED))
                     .reproduction(ETCD + "--set unsafe-no-fsync=on " + POWER)
                     .control(ETCD + POWER)
                     .reproduced(2, 2, 27));
@@ -257,7 +269,12 @@ final class EtcdBugs {
     /** etcd#22442. It takes lock-step to reproduce, for which {@code docs/found} has a schedule. */
     static final Recognizable RESURRECTED_ENTRIES = new Recognizable(
             "etcd-resurrected-entries",
-            Signature.of(Symptom.deviation("etcd-resurrected-entries"), Map.of())
+            Signature.inProtocol(Map.of())
+                    .deviates(
+                            Circumstance.RESURRECTED,
+                            RaftRule.ACK_SURVIVES_RESTART,
+                            RaftRule.ELECTION_RESTRICTION,
+                            RaftRule.LEADER_COMPLETENESS)
                     .seenIn("3.4", "3.5", "3.6", "3.7"),
             "write a key just before a planned restart, so that a snapshot is unlikely to end the log");
 

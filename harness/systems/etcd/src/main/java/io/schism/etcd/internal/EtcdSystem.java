@@ -277,15 +277,16 @@ final class EtcdSystem
 
     @Override
     public List<Deviation> raftDeviations() {
-        // A later release may have fixed the bugs, and a regression must then be noticed.
-        boolean knownRelease = !newest.atLeast(3, 8)
-                && Stream.concat(Stream.of(release), upgradeTarget.stream())
-                        .map(EtcdRelease::program)
-                        .allMatch(EtcdReleases.ofThisMachine()::isRelease);
-        return EtcdDecoder.deviations(
-                settings.get(EtcdSettings.UNSAFE_NO_FSYNC)
-                        || settings.get(EtcdSettings.FLAG).matches(".*--unsafe-no-fsync(=true)?( .*)?"),
-                knownRelease);
+        Map<String, String> description = new LinkedHashMap<>(description());
+        if (settings.get(EtcdSettings.FLAG).matches(".*--unsafe-no-fsync(=true)?( .*)?")) {
+            description.put(EtcdSettings.UNSAFE_NO_FSYNC.name(), "on");
+        }
+        // An upgrade may have fixed the bugs, and a regression must then be noticed.
+        description.put("version", newest.text());
+        boolean released = Stream.concat(Stream.of(release), upgradeTarget.stream())
+                .map(EtcdRelease::program)
+                .allMatch(EtcdReleases.ofThisMachine()::isRelease);
+        return new EtcdProvider().raftDeviations(description, released);
     }
 
     @Override

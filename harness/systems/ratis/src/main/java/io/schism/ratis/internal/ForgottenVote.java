@@ -12,8 +12,6 @@ import java.util.concurrent.TimeUnit;
  * that gave the later one lost power in between.
  */
 final class ForgottenVote implements Symptom {
-    static final String ID = "ratis-forgotten-vote";
-
     private static final Set<String> ANOMALIES = Set.of("term-decreased", "vote-changed", "two-leaders");
 
     private record Response(String node, long requestMs, long responseMs) {}
@@ -23,7 +21,7 @@ final class ForgottenVote implements Symptom {
     @Override
     public boolean resembles(Violation violation) {
         if (!ANOMALIES.contains(violation.evidence().anomaly())) {
-            return Symptom.deviation(ID).resembles(violation);
+            return false;
         }
         List<Response> pair = violation
                 .evidence()

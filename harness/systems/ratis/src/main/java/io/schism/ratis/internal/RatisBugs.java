@@ -6,12 +6,9 @@ import io.schism.api.bugs.KnownBugs;
 import io.schism.api.bugs.KnownBugs.Canary;
 import io.schism.api.bugs.Signature;
 import io.schism.api.bugs.Symptom;
-import io.schism.api.system.Settings;
 import io.schism.checkers.raft.RaftRule;
 import io.schism.checkers.raft.RaftRule.Circumstance;
-import io.schism.checkers.raft.RaftRule.Deviation;
 import io.schism.results.Cause;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
@@ -58,6 +55,8 @@ final class RatisBugs {
                             RATIS-1643). The control run appends a log entry before each read""")
                     .recognizedBy(
                             Signature.of(Symptom.causedBy(Cause.Rule.STALE_LEADER), Map.of("read", "linearizable"))
+                                    .deviates(Circumstance.CONFIRMED_EARLIER, RaftRule.READ_INDEX_CONFIRMED)
+                                    .deviates(Circumstance.STALE_LEADER, RaftRule.READ_INDEX_CURRENT)
                                     .seenIn("3.3.0"))
                     .reproduction(DELAYED_RESPONSES)
                     .control(DELAYED_RESPONSES + " --set read=logged")
@@ -68,6 +67,7 @@ final class RatisBugs {
                             Writes are acknowledged before their fsync, so a power failure in between loses them. The \
                             window is short, so the fault plan widens it by slowing down fsync""")
                     .recognizedBy(Signature.of(Symptom.causedBy(Cause.Rule.POWER_LOSS), Map.of("flush", "unsafe"))
+                            .deviates(Circumstance.ANY, RaftRule.ACK_SYNCED, RaftRule.LEADER_SYNCED)
                             .seenIn("3.3.0"))
                     .reproduction("--system ratis --nodes 3 --set flush=unsafe " + SLOW_SYNC)
                     .control("--system ratis --nodes 3 " + SLOW_SYNC)
@@ -78,6 +78,9 @@ final class RatisBugs {
                             (NavigableIndices.alreadyExists). When a new leader sends a different entry for the same \
                             index, the follower treats it as a duplicate: it acknowledges the new entry without \
                             writing it, and commits the old entry instead""")
+                    .recognizedBy(Signature.inProtocol(Map.of("append", "composed"))
+                            .deviates(Circumstance.TRUNCATED, RaftRule.ACK_SYNCED)
+                            .seenIn("3.3.0"))
                     .reproduction(SLOW_LOG + " --set append=composed")
                     .control(SLOW_LOG)
                     .reproduced(3, 3, 87),
@@ -129,78 +132,58 @@ final class RatisBugs {
                     Signature.of(StuckServer.FIRST_LEADER, Map.of()).seenIn("3.3.0"),
                     "give the group an empty member in place of that server"));
 
-    /** The bugs that the protocol check finds. All but the last fail a run only with {@code --protocol strict}. */
+    /** What the protocol check finds. It fails a run of the release only if it does harm, or with {@code --protocol strict}. */
     static final List<KnownBugs.Recognizable> PROTOCOL = List.of(
-            deviation("ratis-unwritten-acks"),
-            deviation("ratis-early-read-index"),
-            deviation("ratis-unsynced-term"),
-            deviation("ratis-ignored-configuration"),
-            deviation("ratis-skipped-joint-consensus"),
+            deviation(
+                    "ratis-unwritten-acks",
+                    Signature.inProtocol(Map.of("append", "direct"))
+                            .deviates(Circumstance.TRUNCATED, RaftRule.ACK_SYNCED)),
+            deviation(
+                    "ratis-early-read-index",
+                    Signature.inProtocol(Map.of())
+                            .deviates(
+                                    Circumstance.NEW_LEADER,
+                                    RaftRule.READ_INDEX_CURRENT,
+                                    RaftRule.READ_INDEX_CONFIRMED)),
+            deviation(
+                    "ratis-unsynced-term",
+                    Signature.inProtocol(Map.of())
+                            .deviates(Circumstance.REJECTION, RaftRule.TERM_SYNCED, RaftRule.TERM_SURVIVES_RESTART)),
+            deviation(
+                    "ratis-ignored-configuration",
+                    Signature.inProtocol(Map.of())
+                            .deviates(
+                                    Circumstance.TRUNCATED,
+                                    RaftRule.CONFIGURATION_MATCHES,
+                                    RaftRule.CANDIDATE_ASKS_VOTERS,
+                                    RaftRule.ELECTED_BY_QUORUM,
+                                    RaftRule.CHANGE_FROM_LATEST)),
+            deviation(
+                    "ratis-skipped-joint-consensus",
+                    Signature.inProtocol(Map.of()).deviates(Circumstance.NEW_LEADER, RaftRule.JOINT_CONSENSUS)),
+            // Ratis renames raft-meta into place, but does not sync the directory.
             new KnownBugs.Recognizable(
-                    ForgottenVote.ID,
-                    Signature.of(new ForgottenVote(), Map.of()).seenIn("3.3.0"),
-                    "leave out --faults power"));
+                    "ratis-forgotten-vote",
+                    Signature.of(new ForgottenVote(), Map.of())
+                            .deviates(
+                                    Circumstance.POWER_LOSS,
+                                    RaftRule.VOTE_SURVIVES_RESTART,
+                                    RaftRule.TERM_SURVIVES_RESTART,
+                                    RaftRule.ONE_VOTE_PER_TERM,
+                                    RaftRule.ONE_LEADER_PER_TERM)
+                            .seenIn("3.3.0"),
+                    "leave out --faults power"),
+            new KnownBugs.Recognizable(
+                    "ratis-leader-lease",
+                    Signature.inProtocol(Map.of("read", "lease"))
+                            .deviates(Circumstance.ANY, RaftRule.READ_INDEX_CONFIRMED),
+                    "run with --set read=linearizable",
+                    true));
 
     private RatisBugs() {}
 
-    /** Returns the known ways in which Ratis breaks the rules of Raft with these settings. */
-    static List<Deviation> deviations(Settings settings, RatisBuild build) {
-        List<Deviation> known = new ArrayList<>();
-        if (settings.get(RatisSettings.FLUSH) == RatisSettings.Flush.UNSAFE) {
-            known.addAll(
-                    Deviation.of("ratis-unsafe-flush", Circumstance.ANY, RaftRule.ACK_SYNCED, RaftRule.LEADER_SYNCED));
-        }
-        if (settings.text(RatisSettings.READ).equals("lease")) {
-            known.add(new Deviation("read=lease", RaftRule.READ_INDEX_CONFIRMED, Circumstance.ANY));
-        }
-        for (Deviation bug : protocolBugs(settings)) {
-            if (build.equals(RatisBuild.BUNDLED)) {
-                known.add(bug);
-            } else if (bug.circumstance() != Circumstance.ANY) {
-                // Without a circumstance, only the digest tells a known bug from a worse one.
-                known.add(bug.suspected());
-            }
-        }
-        return known;
-    }
-
-    /** Returns the deviations of the bundled release that no setting asks for. */
-    private static List<Deviation> protocolBugs(Settings settings) {
-        List<Deviation> known = new ArrayList<>();
-        boolean direct = settings.get(RatisSettings.APPEND) == RatisSettings.Append.DIRECT;
-        known.add(new Deviation(
-                direct ? "ratis-unwritten-acks" : "ratis-composed-appends",
-                RaftRule.ACK_SYNCED,
-                Circumstance.TRUNCATED));
-        known.addAll(Deviation.of(
-                "ratis-unsynced-term", Circumstance.REJECTION, RaftRule.TERM_SYNCED, RaftRule.TERM_SURVIVES_RESTART));
-        // Ratis renames raft-meta into place, but does not sync the directory.
-        known.addAll(Deviation.of(
-                ForgottenVote.ID,
-                Circumstance.POWER_LOSS,
-                RaftRule.VOTE_SURVIVES_RESTART,
-                RaftRule.TERM_SURVIVES_RESTART,
-                RaftRule.ONE_VOTE_PER_TERM));
-        if (!settings.text(RatisSettings.READ).equals("lease")) {
-            known.add(new Deviation("ratis-linearizable-reads", RaftRule.READ_INDEX_CONFIRMED, Circumstance.ANY));
-            known.add(
-                    new Deviation("ratis-linearizable-reads", RaftRule.READ_INDEX_CURRENT, Circumstance.STALE_LEADER));
-        }
-        known.add(new Deviation("ratis-early-read-index", RaftRule.READ_INDEX_CURRENT, Circumstance.NEW_LEADER));
-        known.addAll(Deviation.of(
-                "ratis-ignored-configuration",
-                Circumstance.TRUNCATED,
-                RaftRule.CONFIGURATION_MATCHES,
-                RaftRule.CANDIDATE_ASKS_VOTERS,
-                RaftRule.ELECTED_BY_QUORUM,
-                RaftRule.CHANGE_FROM_LATEST));
-        known.add(new Deviation("ratis-skipped-joint-consensus", RaftRule.JOINT_CONSENSUS, Circumstance.NEW_LEADER));
-        return known;
-    }
-
-    private static KnownBugs.Recognizable deviation(String name) {
-        return new KnownBugs.Recognizable(
-                name, Signature.of(Symptom.deviation(name), Map.of()).seenIn("3.3.0"), "leave out --protocol strict");
+    private static KnownBugs.Recognizable deviation(String name, Signature signature) {
+        return new KnownBugs.Recognizable(name, signature.seenIn("3.3.0"), "leave out --protocol strict");
     }
 
     private static KnownBug.Builder entry(String name, String software, String fault) {

@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * @param sha256 the digest of all jars and class files of Ratis, in the order of their names
  */
 record RatisBuild(String sha256) {
-    /** Ratis 3.3.0. Before changing this, check which {@linkplain RatisBugs#deviations deviations} are fixed. */
+    /** Ratis 3.3.0. Before changing this, check which {@linkplain RatisBugs known bugs} are fixed. */
     static final RatisBuild BUNDLED =
             new RatisBuild("3d7bc9aa4dd603beb4819c1d77d697ce3e5d4c86547e425edea04808119c933b");
 

@@ -179,7 +179,8 @@ final class RatisSystem
 
     @Override
     public List<Deviation> raftDeviations() {
-        return RatisBugs.deviations(settings, RatisBuild.current());
+        return new RatisProvider()
+                .raftDeviations(description(), RatisBuild.current().equals(RatisBuild.BUNDLED));
     }
 
     @Override

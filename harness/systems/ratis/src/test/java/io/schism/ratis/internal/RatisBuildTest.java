@@ -2,13 +2,14 @@ package io.schism.ratis.internal;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.schism.checkers.raft.RaftRule;
 import io.schism.checkers.raft.RaftRule.Deviation;
 import java.io.IOException;
 import java.net.URL;
 import java.net.URLClassLoader;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -17,9 +18,7 @@ final class RatisBuildTest {
     @Test
     void excusesTheKnownBugsOfTheBundledRelease() {
         assertThat(RatisBuild.current()).isEqualTo(RatisBuild.BUNDLED);
-        assertThat(RatisBugs.deviations(RatisSettings.of(Map.of()), RatisBuild.current()))
-                .isNotEmpty()
-                .allMatch(Deviation::excused);
+        assertThat(deviations(Map.of(), RatisBuild.current())).isNotEmpty().allMatch(Deviation::excused);
     }
 
     @Test
@@ -32,14 +31,17 @@ final class RatisBuildTest {
                 new URL[] {classes.toUri().toURL()}, getClass().getClassLoader())) {
             RatisBuild patched = RatisBuild.of(loader);
 
-            assertThat(RatisBugs.deviations(RatisSettings.of(Map.of("flush", "unsafe")), patched))
+            assertThat(deviations(Map.of("flush", "unsafe"), patched))
                     .filteredOn(Deviation::excused)
                     .extracting(Deviation::name)
                     .containsOnly("ratis-unsafe-flush");
-            assertThat(RatisBugs.deviations(RatisSettings.of(Map.of()), patched))
-                    .extracting(Deviation::rule)
-                    .contains(RaftRule.READ_INDEX_CURRENT)
-                    .doesNotContain(RaftRule.READ_INDEX_CONFIRMED);
         }
+    }
+
+    private static List<Deviation> deviations(Map<String, String> settings, RatisBuild build) {
+        Map<String, String> description =
+                new HashMap<>(RatisSettings.of(settings).all());
+        description.put("version", "3.3.0");
+        return new RatisProvider().raftDeviations(description, build.equals(RatisBuild.BUNDLED));
     }
 }

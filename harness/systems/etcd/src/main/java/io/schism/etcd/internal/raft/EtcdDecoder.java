@@ -3,12 +3,7 @@ package io.schism.etcd.internal.raft;
 import io.schism.api.system.RaftProtocol;
 import io.schism.checkers.raft.Quorums;
 import io.schism.checkers.raft.RaftMessage;
-import io.schism.checkers.raft.RaftRule;
-import io.schism.checkers.raft.RaftRule.Circumstance;
-import io.schism.checkers.raft.RaftRule.Deviation;
 import io.schism.nemesis.control.Node;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.regex.Pattern;
@@ -24,31 +19,6 @@ public final class EtcdDecoder implements RaftProtocol.Decoder {
 
     EtcdDecoder(RaftPb raft) {
         this.raft = raft;
-    }
-
-    /**
-     * Returns the known deviations of etcd, with or without {@code --unsafe-no-fsync}.
-     *
-     * @param knownRelease whether the binary is a release that is known to have etcd's protocol bugs
-     */
-    public static List<Deviation> deviations(boolean unsafeNoFsync, boolean knownRelease) {
-        if (unsafeNoFsync) {
-            return Deviation.of(
-                    "etcd-unsafe-no-fsync",
-                    Circumstance.ANY,
-                    RaftRule.TERM_SYNCED,
-                    RaftRule.VOTE_SYNCED,
-                    RaftRule.ACK_SYNCED,
-                    RaftRule.LEADER_SYNCED);
-        }
-        List<Deviation> bugs = new ArrayList<>(Deviation.of(
-                "etcd-unsynced-recovery",
-                Circumstance.RECOVERED,
-                RaftRule.TERM_SYNCED,
-                RaftRule.VOTE_SYNCED,
-                RaftRule.ACK_SYNCED));
-        bugs.addAll(Deviation.of("etcd-resurrected-entries", Circumstance.RESURRECTED, RaftRule.ACK_SURVIVES_RESTART));
-        return knownRelease ? bugs : bugs.stream().map(Deviation::suspected).toList();
     }
 
     @Override

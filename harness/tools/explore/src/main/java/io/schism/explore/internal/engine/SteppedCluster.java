@@ -111,7 +111,7 @@ final class SteppedCluster implements LockStep.Host, AutoCloseable {
         if (launch.isEmpty()) {
             return false;
         }
-        log.trace.add(new RaftEvent.Started(log.now(), node.name().name()));
+        log.trace.add(new RaftEvent.Started(log.now(), node.name().name(), driver.snapshotIndex(node.name())));
         diskEvents.restarted(node.name());
         Path output = workspace.log(node.name());
         node.logOffset = output.toFile().length();
