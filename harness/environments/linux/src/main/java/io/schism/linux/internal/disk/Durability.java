@@ -109,7 +109,8 @@ final class Durability {
             return;
         }
         int end = Math.min(pages(size), pages(durableSize));
-        for (int page = page(newSize); page < end; page++) {
+        // A hole stays one until it is written, so the sparse tail of a preallocated log needs no undoing.
+        for (int page = blocks.nextSetBit(page(newSize)); page >= 0 && page < end; page = blocks.nextSetBit(page + 1)) {
             saveDurablePage(file, page);
         }
         file.truncate(newSize);

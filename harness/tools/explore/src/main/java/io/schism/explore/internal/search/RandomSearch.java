@@ -33,7 +33,7 @@ public final class RandomSearch {
     /** An episode and the failure of interest in it. */
     public record Hit(Episode episode, Failure failure) {}
 
-    private record Draw(ClusterShape shape, Stepper.Script script) {}
+    record Draw(ClusterShape shape, Stepper.Script script) {}
 
     /** Creates a search on an open pool. */
     public RandomSearch(EpisodePool pool, long seed) {
@@ -56,18 +56,17 @@ public final class RandomSearch {
             BooleanSupplier proceed)
             throws IOException {
         boolean disks = pool.disksUnsupportedReason().isEmpty();
-        return search(
-                random -> {
-                    ClusterShape shape = new ClusterShape(
-                            voters.orElseGet(() -> anyOf(VOTERS, random)),
-                            voters.isEmpty() && random.nextInt(8) == 0 ? 1 : 0,
-                            random.nextBoolean() && disks,
-                            settings.get(random.nextInt(settings.size())));
-                    int length = anyOf(LENGTHS, random);
-                    return new Draw(shape, cluster -> Policy.play(cluster, random, length));
-                },
-                examine,
-                proceed);
+        return search(random -> draw(random, voters, disks, settings), examine, proceed);
+    }
+
+    static Draw draw(RandomGenerator random, OptionalInt voters, boolean disks, List<Map<String, String>> settings) {
+        ClusterShape shape = new ClusterShape(
+                voters.orElseGet(() -> anyOf(VOTERS, random)),
+                voters.isEmpty() && random.nextInt(8) == 0 ? 1 : 0,
+                random.nextBoolean() && disks,
+                settings.get(random.nextInt(settings.size())));
+        int length = anyOf(LENGTHS, random);
+        return new Draw(shape, cluster -> Policy.play(cluster, random, length));
     }
 
     /** Continues an episode that has broken a rule with random steps, until a client or an operator would see harm. */
