@@ -14,9 +14,11 @@ import io.schism.checkers.raft.RaftMessage.MessageType;
 import io.schism.nemesis.control.Node;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -31,6 +33,7 @@ final class SteppedClients {
     private final EpisodeLog log;
     private final List<Operation> operations = new ArrayList<>();
     private final List<Invocation> open = new ArrayList<>();
+    private final Set<Node> added = new HashSet<>();
     private int invocations;
     private long elements;
 
@@ -82,6 +85,11 @@ final class SteppedClients {
         return open.stream().filter(call -> call.node.equals(node)).count();
     }
 
+    /** Returns whether a request that adds the node has succeeded. */
+    boolean added(Node node) {
+        return added.contains(node);
+    }
+
     Invocation invoke(Node node, Request request) {
         Invocation call = new Invocation(invocations++, node, request);
         open.add(call);
@@ -111,6 +119,11 @@ final class SteppedClients {
             return;
         }
         record(call, Operation.Type.OK, null);
+        if (call.request instanceof Request.Add add) {
+            added.add(add.member());
+        } else if (call.request instanceof Request.Replace replace) {
+            added.add(replace.replacement());
+        }
         if (call.request instanceof Request.Read) {
             log.reacted(name(call.request) + " returns " + call.elements());
             compare(call);

@@ -29,6 +29,7 @@ public final class SteppedNode {
     boolean holdsSyncs;
     boolean removalRequested;
     boolean followsLeader;
+    boolean passive;
     int campaigns;
     private Role role = Role.FOLLOWER;
     private long term;
@@ -71,6 +72,11 @@ public final class SteppedNode {
         return leads() || followsLeader;
     }
 
+    /** Returns whether its last {@code timeout} started no election, as at a learner or at the only voter. */
+    public boolean passive() {
+        return passive;
+    }
+
     /** Returns whether a {@code hold-sync} step is in effect. */
     public boolean holdsSyncs() {
         return holdsSyncs;
@@ -79,6 +85,11 @@ public final class SteppedNode {
     /** Returns how often it has restarted, truncated its log or installed a snapshot, as far as messages show that. */
     public int rebuilds() {
         return rebuilds;
+    }
+
+    /** Returns whether its messages suggest that its log is more up to date than another node's. */
+    public boolean seemsAheadOf(SteppedNode other) {
+        return lastIndexTerm != other.lastIndexTerm ? lastIndexTerm > other.lastIndexTerm : lastIndex > other.lastIndex;
     }
 
     /** Returns a value that changes whenever its role, term or commit index does. */

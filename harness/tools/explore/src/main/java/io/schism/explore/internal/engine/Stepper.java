@@ -147,6 +147,15 @@ public final class Stepper {
                 .toList();
     }
 
+    /** Returns the initial members and those whose addition has succeeded, unless their removal was requested. */
+    public List<Node> staying() {
+        return cluster.nodes().stream()
+                .filter(node -> !node.removalRequested)
+                .map(SteppedNode::name)
+                .filter(node -> ClusterShape.nodes(shape.size()).contains(node) || cluster.clients.added(node))
+                .toList();
+    }
+
     /** Returns how many nodes have ever been members or been named in an addition. */
     public int nodeCount() {
         return cluster.nodes().size();
@@ -160,11 +169,6 @@ public final class Stepper {
     /** Returns the messages that can be delivered. */
     public HeldMessages messages() {
         return cluster.messages;
-    }
-
-    /** Returns the steps that have been applied. */
-    public List<ScheduleStep> applied() {
-        return cluster.log.lines.stream().map(Line::step).toList();
     }
 
     /** Returns the number of steps that have been applied. */
@@ -256,6 +260,9 @@ public final class Stepper {
         // Timers skip the ticks that they have missed, so the clock moves one at a time.
         for (long i = 0; i < ticks && node.campaigns == campaigns && node.gate.held() == 0; i++) {
             cluster.advance(node, tick);
+        }
+        if (kind == StepKind.TIMEOUT) {
+            node.passive = node.campaigns == campaigns;
         }
         node.followsLeader &= kind == StepKind.TICK;
         return true;

@@ -78,11 +78,6 @@ public enum StepKind {
         };
     }
 
-    /** Returns whether a step of this kind asks for a change of the membership. */
-    public boolean changesMembership() {
-        return this == ADD_VOTER || this == ADD_LEARNER || this == PROMOTE || this == REMOVE || this == REPLACE;
-    }
-
     /** Returns the name in schedule files, such as {@code hold-sync}. */
     public String id() {
         return name().toLowerCase(Locale.ROOT).replace('_', '-');

@@ -24,7 +24,7 @@ import java.util.random.RandomGenerator;
  */
 public final class RandomSearch {
     private static final int[] VOTERS = {1, 2, 3, 3, 3, 3, 3, 3, 3, 3, 3, 3, 4, 4, 5, 5};
-    private static final int[] LENGTHS = {100, 200, 400};
+    private static final int[] LENGTHS = {150, 300, 600};
     private static final int[] EXTENSIONS = {0, 20, 60, 60};
 
     private final EpisodePool pool;

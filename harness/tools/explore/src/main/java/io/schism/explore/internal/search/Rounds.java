@@ -26,6 +26,9 @@ final class Rounds extends Policy {
     /** How often the messages that a round has left are lost, so that logs differ and requests stay open. */
     private final double abandonment = oneOf(0.2, 0.7);
 
+    private final double bursts = oneOf(0.1, 0.3, 0.6);
+    private final double rivalry = oneOf(0, 0.1, 0.4);
+    private final double backlog = oneOf(0.5, 0.85);
     private final double overlap = oneOf(0, 0.4);
     private final double lateness = oneOf(0.1, 0.3, 0.6);
 
@@ -43,30 +46,32 @@ final class Rounds extends Policy {
 
     @Override
     void next() throws IOException {
-        resetBlockedLinks();
-        if (chance(repartitions)) {
+        network.resetBlockedLinks();
+        if (chance(hasLeader() || hasCandidate() ? repartitions : 0.8)) {
             repartition();
         }
         followUp(0.4);
         Optional<SteppedNode> successor = justRebuilt().filter(rebuilt -> chance(succession));
         StepKind kind = successor.isPresent() ? StepKind.TIMEOUT : drawKind();
         SteppedNode node = successor.orElseGet(() -> drawNode(kind));
-        if (node.leads() && (kind.changesMembership() || kind == StepKind.WRITE) && chance(stranding)) {
+        if (node.leads() && kind.isRequest() && chance(stranding)) {
             isolateWithAllies(node.name());
         }
         if (kind == StepKind.TIMEOUT) {
             campaign(node);
         } else {
             act(kind, node.name());
-            while (kind.isRequest() && chance(0.3)) {
+            while (kind.isRequest() && chance(bursts)) {
                 act(kind, node.name());
             }
         }
-        for (boolean late = chance(lateness); late; late = chance(0.6)) {
-            deliverLate(node.name());
+        Node receiver =
+                chance(0.5) ? node.name() : anyNode(0.3, SteppedNode::leads).name();
+        for (boolean late = chance(lateness); late; late = chance(backlog)) {
+            deliverLate(receiver);
         }
         if (!chance(overlap) && !flow() && chance(abandonment)) {
-            cluster.messages().all().forEach(this::delay);
+            network.delayAll();
         }
     }
 
@@ -82,34 +87,29 @@ final class Rounds extends Policy {
         return found;
     }
 
-    /** Lets the candidate's peers lose their trust in the old leader first, as they would in real time. */
     private void campaign(SteppedNode candidate) throws IOException {
         int attempts = 0;
         do {
-            for (SteppedNode peer : cluster.running()) {
-                if (!peer.equals(candidate) && reaches(candidate.name(), peer.name()) && peer.trustsLeader()) {
-                    if (!peer.leads()) {
-                        apply(chance(0.2) ? StepKind.TIMEOUT : StepKind.WAIT, peer.name());
-                    } else if (chance(0.3)) {
-                        apply(StepKind.TIMEOUT, peer.name());
-                    }
-                }
-            }
+            expireLeaderFor(candidate);
             apply(StepKind.TIMEOUT, candidate.name());
+            SteppedNode rival = anyNode(1, peer -> !peer.equals(candidate) && !peer.leads());
+            if (!rival.equals(candidate) && chance(rivalry)) {
+                apply(StepKind.TIMEOUT, rival.name());
+            }
         } while (++attempts < MAX_CAMPAIGNS && chance(0.7) && flow() && !candidate.leads());
     }
 
     /** Delivers messages, and returns whether it went on until none was left. */
     private boolean flow() throws IOException {
         for (int i = 0; i < MAX_DELIVERIES && !cluster.ended(); i++) {
-            List<Held> heads = deliverable();
+            List<Held> heads = network.deliverable();
             if (heads.isEmpty()) {
                 return true;
             }
             Held next = anyOf(heads);
             // Elections are interrupted less often, because all that follows depends on them.
             boolean interrupted = chance(next.message().kind().contains("vote") ? interruptions / 4 : interruptions);
-            if (interrupted || (!loses(next) && deliver(next) && chance(interruptionsOnChange))) {
+            if (interrupted || (!network.delays(next) && deliver(next) && chance(interruptionsOnChange))) {
                 return false;
             }
         }

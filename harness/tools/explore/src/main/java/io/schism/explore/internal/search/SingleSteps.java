@@ -1,6 +1,7 @@
 package io.schism.explore.internal.search;
 
 import io.schism.explore.internal.engine.HeldMessages.Held;
+import io.schism.explore.internal.engine.SteppedNode;
 import io.schism.explore.internal.engine.Stepper;
 import io.schism.explore.internal.schedule.StepKind;
 import java.io.IOException;
@@ -19,6 +20,9 @@ final class SingleSteps extends Policy {
     private final double repartitions = oneOf(0.01, 0.04);
     private final double repartitionsOnChange = oneOf(0, 0.15, 0.4);
 
+    /** How often a node times out during another's election. Otherwise few elections would ever end. */
+    private final double rivalry = oneOf(0.03, 0.1, 0.3);
+
     SingleSteps(Stepper cluster, RandomGenerator random) {
         super(cluster, random);
     }
@@ -26,20 +30,30 @@ final class SingleSteps extends Policy {
     @Override
     void next() throws IOException {
         followUp(0.08);
-        List<Held> heads = inOrder ? deliverable() : recent();
+        List<Held> heads = inOrder ? network.deliverable() : network.recent();
         boolean changed = false;
         if (chance(lateness)) {
-            deliverLate(anyNode(0.5).name());
+            deliverLate(anyNode(0.5, SteppedNode::leads).name());
         } else if (chance(actions / (actions + heads.size()))) {
-            StepKind kind = drawKind();
-            act(kind, drawNode(kind).name());
+            prompt(heads.stream().anyMatch(held -> held.message().kind().contains("vote")));
         } else {
             Held next = anyOf(heads);
-            changed = !loses(next) && deliver(next);
+            changed = !network.delays(next) && deliver(next);
         }
         if (chance(changed ? repartitionsOnChange : repartitions)) {
-            resetBlockedLinks();
+            network.resetBlockedLinks();
             repartition();
+        }
+    }
+
+    private void prompt(boolean duringElection) throws IOException {
+        StepKind kind = drawKind();
+        SteppedNode node = drawNode(kind);
+        if (kind != StepKind.TIMEOUT) {
+            act(kind, node.name());
+        } else if (chance(duringElection ? rivalry : 0.5)) {
+            expireLeaderFor(node);
+            act(kind, node.name());
         }
     }
 }
