@@ -15,6 +15,8 @@ import io.schism.checkers.Verdict;
 import io.schism.contract.ContractReport;
 import io.schism.core.internal.plugin.ClusterProvider;
 import io.schism.core.internal.plugin.PlainProvider;
+import io.schism.core.internal.request.AccompaniedRun;
+import io.schism.core.internal.request.NoWorkload;
 import io.schism.core.spi.doctor.Doctor;
 import io.schism.core.spi.options.RunConfiguration;
 import io.schism.core.spi.options.RunOptions;
@@ -84,13 +86,15 @@ public final class ClusterTest {
     }
 
     private static Function<String, SessionWorkload> specificationOf(DatabaseProvider system, String name) {
-        SessionWorkload workload = SystemWorkloads.named(system, name);
+        SessionWorkload workload =
+                name.equals(NoWorkload.NAME) ? new NoWorkload() : SystemWorkloads.named(system, name);
         return prefix -> ClientWorkloads.withPrefix(workload, prefix);
     }
 
     /**
      * Selects the workload. {@link ClusterClient} lists those that every client can run; others need the matching
-     * {@linkplain Database#capabilities capabilities}.
+     * {@linkplain Database#capabilities capabilities}. With {@code none}, only your own code sends requests; see
+     * {@link #start}.
      *
      * @throws IllegalArgumentException if the name is unknown
      */
@@ -185,25 +189,42 @@ public final class ClusterTest {
 
     /** Runs the test and returns its outcome, whatever the verdict. */
     public Outcome run() {
+        RunConfiguration configuration = configuration();
+        if (configuration.selectedWorkload() instanceof NoWorkload) {
+            throw new IllegalArgumentException(
+                    "workload (none) checks nothing by itself; choose another, or run your own code with start()");
+        }
+        RunOutcome outcome = new TestRun(configuration, line -> {}).execute();
+        return new Outcome(outcome.directory(), outcome.result(), outcome.record());
+    }
+
+    /**
+     * Starts the test in the background, and returns once the cluster is ready. Your own code then runs beside the
+     * workload and the scheduled faults, and can inject faults itself. Close the cluster to get the verdict.
+     *
+     * @throws io.schism.api.environment.EnvironmentException if the cluster does not start
+     */
+    public RunningCluster start() {
+        return new RunningCluster(new AccompaniedRun(configuration()));
+    }
+
+    private RunConfiguration configuration() {
         // A long-running cluster still holds the keys of earlier runs, which may have used the same seed.
         String prefix = "run" + seed + "." + Long.toString(System.currentTimeMillis(), Character.MAX_RADIX) + "-";
         SessionWorkload workload = specification.apply(prefix);
         if (system instanceof ClusterProvider cluster
                 && cluster.alreadyRunning()
+                && !(workload instanceof NoWorkload)
                 && !ClientWorkloads.usesOperations(workload)) {
             throw new IllegalArgumentException("workload (" + workload.name()
                     + ") needs an empty cluster; start the cluster for each test instead of sharing it");
         }
-        RunOutcome outcome = new TestRun(
-                        options.system(system)
-                                .settings(settings)
-                                .workload(workload)
-                                .timeLimit(timeLimit)
-                                .seed(seed)
-                                .build(),
-                        line -> {})
-                .execute();
-        return new Outcome(outcome.directory(), outcome.result(), outcome.record());
+        return options.system(system)
+                .settings(settings)
+                .workload(workload)
+                .timeLimit(timeLimit)
+                .seed(seed)
+                .build();
     }
 
     /**
@@ -213,10 +234,14 @@ public final class ClusterTest {
      */
     public Outcome verify() {
         Outcome outcome = run();
+        requireValid(outcome);
+        return outcome;
+    }
+
+    static void requireValid(Outcome outcome) {
         if (outcome.result().verdict() != Verdict.VALID) {
             throw new AssertionError(explanation(outcome));
         }
-        return outcome;
     }
 
     /**

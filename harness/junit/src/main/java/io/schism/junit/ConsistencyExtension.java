@@ -6,6 +6,7 @@ import io.schism.api.system.Database;
 import io.schism.api.system.DatabaseProvider;
 import io.schism.checkers.Verdict;
 import io.schism.core.ClusterTest;
+import io.schism.core.RunningCluster;
 import io.schism.nemesis.schedule.Durations;
 import java.lang.reflect.Field;
 import java.lang.reflect.Method;
@@ -17,25 +18,75 @@ import org.junit.jupiter.api.extension.ExtensionConfigurationException;
 import org.junit.jupiter.api.extension.ExtensionContext;
 import org.junit.jupiter.api.extension.ExtensionContext.Namespace;
 import org.junit.jupiter.api.extension.InvocationInterceptor;
+import org.junit.jupiter.api.extension.ParameterContext;
+import org.junit.jupiter.api.extension.ParameterResolver;
 import org.junit.jupiter.api.extension.ReflectiveInvocationContext;
 import org.junit.platform.commons.support.AnnotationSupport;
 import org.junit.platform.commons.support.HierarchyTraversalMode;
 import org.junit.platform.commons.support.ReflectionSupport;
 import org.opentest4j.TestAbortedException;
 
-/** Runs the consistency test that a {@link ConsistencyTest} annotation configures, then the test method's body. */
-final class ConsistencyExtension implements InvocationInterceptor {
+/** Runs a {@link ConsistencyTest} or a {@link FaultTest}. */
+final class ConsistencyExtension implements InvocationInterceptor, ParameterResolver {
     private static final Namespace NAMESPACE = Namespace.create(ConsistencyExtension.class);
+
+    @Override
+    public boolean supportsParameter(ParameterContext parameter, ExtensionContext context) {
+        return parameter.getParameter().getType() == RunningCluster.class
+                && context.getTestMethod().equals(Optional.of(parameter.getDeclaringExecutable()));
+    }
+
+    @Override
+    public RunningCluster resolveParameter(ParameterContext parameter, ExtensionContext context) {
+        return context.getStore(NAMESPACE)
+                .computeIfAbsent(Started.class, key -> new Started(test(context).start()), Started.class)
+                .cluster();
+    }
 
     @Override
     public void interceptTestMethod(
             Invocation<Void> invocation, ReflectiveInvocationContext<Method> method, ExtensionContext context)
             throws Throwable {
-        ConsistencyTest annotation = AnnotationSupport.findAnnotation(method.getExecutable(), ConsistencyTest.class)
-                .or(() -> AnnotationSupport.findAnnotation(context.getRequiredTestClass(), ConsistencyTest.class))
-                .orElseThrow();
+        Started started = context.getStore(NAMESPACE).get(Started.class, Started.class);
+        if (started == null) {
+            requireValid(test(context).run(), context);
+            invocation.proceed();
+            return;
+        }
+        try {
+            invocation.proceed();
+        } catch (TestAbortedException skipped) {
+            throw skipped;
+        } catch (Throwable failure) {
+            // The original failure stays on top, because IDEs compare its expected and actual values.
+            failure.addSuppressed(
+                    new AssertionError(ClusterTest.explanation(started.cluster().fail(failure))));
+            throw failure;
+        }
+        requireValid(started.cluster().finish(), context);
+    }
+
+    private static void requireValid(ClusterTest.Outcome outcome, ExtensionContext context) {
+        if (outcome.result().verdict() == Verdict.UNKNOWN
+                && consistencyTest(context).filter(ConsistencyTest::skipUnknown).isPresent()) {
+            throw new TestAbortedException(ClusterTest.explanation(outcome));
+        }
+        if (outcome.result().verdict() != Verdict.VALID) {
+            throw new AssertionError(ClusterTest.explanation(outcome));
+        }
+    }
+
+    private static Optional<ConsistencyTest> consistencyTest(ExtensionContext context) {
+        return AnnotationSupport.findAnnotation(context.getRequiredTestMethod(), ConsistencyTest.class)
+                .or(() -> AnnotationSupport.findAnnotation(context.getRequiredTestClass(), ConsistencyTest.class));
+    }
+
+    /** Returns the test that the annotation configures, and starts its cluster if that is shared. */
+    private static ClusterTest test(ExtensionContext context) {
         Field clusterField = clusterField(context.getRequiredTestClass());
-        Object system = clusterField.get(method.getTarget().orElse(null));
+        Object system = ReflectionSupport.tryToReadFieldValue(clusterField, context.getRequiredTestInstance())
+                .toOptional()
+                .orElse(null);
         if (system == null) {
             throw new ExtensionConfigurationException(
                     clusterField + " is null; assign the cluster before the test starts");
@@ -44,19 +95,15 @@ final class ConsistencyExtension implements InvocationInterceptor {
         if (skipReason.isPresent()) {
             throw new TestAbortedException("skipped: " + skipReason.get());
         }
-        ClusterTest test = test(annotation, system);
+        ClusterTest test = AnnotationSupport.findAnnotation(context.getRequiredTestMethod(), FaultTest.class)
+                .map(own -> test(system, own.faults(), own.timeLimit(), own.set(), own.seed())
+                        .workload("none"))
+                .orElseGet(() -> test(consistencyTest(context).orElseThrow(), system));
         if (system instanceof Cluster cluster && Modifier.isStatic(clusterField.getModifiers())) {
             startShared(cluster, context.getParent().orElse(context));
             test.running();
         }
-        ClusterTest.Outcome outcome = test.run();
-        if (outcome.result().verdict() == Verdict.UNKNOWN && annotation.skipUnknown()) {
-            throw new TestAbortedException(ClusterTest.explanation(outcome));
-        }
-        if (outcome.result().verdict() != Verdict.VALID) {
-            throw new AssertionError(ClusterTest.explanation(outcome));
-        }
-        invocation.proceed();
+        return test;
     }
 
     private static Optional<String> unsupportedReason(Object system) {
@@ -74,25 +121,28 @@ final class ConsistencyExtension implements InvocationInterceptor {
     }
 
     private static ClusterTest test(ConsistencyTest annotation, Object system) {
+        ClusterTest test = test(
+                        system, annotation.faults(), annotation.timeLimit(), annotation.set(), annotation.seed())
+                .rate(annotation.rate());
+        return annotation.specification() == Void.class
+                ? test.workload(annotation.workload())
+                : test.specification(annotation.specification());
+    }
+
+    private static ClusterTest test(Object system, String[] faults, String timeLimit, String[] settings, long seed) {
         ClusterTest test = testOf(system)
-                .faults(annotation.faults())
-                .rate(annotation.rate())
-                .timeLimit(Durations.parse(annotation.timeLimit())
-                        .orElseThrow(() -> new ExtensionConfigurationException("timeLimit (" + annotation.timeLimit()
-                                + ") is not a duration; use " + Durations.EXAMPLES)));
-        for (String setting : annotation.set()) {
+                .faults(faults)
+                .timeLimit(Durations.parse(timeLimit)
+                        .orElseThrow(() -> new ExtensionConfigurationException(
+                                "timeLimit (" + timeLimit + ") is not a duration; use " + Durations.EXAMPLES)));
+        for (String setting : settings) {
             String[] nameAndValue = setting.split("=", 2);
             if (nameAndValue.length < 2) {
                 throw new ExtensionConfigurationException("set (" + setting + ") has no value; use NAME=VALUE");
             }
             test.set(nameAndValue[0], nameAndValue[1]);
         }
-        if (annotation.specification() == Void.class) {
-            test.workload(annotation.workload());
-        } else {
-            test.specification(annotation.specification());
-        }
-        return annotation.seed() == 0 ? test : test.seed(annotation.seed());
+        return seed == 0 ? test : test.seed(seed);
     }
 
     private static Field clusterField(Class<?> testClass) {
@@ -114,6 +164,14 @@ final class ConsistencyExtension implements InvocationInterceptor {
         classContext
                 .getStore(NAMESPACE)
                 .computeIfAbsent(classContext.getRequiredTestClass(), key -> new SharedCluster(cluster));
+    }
+
+    /** The run of one test. JUnit closes it, in case the method was skipped or never called. */
+    private record Started(RunningCluster cluster) implements AutoCloseable {
+        @Override
+        public void close() {
+            var unused = cluster.finish();
+        }
     }
 
     /** Starts a cluster on construction and stops it on close. */

@@ -4,6 +4,7 @@ import io.schism.api.cluster.Cluster;
 import io.schism.api.system.Database;
 import io.schism.api.system.DatabaseProvider;
 import io.schism.core.ClusterTest;
+import io.schism.core.RunningCluster;
 import java.lang.annotation.Documented;
 import java.lang.annotation.ElementType;
 import java.lang.annotation.Inherited;
@@ -19,7 +20,8 @@ import org.junit.jupiter.api.extension.ExtendWith;
  *
  * <p>The test class must have exactly one field that is a {@link Database} (such as a {@code ProcessCluster}), a
  * {@link DatabaseProvider} or a {@link Cluster}. Each test starts new nodes, except that a {@code Cluster} in a static
- * field is started once and shared by all tests of the class. The method body runs afterwards, and only if the verdict
+ * field is started once and shared by all tests of the class. A method with a {@link RunningCluster} parameter runs
+ * beside the workload and its faults, like a {@link FaultTest}. Any other method runs afterwards, and only if the verdict
  * is valid.
  *
  * <pre>{@code

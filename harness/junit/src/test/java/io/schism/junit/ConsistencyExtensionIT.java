@@ -1,12 +1,20 @@
 package io.schism.junit;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.platform.engine.discovery.DiscoverySelectors.selectClass;
 
 import io.schism.api.cluster.Cluster;
 import io.schism.api.cluster.ClusterClient;
+import io.schism.api.cluster.Killable;
 import io.schism.api.process.ProcessCluster;
 import io.schism.api.process.ProcessNode;
+import io.schism.core.RunningCluster;
+import io.schism.nemesis.Polling;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -56,6 +64,88 @@ class ConsistencyExtensionIT {
     void passesSettingsToNodeCommand() {
         assertThat(execute(WithSetting.class).getFailures().get(0).getException())
                 .hasMessageContaining("colour=red");
+    }
+
+    @Test
+    void runsMethodWhileFaultsAreInjected() {
+        TestExecutionSummary summary = execute(OwnCode.class);
+
+        assertThat(summary.getFailures())
+                .extracting(failure -> failure.getException())
+                .isEmpty();
+        assertThat(summary.getTestsSucceededCount()).isEqualTo(3);
+    }
+
+    @Test
+    void keepsFailureOfMethodAndReportsItsFaults() throws IOException {
+        Throwable failure = execute(FailingCode.class).getFailures().get(0).getException();
+
+        assertThat(failure).hasMessage("my application is down");
+        assertThat(failure.getSuppressed()[0]).hasMessageContainingAll("INVALID", "Failed test", "/report.html");
+        assertThat(Files.readString(FailingCode.directory.resolve("report.html")))
+                .contains("my application is down", "kill n1");
+    }
+
+    static class OwnCode {
+        final Mortal cluster = new Mortal();
+
+        @FaultTest
+        void onRequest(RunningCluster running) {
+            RunningCluster.InjectedFault kill = running.kill("n1");
+            assertThat(cluster.alive).isFalse();
+            kill.close();
+            assertThat(cluster.alive).isTrue();
+            assertThatThrownBy(() -> running.kill("n2")).hasMessageContaining("use one of [n1]");
+            assertThatThrownBy(() -> running.cutPower("n1")).isInstanceOf(IllegalArgumentException.class);
+        }
+
+        @FaultTest(faults = "kill", timeLimit = "2s", seed = 1)
+        void underNemesis(RunningCluster running) {
+            while (cluster.alive) {
+                assertThat(running.hasTimeLeft()).isTrue();
+                Polling.sleep(Duration.ofMillis(1));
+            }
+        }
+
+        @ConsistencyTest(timeLimit = "1s")
+        void besideWorkload(RunningCluster running) {
+            assertThat(running.hasTimeLeft()).isTrue();
+        }
+    }
+
+    static class FailingCode {
+        static volatile Path directory = Path.of("");
+        final Cluster cluster = new Mortal();
+
+        @FaultTest(faults = "kill", timeLimit = "10m")
+        void fails(RunningCluster running) {
+            directory = running.directory();
+            var unused = running.kill("n1");
+            throw new AssertionError("my application is down");
+        }
+    }
+
+    static class Mortal extends Memory implements Killable {
+        volatile boolean alive = true;
+
+        Mortal() {
+            super(false);
+        }
+
+        @Override
+        public void kill(String node) {
+            alive = false;
+        }
+
+        @Override
+        public void restart(String node) {
+            alive = true;
+        }
+
+        @Override
+        public boolean ready(String node) {
+            return alive;
+        }
     }
 
     static class WithSetting {

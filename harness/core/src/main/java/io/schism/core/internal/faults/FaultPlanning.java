@@ -45,6 +45,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Selects the {@link FaultSource}s of a run, and gives them the controls of its environment and system. */
 public final class FaultPlanning {
@@ -59,6 +60,8 @@ public final class FaultPlanning {
     private final FaultSource selected;
     /** That source, and any that runs beside it. */
     private final List<FaultSource> sources;
+
+    private boolean acceptsRequests;
 
     /**
      * Reads and validates the faults that the options name.
@@ -104,7 +107,15 @@ public final class FaultPlanning {
 
     /** Returns the controls (interfaces for manipulating processes, links, disks, and so on) that the faults may need. */
     public Set<Control<?>> needs() {
-        return sources.stream().flatMap(source -> source.needs().stream()).collect(Collectors.toUnmodifiableSet());
+        // Disks must be mounted before the nodes start. The other controls are set up on first use.
+        Stream<Control<?>> requested = acceptsRequests ? Stream.of(Control.DISKS) : Stream.empty();
+        return Stream.concat(sources.stream().flatMap(source -> source.needs().stream()), requested)
+                .collect(Collectors.toUnmodifiableSet());
+    }
+
+    /** Allows any fault to be injected on request, beside those of the sources. */
+    public void acceptRequests() {
+        acceptsRequests = true;
     }
 
     private static Scenarios scenarios(RunConfiguration configuration, FaultCatalog catalog) {
@@ -206,7 +217,7 @@ public final class FaultPlanning {
 
     /** Returns why a fault cannot be injected on request, with a hint, or empty if it can. */
     public Optional<String> unavailableReason(String family, String variant, Controls controls) {
-        return selected instanceof FaultsOnRequest onRequest && onRequest.offers(family, variant)
+        return acceptsRequests || (selected instanceof FaultsOnRequest onRequest && onRequest.offers(family, variant))
                 ? catalog.variant(family, variant).unsupportedReason(controls)
                 : Optional.of("this run does not offer " + FaultLabel.of(family, variant) + "; add it to --faults");
     }

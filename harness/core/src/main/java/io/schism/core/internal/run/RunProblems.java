@@ -56,9 +56,9 @@ public final class RunProblems implements ResultSource {
         findings.add(0, CheckResult.unknown("recovery", reason));
     }
 
-    /** Records a violation that the history alone does not show. */
-    void addViolation(CheckResult violation) {
-        findings.add(violation);
+    /** Records a result that the history alone does not show. */
+    public void add(CheckResult result) {
+        findings.add(result);
     }
 
     /**

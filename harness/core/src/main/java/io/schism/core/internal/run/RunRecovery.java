@@ -83,7 +83,7 @@ public final class RunRecovery implements RecoveryCheck.Run {
             problems.notRecovered(reason);
             List<Node> nodes = recording.info.nodes().stream().map(Node::new).toList();
             UnsavedWrites unsaved = recording.unsaved;
-            unsaved.findViolation(unsaved.relevant(recording.recorder), nodes).ifPresent(problems::addViolation);
+            unsaved.findViolation(unsaved.relevant(recording.recorder), nodes).ifPresent(problems::add);
         });
     }
 

@@ -47,6 +47,7 @@ public final class TestRun {
     private final FailFast failFast;
     private Baseline baseline = Baseline.EMPTY;
     private Consumer<RaftEvent> raftObserver = event -> {};
+    private Optional<Companion> companion = Optional.empty();
     private volatile @Nullable Thread runner;
     private volatile @Nullable LiveCluster cluster;
 
@@ -145,7 +146,9 @@ public final class TestRun {
             progress().enter(Phase.RUNNING);
             failFast.workloadStarted();
             run.planning().start(nemesis, new CoverageFeedback(events(), recording.coverage, recording.nodes, clients));
-            load.runMainPhase(clients, failFast::triggered);
+            companion.ifPresent(code -> code.started(cluster().orElseThrow()));
+            load.runMainPhase(clients, this::endsEarly);
+            companion.map(Companion::await).ifPresent(run.problems()::add);
             if (run.planning().interactive()) {
                 conclusion.storeAsReplay();
             }
@@ -175,15 +178,17 @@ public final class TestRun {
         }
     }
 
+    private boolean endsEarly() {
+        return failedFast() || companion.filter(Companion::failed).isPresent();
+    }
+
     private void heal(Nemesis nemesis) {
         progress().enter(Phase.HEALING);
         nemesis.stop();
         NemesisSummary summary = nemesis.summary();
         run.problems()
-                .faults(
-                        summary,
-                        failedFast() ? Optional.empty() : run.planning().missing(summary));
-        if (!failedFast()) {
+                .faults(summary, endsEarly() ? Optional.empty() : run.planning().missing(summary));
+        if (!endsEarly()) {
             summary.describeSkipped().forEach(skipped -> events().note("skipped " + skipped));
         }
     }
@@ -216,6 +221,27 @@ public final class TestRun {
      */
     public void observeRaft(Consumer<RaftEvent> observer) {
         raftObserver = raftObserver.andThen(observer);
+    }
+
+    /** Code that runs beside the workload. Its methods are called on the run's thread. */
+    public interface Companion {
+        /** Reports that the cluster is ready, and accepts faults. */
+        void started(LiveCluster cluster);
+
+        /** Returns whether the code has failed, which ends the workload early. */
+        boolean failed();
+
+        /** Blocks until the faults may be healed, and returns the code's part of the verdict. */
+        CheckResult await();
+    }
+
+    /**
+     * Makes the run wait for other code, which may {@linkplain LiveCluster#inject inject} any fault beside the scheduled
+     * ones. Call this before {@link #execute}.
+     */
+    public void accompany(Companion code) {
+        companion = Optional.of(code);
+        run.planning().acceptRequests();
     }
 
     /** Returns the events of the run. Subscribe before {@link #execute} to receive all of them. */

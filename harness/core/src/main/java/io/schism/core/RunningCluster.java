@@ -1,0 +1,228 @@
+package io.schism.core;
+
+import io.schism.api.spi.admin.Readiness;
+import io.schism.api.system.Leadership;
+import io.schism.core.internal.request.AccompaniedRun;
+import io.schism.core.spi.run.LiveCluster;
+import io.schism.core.spi.verdict.RunOutcome;
+import io.schism.nemesis.Polling;
+import io.schism.nemesis.control.Node;
+import io.schism.nemesis.schedule.PlannedFault;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.net.Socket;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * A cluster that runs while your own code does, and injects faults on request. {@link ClusterTest#start} returns one,
+ * and a JUnit test receives one as a parameter.
+ *
+ * <pre>{@code
+ * try (var partition = cluster.isolate(cluster.leader())) {
+ *     assertThat(myElection.awaitLeader()).isEqualTo("b");
+ * }
+ * }</pre>
+ *
+ * <p>Each method that injects a fault returns once a measurement has verified its effect. If that takes more than 30 s,
+ * or the fault cannot be injected, it heals the fault and throws an {@link IllegalStateException}. It throws an {@link
+ * IllegalArgumentException} if a node is unknown or the cluster does not support the fault. Faults may overlap.
+ *
+ * <p>Nodes are named {@code n1}, {@code n2}, and so on. Thread-safe.
+ */
+public final class RunningCluster implements AutoCloseable {
+    private static final Duration TIMEOUT = Duration.ofSeconds(30);
+    private static final Duration PROBE_TIMEOUT = Duration.ofSeconds(1);
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(20);
+
+    private final AccompaniedRun run;
+    private final LiveCluster cluster;
+
+    /** A fault that lasts until it is closed, or until the run ends. */
+    public interface InjectedFault extends AutoCloseable {
+        /**
+         * Heals the fault, and restarts the nodes that it has killed; they may not be {@linkplain #awaitReady ready}
+         * yet. Idempotent.
+         *
+         * @throws IllegalStateException if the fault had ended early, or cannot be healed
+         */
+        @Override
+        void close();
+    }
+
+    RunningCluster(AccompaniedRun run) {
+        this.run = run;
+        this.cluster = run.start();
+    }
+
+    /** Returns the names of the nodes. */
+    public List<String> nodes() {
+        return cluster.environment().nodes().stream().map(Node::name).toList();
+    }
+
+    /**
+     * Returns the {@code host:port} at which clients reach a node. It survives restarts, and {@link #cutClients} applies
+     * to it.
+     *
+     * @throws IllegalStateException if the node's client port is not known
+     */
+    public String address(String node) {
+        InetSocketAddress address = cluster.environment().clientAddress(member(node));
+        if (address.isUnresolved()) {
+            throw new IllegalStateException(
+                    "the client port of " + node + " is not known; expose it, or ask your cluster for the address");
+        }
+        return address.getHostString() + ":" + address.getPort();
+    }
+
+    /**
+     * Returns the leader, and waits up to 30 s for one. Until the others have replaced it, that can be an isolated node.
+     *
+     * @throws IllegalStateException if there is none
+     */
+    public String leader() {
+        Leadership leadership = Leadership.of(cluster.system());
+        return Polling.until(
+                        Optional::isPresent,
+                        () -> leadership
+                                .leader(cluster.environment(), PROBE_TIMEOUT)
+                                .filter(leader -> leadership.knowsLeader()),
+                        POLL_INTERVAL,
+                        TIMEOUT)
+                .orElseThrow(() -> new IllegalStateException("no node reported a leader within " + TIMEOUT.toSeconds()
+                        + " s; heal a fault, or implement the cluster's leader()"))
+                .name();
+    }
+
+    /**
+     * Waits until every node serves requests.
+     *
+     * @throws io.schism.api.environment.EnvironmentException if that takes more than 30 s
+     */
+    public void awaitReady() {
+        var unused = Readiness.await(cluster.environment(), cluster.system(), TIMEOUT);
+    }
+
+    /** Returns whether the time limit has yet to pass, so that the scheduled faults and the workload still run. */
+    public boolean hasTimeLeft() {
+        return run.hasTimeLeft();
+    }
+
+    /** Partitions a node from the other nodes. Clients still reach it. */
+    public InjectedFault isolate(String node) {
+        return inject("partition", "one", List.of(node), Map.of());
+    }
+
+    /** Partitions the largest minority, such as two nodes of five, from the other nodes. Clients still reach all. */
+    public InjectedFault partition(String... minority) {
+        int size = nodes().size() / 2;
+        if (Set.of(minority).size() != size) {
+            throw new IllegalArgumentException("a partition of " + nodes().size() + " nodes has " + size
+                    + " on its smaller side, not " + minority.length + "; use isolate for single nodes");
+        }
+        return inject("partition", "random-halves", List.of(minority), Map.of());
+    }
+
+    /** Partitions a node from all clients that use its {@link #address}. Their requests get no response. */
+    public InjectedFault cutClients(String node) {
+        InetSocketAddress address = cluster.environment().clientAddress(member(node));
+        // The fault is verified by the traffic that it blocks, and the caller's clients may be idle.
+        return inject("partition", "client-node", List.of(node), Map.of(), () -> knock(address));
+    }
+
+    private static void knock(InetSocketAddress address) {
+        try (Socket socket = new Socket()) {
+            socket.connect(address, (int) PROBE_TIMEOUT.toMillis());
+        } catch (IOException blocked) {
+            // Only the attempt matters.
+        }
+    }
+
+    /** Delays the traffic between a node and the other nodes by the given time in each direction. */
+    public InjectedFault delay(String node, Duration delay) {
+        return inject("packet", "delay", List.of(node), Map.of("delay", delay.toMillis() + "ms", "jitter", "0ms"));
+    }
+
+    /** Kills nodes with SIGKILL. They restart with their data. */
+    public InjectedFault kill(String... nodes) {
+        return inject("kill", "one", List.of(nodes), Map.of());
+    }
+
+    /** Stops nodes with SIGSTOP. */
+    public InjectedFault pause(String... nodes) {
+        return inject("pause", "one", List.of(nodes), Map.of());
+    }
+
+    /** Sets a node's wall clock forward, or back if the offset is negative. */
+    public InjectedFault skewClock(String node, Duration offset) {
+        return inject("clock", "bump", List.of(node), Map.of("offset", offset.toMillis() + "ms"));
+    }
+
+    /** Kills nodes at the same moment, and discards what they have written but not synced. */
+    public InjectedFault cutPower(String... nodes) {
+        return inject("power", "one", List.of(nodes), Map.of());
+    }
+
+    private InjectedFault inject(String family, String variant, List<String> nodes, Map<String, String> parameters) {
+        return inject(family, variant, nodes, parameters, () -> {});
+    }
+
+    private InjectedFault inject(
+            String family, String variant, List<String> nodes, Map<String, String> parameters, Runnable provoke) {
+        if (nodes.isEmpty()) {
+            throw new IllegalArgumentException(family + " has no target; name at least one of " + nodes());
+        }
+        Map<String, String> all = new HashMap<>(parameters);
+        all.put(
+                PlannedFault.NODES.name(),
+                Node.names(nodes.stream().map(this::member).toList()));
+        int id = cluster.inject(family, variant, all);
+        run.awaitVerified(id, provoke, TIMEOUT);
+        return () -> run.heal(id);
+    }
+
+    private Node member(String name) {
+        if (!nodes().contains(name)) {
+            throw new IllegalArgumentException("node (" + name + ") is not in the cluster; use one of " + nodes());
+        }
+        return new Node(name);
+    }
+
+    /** Returns the run directory, which has the node logs and, once the run has ended, {@code report.html}. */
+    public Path directory() {
+        return cluster.directory().path();
+    }
+
+    /**
+     * Ends the run now, because your own code has failed. The verdict is invalid, and the report shows the failure with
+     * the faults and logs before it.
+     */
+    public ClusterTest.Outcome fail(Throwable failure) {
+        run.fail(failure);
+        return finish();
+    }
+
+    /**
+     * Waits for the time limit if there are scheduled faults or a workload, heals all faults, stops the cluster, and
+     * returns the outcome, whatever the verdict. Idempotent.
+     */
+    public ClusterTest.Outcome finish() {
+        RunOutcome outcome = run.finish();
+        return new ClusterTest.Outcome(outcome.directory(), outcome.result(), outcome.record());
+    }
+
+    /**
+     * Calls {@link #finish}.
+     *
+     * @throws AssertionError if the verdict is not valid, for example because a node has crashed
+     */
+    @Override
+    public void close() {
+        ClusterTest.requireValid(finish());
+    }
+}

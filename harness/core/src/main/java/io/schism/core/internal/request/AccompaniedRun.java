@@ -1,0 +1,171 @@
+package io.schism.core.internal.request;
+
+import io.schism.api.environment.EnvironmentException;
+import io.schism.api.event.RunEvent;
+import io.schism.checkers.CheckResult;
+import io.schism.checkers.Evidence;
+import io.schism.checkers.Verdict;
+import io.schism.checkers.spi.Formats;
+import io.schism.core.spi.options.RunConfiguration;
+import io.schism.core.spi.run.LiveCluster;
+import io.schism.core.spi.run.TestRun;
+import io.schism.core.spi.verdict.RunOutcome;
+import io.schism.nemesis.Polling;
+import io.schism.nemesis.event.FaultEvent;
+import io.schism.nemesis.event.Problem;
+import io.schism.nemesis.spi.thread.DaemonThread;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.stream.Stream;
+
+/** A run in the background that lasts while the user's own code runs, and injects that code's faults. Thread-safe. */
+public final class AccompaniedRun {
+    private static final String RESULT = "test";
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(10);
+
+    private final TestRun run;
+    private final CompletableFuture<LiveCluster> started = new CompletableFuture<>();
+    private final CompletableFuture<Boolean> released = new CompletableFuture<>();
+    private final CompletableFuture<RunOutcome> ended = new CompletableFuture<>();
+    private final Map<Integer, List<FaultEvent>> faults = new ConcurrentHashMap<>();
+    private volatile CheckResult result = CheckResult.valid(RESULT, "the test's own code did not fail");
+
+    /** Prepares the run without starting it. */
+    public AccompaniedRun(RunConfiguration configuration) {
+        run = new TestRun(configuration, line -> {});
+        run.accompany(new TestRun.Companion() {
+            @Override
+            public void started(LiveCluster cluster) {
+                started.complete(cluster);
+            }
+
+            @Override
+            public boolean failed() {
+                return result.verdict() != Verdict.VALID;
+            }
+
+            @Override
+            public CheckResult await() {
+                boolean scheduled = !configuration.faults().equals("none");
+                while (!failed() && (!released.isDone() || (scheduled && hasTimeLeft()))) {
+                    if (!Polling.sleep(POLL_INTERVAL)) {
+                        return CheckResult.unknown(RESULT, "the run was interrupted before the test had ended");
+                    }
+                }
+                return result;
+            }
+        });
+        run.events()
+                .subscribeDirect(
+                        RunEvent.FaultChanged.class,
+                        change -> events(change.fault().id()).add(change.fault()));
+    }
+
+    /** Starts the run, and returns its cluster once that is ready. Throws what {@link TestRun#execute} throws. */
+    public LiveCluster start() {
+        var unused = DaemonThread.start("schism-run", () -> {
+            try {
+                RunOutcome outcome = run.execute();
+                ended.complete(outcome);
+                started.completeExceptionally(
+                        new EnvironmentException(outcome.result().reason()));
+            } catch (RuntimeException | Error failure) {
+                ended.completeExceptionally(failure);
+                started.completeExceptionally(failure);
+            }
+        });
+        return join(started);
+    }
+
+    public boolean hasTimeLeft() {
+        return !ended.isDone()
+                && run.events().nanos() < run.configuration().timeLimit().toNanos();
+    }
+
+    private List<FaultEvent> events(int fault) {
+        return faults.computeIfAbsent(fault, id -> new CopyOnWriteArrayList<>());
+    }
+
+    private <T extends FaultEvent.Details> Stream<T> events(int fault, Class<T> type) {
+        return events(fault).stream()
+                .map(FaultEvent::what)
+                .filter(type::isInstance)
+                .map(type::cast);
+    }
+
+    /** A fault that was injected on request is recorded as planned after all else. */
+    private boolean hasEnded(int fault) {
+        return events(fault, FaultEvent.Planned.class).findAny().isPresent() || ended.isDone();
+    }
+
+    private boolean isVerified(int fault) {
+        return events(fault, FaultEvent.Evidence.class).anyMatch(FaultEvent.Evidence::verified);
+    }
+
+    /**
+     * Waits until a fault is verified, or else heals it and throws an {@link IllegalStateException}.
+     *
+     * @param provoke gives the fault something to affect; called repeatedly once it has begun
+     */
+    public void awaitVerified(int fault, Runnable provoke, Duration timeout) {
+        var unused = Polling.until(
+                done -> done,
+                () -> {
+                    events(fault, FaultEvent.Begun.class).forEach(begun -> provoke.run());
+                    return isVerified(fault) || hasEnded(fault);
+                },
+                POLL_INTERVAL,
+                timeout);
+        if (!isVerified(fault)) {
+            heal(fault);
+            throw new IllegalStateException("the fault was not verified: "
+                    + Stream.concat(
+                                    events(fault, FaultEvent.Skipped.class).map(FaultEvent.Skipped::reason),
+                                    events(fault, FaultEvent.Evidence.class).map(FaultEvent.Evidence::message))
+                            .findFirst()
+                            .orElse("the wait was interrupted"));
+        }
+    }
+
+    /** Heals a fault and waits for that. Throws an {@link IllegalStateException} if the nemesis reported a problem. */
+    public void heal(int fault) {
+        started.join().heal(fault);
+        while (!hasEnded(fault)) {
+            if (!Polling.sleep(POLL_INTERVAL)) {
+                throw new IllegalStateException("interrupted while healing a fault");
+            }
+        }
+        events(fault, Problem.class).findFirst().ifPresent(problem -> {
+            throw new IllegalStateException(problem.message());
+        });
+    }
+
+    /** Makes the run invalid, and ends it early. */
+    public void fail(Throwable failure) {
+        long time = run.events().nanos();
+        String message = "Failed test: " + failure.toString().strip().replaceAll("\\s+", " ") + Formats.at(time);
+        CheckResult.FirstViolation when = new CheckResult.FirstViolation(time);
+        Evidence evidence = new Evidence("failed-test", message, message, List.of(), when, null);
+        result = CheckResult.invalid(RESULT, message, Map.of(), List.of(evidence))
+                .withDetails(when);
+    }
+
+    /** Lets the run end, and waits for its outcome. Idempotent. */
+    public RunOutcome finish() {
+        released.complete(true);
+        return join(ended);
+    }
+
+    private static <T> T join(CompletableFuture<T> future) {
+        try {
+            return future.join();
+        } catch (CompletionException e) {
+            throw e.getCause() instanceof RuntimeException cause ? cause : e;
+        }
+    }
+}
