@@ -20,6 +20,7 @@ import io.schism.nemesis.spi.run.NemesisSummary;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Random;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
@@ -28,6 +29,8 @@ import java.util.stream.Stream;
 /** The faults of a {@code --faults} list, in a schedule that the seed generates before the run. */
 final class RandomFaults implements FaultSource {
     private static final Duration SHORTEST_RUN_WITH_SKEW = Duration.ofSeconds(20);
+
+    private static final int MAX_REDRAWS = 100;
 
     private final RunConfiguration configuration;
     private final FaultCatalog catalog;
@@ -90,11 +93,7 @@ final class RandomFaults implements FaultSource {
                 ? options
                 : options.withRoomFor(repertoire.families().size());
         options = configuration.keepQuorum() ? options.keepingQuorum() : options;
-        Plan drawn = Schedule.plan(
-                repertoire,
-                options,
-                configuration.seed(),
-                configuration.selectedWorkload().quietPeriod());
+        Plan drawn = plan(repertoire, options);
         boolean usual = configuration.optionalFaults()
                 && configuration.faults().equals(TestDefaults.USUAL_FAULTS)
                 && configuration.targets().isEmpty()
@@ -102,6 +101,31 @@ final class RandomFaults implements FaultSource {
         return usual && configuration.timeLimit().compareTo(SHORTEST_RUN_WITH_SKEW) >= 0
                 ? withClockSkew(drawn, controls, skipped)
                 : drawn;
+    }
+
+    /** A short run has room for few faults. By default, one of them is a partition, which finds the most bugs. */
+    private Plan plan(AvailableFaults repertoire, ScheduleOptions options) {
+        Duration quietPeriod = configuration.selectedWorkload().quietPeriod();
+        Plan drawn = Schedule.plan(repertoire, options, configuration.seed(), quietPeriod);
+        boolean byDefault = configuration.optionalFaults()
+                && configuration
+                        .faults()
+                        .equals(TestDefaults.of(configuration.system()).defaultFaults());
+        if (!byDefault || partitionsNodes(drawn)) {
+            return drawn;
+        }
+        return new Random(configuration.seed())
+                .longs(MAX_REDRAWS)
+                .mapToObj(seed -> Schedule.plan(repertoire, options, seed, quietPeriod))
+                .filter(RandomFaults::partitionsNodes)
+                .findFirst()
+                .orElse(drawn);
+    }
+
+    private static boolean partitionsNodes(Plan plan) {
+        return plan.faults().stream()
+                .anyMatch(fault -> fault.fault().equals(Family.PARTITION.id())
+                        && !fault.variant().contains("client"));
     }
 
     /**

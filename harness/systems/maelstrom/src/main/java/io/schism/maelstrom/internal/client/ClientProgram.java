@@ -40,6 +40,12 @@ final class ClientProgram implements Checker {
     private long failures;
     private long consecutiveFailures;
     private boolean everServed;
+    private volatile List<?> optionalRequests = List.of();
+
+    /** Held while a process sets up the store. */
+    private final Object setupLock = new Object();
+
+    private boolean isSetUp;
 
     /** Creates a program that counts as hung once a response is overdue by {@code grace}. */
     ClientProgram(List<String> command, SystemOptions options, Duration grace) {
@@ -58,6 +64,28 @@ final class ClientProgram implements Checker {
 
     ProgramProcess start(Node node) throws ProgramException {
         return new ProgramProcess(command, line -> log(node, line));
+    }
+
+    /** Returns whether the program has declared an optional request. False until a process has responded to init. */
+    boolean supports(String type) {
+        return optionalRequests.contains(type);
+    }
+
+    void declared(List<?> types) {
+        optionalRequests = types;
+    }
+
+    /** Sends {@code setup}. */
+    interface SetupAttempt {
+        boolean succeeds() throws InterruptedException;
+    }
+
+    /** Sets up the store unless that is done or not needed. Returns whether it is ready for other requests. */
+    boolean setUp(SetupAttempt attempt) throws InterruptedException {
+        synchronized (setupLock) {
+            isSetUp = isSetUp || !supports(ProgramRequest.SETUP) || attempt.succeeds();
+            return isSetUp;
+        }
     }
 
     synchronized void logTo(Path file) {

@@ -5,9 +5,11 @@ import io.schism.api.cluster.NotAppliedException;
 import io.schism.api.environment.Environment;
 import io.schism.api.environment.LaunchSpec;
 import io.schism.api.environment.NodeConfig;
+import io.schism.api.spi.admin.NodePoll;
 import io.schism.api.system.ClientContext;
 import io.schism.api.system.CompositeSession;
 import io.schism.api.system.Database;
+import io.schism.api.system.Leadership;
 import io.schism.api.system.Lifecycle;
 import io.schism.checkers.Checker;
 import io.schism.nemesis.control.Node;
@@ -25,7 +27,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
 /** A system that the harness reaches only through the user's client program. */
-final class CustomSystem implements Database, Lifecycle {
+final class CustomSystem implements Database, Leadership, Lifecycle {
     static final String NAME = "custom";
 
     private final ClientProgram program;
@@ -59,26 +61,52 @@ final class CustomSystem implements Database, Lifecycle {
         program.logTo(runDirectory.resolve("client.log"));
     }
 
-    /** Tries twice, because the first process may hold a connection from before a restart of the node. */
     @Override
     public boolean ready(ClientContext context) {
         long deadline = System.nanoTime() + context.timeout().toNanos();
+        return ask(context, ProgramRequest.probe(program.workload()), deadline).isPresent();
+    }
+
+    /** Tries twice, because the first process may hold a connection from before a restart of the node. */
+    private Optional<ProgramResponse> ask(ClientContext context, ProgramRequest request, long deadline) {
         for (int attempt = 0; attempt < 2; attempt++) {
             try {
-                if (pool(context)
-                        .submit(ProgramRequest.probe(program.workload()), deadline)
-                        .get(deadline - System.nanoTime(), TimeUnit.NANOSECONDS)
-                        .served()) {
-                    return true;
+                ProgramResponse response =
+                        pool(context).submit(request, deadline).get(deadline - System.nanoTime(), TimeUnit.NANOSECONDS);
+                if (response.served()) {
+                    return Optional.of(response);
                 }
             } catch (NotAppliedException | ExecutionException | TimeoutException e) {
-                return false;
+                return Optional.empty();
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
-                return false;
+                return Optional.empty();
             }
         }
-        return false;
+        return Optional.empty();
+    }
+
+    /** Returns the node that claims to lead with the highest term. */
+    @Override
+    public Optional<Node> leader(Environment environment, Duration timeout) {
+        if (!knowsLeader()) {
+            return Leadership.firstReadyNode(this).leader(environment, timeout);
+        }
+        long deadline = System.nanoTime() + timeout.toNanos();
+        Map<Node, Long> terms = NodePoll.query(
+                environment.nodes(), node -> termAsLeader(ClientContext.of(environment, node, timeout), deadline));
+        return terms.entrySet().stream().max(Map.Entry.comparingByValue()).map(Map.Entry::getKey);
+    }
+
+    private Optional<Long> termAsLeader(ClientContext context, long deadline) {
+        return ask(context, ProgramRequest.optional(ProgramRequest.LEADER), deadline)
+                .filter(ProgramResponse.Completed.class::isInstance)
+                .map(response -> (Long) ((ProgramResponse.Completed) response).result());
+    }
+
+    @Override
+    public boolean knowsLeader() {
+        return program.supports(ProgramRequest.LEADER);
     }
 
     @Override

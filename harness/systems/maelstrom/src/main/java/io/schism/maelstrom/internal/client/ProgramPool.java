@@ -6,6 +6,7 @@ import io.schism.nemesis.spi.thread.DaemonThread;
 import io.schism.workloads.client.StoreException;
 import java.net.InetSocketAddress;
 import java.time.Duration;
+import java.util.List;
 import java.util.Set;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
@@ -72,8 +73,7 @@ final class ProgramPool {
         try {
             Thread.sleep(failing ? RESTART_INTERVAL.toMillis() : 0);
             try (ProgramProcess process = program.start(destination.node())) {
-                initialized = exchange(process, ProgramRequest.init(program.workload(), destination))
-                        .served();
+                initialized = initialize(process);
                 if (initialized) {
                     starting.set(false);
                     serve(process);
@@ -90,6 +90,20 @@ final class ProgramPool {
             }
             workers.remove(Thread.currentThread());
         }
+    }
+
+    private boolean initialize(ProgramProcess process) throws InterruptedException {
+        ProgramResponse response = exchange(process, ProgramRequest.init(program.workload(), destination));
+        if (response instanceof ProgramResponse.Completed init && init.result() instanceof List<?> types) {
+            program.declared(types);
+        }
+        boolean usable = response.served()
+                && program.setUp(() -> exchange(process, ProgramRequest.optional(ProgramRequest.SETUP))
+                        instanceof ProgramResponse.Completed);
+        if (!usable) {
+            failing = true;
+        }
+        return usable;
     }
 
     private void serve(ProgramProcess process) throws InterruptedException {

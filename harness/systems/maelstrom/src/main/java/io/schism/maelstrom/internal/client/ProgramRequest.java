@@ -31,6 +31,12 @@ record ProgramRequest(ObjectNode body, boolean ofSet) {
             "txn",
             List.of("txn"));
 
+    /** The optional request that prepares the store, for example by creating a table. */
+    static final String SETUP = "setup";
+
+    /** The optional request that asks whether the client's node is the leader. */
+    static final String LEADER = "leader";
+
     private static final String PROBE_KEY = "schism-ready";
 
     static ProgramRequest of(String workload, String operation, List<Object> arguments) {
@@ -59,6 +65,11 @@ record ProgramRequest(ObjectNode body, boolean ofSet) {
                         .put("workload", workload)
                         .put("timeout_ms", destination.timeout().toMillis()),
                 false);
+    }
+
+    /** Returns one of the optional requests, which have no fields. */
+    static ProgramRequest optional(String type) {
+        return new ProgramRequest(JSON.createObjectNode().put("type", type), false);
     }
 
     String type() {

@@ -82,8 +82,24 @@ sealed interface ProgramResponse {
         return switch (request.type()) {
             case "read" -> read(body.path("value"), request);
             case "txn" -> new Completed(reads(request.body().path("txn"), body.path("txn")));
+            case "init" -> new Completed(optionalRequests(body.path("supports")));
+            case ProgramRequest.LEADER -> {
+                require(body.path("is_leader").isBoolean(), "\"is_leader\" must be true or false");
+                yield new Completed(
+                        body.path("is_leader").asBoolean() ? body.path("term").asLong() : null);
+            }
             default -> new Completed(true);
         };
+    }
+
+    private static List<String> optionalRequests(JsonNode supports) throws ProgramException {
+        List<String> types = new ArrayList<>();
+        supports.forEach(type -> types.add(type.asText()));
+        require(
+                (supports.isMissingNode() || supports.isArray())
+                        && List.of(ProgramRequest.SETUP, ProgramRequest.LEADER).containsAll(types),
+                "\"supports\" must be a list of \"setup\" and \"leader\"");
+        return types;
     }
 
     private static ProgramResponse error(ObjectNode body, ProgramRequest request) throws ProgramException {
