@@ -24,6 +24,25 @@
       <version>0.1.0</version>
       <scope>test</scope>
     </dependency>
+    <!-- jetcd comes before schism-etcd, which would otherwise hide the libraries that jetcd-core needs. -->
+    <dependency>
+      <groupId>io.etcd</groupId>
+      <artifactId>jetcd-core</artifactId>
+      <version>0.8.6</version>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.etcd</groupId>
+      <artifactId>jetcd-test</artifactId>
+      <version>0.8.6</version>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.schism</groupId>
+      <artifactId>schism-etcd</artifactId>
+      <version>0.1.0</version>
+      <scope>test</scope>
+    </dependency>
     <dependency>
       <groupId>org.junit.jupiter</groupId>
       <artifactId>junit-jupiter</artifactId>

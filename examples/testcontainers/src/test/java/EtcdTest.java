@@ -20,7 +20,7 @@ class EtcdTest {
     void isLinearizable() {}
 
     static GenericContainer<?> etcd(String name) {
-        return new GenericContainer<>(System.getProperty("image", "quay.io/coreos/etcd:v3.5.30"))
+        return new GenericContainer<>(System.getenv().getOrDefault("ETCD_IMAGE", "quay.io/coreos/etcd:v3.5.30"))
                 .withNetwork(Network.SHARED)
                 .withNetworkAliases(name)
                 .withCommand(

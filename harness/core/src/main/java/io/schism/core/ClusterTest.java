@@ -5,6 +5,7 @@ import io.schism.api.cluster.ClusterClient;
 import io.schism.api.cluster.Killable;
 import io.schism.api.cluster.Partitionable;
 import io.schism.api.cluster.Pausable;
+import io.schism.api.environment.provider.OwnEnvironment;
 import io.schism.api.process.ProcessCluster;
 import io.schism.api.spi.client.ClientWorkloads;
 import io.schism.api.system.Database;
@@ -20,6 +21,7 @@ import io.schism.core.internal.request.NoWorkload;
 import io.schism.core.spi.doctor.Doctor;
 import io.schism.core.spi.options.RunConfiguration;
 import io.schism.core.spi.options.RunOptions;
+import io.schism.core.spi.plugin.Plugins;
 import io.schism.core.spi.run.TestRun;
 import io.schism.core.spi.verdict.RunOutcome;
 import io.schism.results.RunRecord;
@@ -72,7 +74,17 @@ public final class ClusterTest {
 
     /** Creates a test that starts the cluster before the run and stops it afterwards. */
     public static ClusterTest of(Cluster cluster) {
-        return new ClusterTest(ClusterProvider.of(cluster, false));
+        if (!(cluster instanceof OwnEnvironment.OfSystem containers)) {
+            return new ClusterTest(ClusterProvider.of(cluster, false));
+        }
+        Plugins plugins = Plugins.installed();
+        if (!plugins.systemNames().contains(containers.system())) {
+            throw new IllegalArgumentException("system (" + containers.system() + ") is not on the class path; add its"
+                    + " module, such as io.schism:schism-" + containers.system() + ", to the test's dependencies");
+        }
+        ClusterTest test = new ClusterTest(plugins.system(containers.system()));
+        test.options.containers(containers).image(containers.image()).nodes(cluster.nodes());
+        return test;
     }
 
     /** Creates a test whose nodes Schism starts as local processes. */

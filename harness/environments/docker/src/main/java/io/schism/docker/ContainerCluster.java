@@ -5,33 +5,41 @@ import com.github.dockerjava.api.model.Bind;
 import com.github.dockerjava.api.model.ExposedPort;
 import com.github.dockerjava.api.model.Ports.Binding;
 import io.schism.api.cluster.Cluster;
+import io.schism.api.cluster.ClusterClient;
 import io.schism.api.environment.Environment;
 import io.schism.api.environment.EnvironmentException;
 import io.schism.api.environment.provider.EnvironmentRequest;
 import io.schism.api.environment.provider.OwnEnvironment;
+import io.schism.api.system.DatabaseProvider;
+import io.schism.api.system.TestDefaults;
 import io.schism.docker.internal.AttachedEnvironment;
 import io.schism.docker.internal.DockerCleanup;
+import io.schism.docker.internal.MappedPorts;
 import io.schism.docker.internal.UserContainers;
 import io.schism.nemesis.control.Node;
+import java.io.IOException;
+import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.ServiceLoader;
 import java.util.TreeMap;
+import java.util.stream.IntStream;
 import org.testcontainers.DockerClientFactory;
 import org.testcontainers.containers.GenericContainer;
 import org.testcontainers.lifecycle.Startables;
 
 /**
  * A cluster of Testcontainers containers, with partitions, packet faults, clock skew, kills, pauses and resource limits.
- * The images need no changes. The first container is {@code n1}. Subclasses implement only {@link #client}, using
- * {@link #address} to locate nodes.
+ * The images need no changes. The first container is {@code n1}. To run a workload, use the client {@linkplain #of of a
+ * built-in system}, or override {@link #client} and use {@link #address} to locate nodes.
  *
  * <p>Containers that are not running are started and later removed. Running ones are left running.
  */
-public abstract class ContainerCluster implements Cluster, OwnEnvironment {
+public class ContainerCluster implements Cluster, OwnEnvironment {
     private final Map<Node, GenericContainer<?>> containers = new LinkedHashMap<>();
     private final int nodeCount;
     private volatile List<GenericContainer<?>> startedHere = List.of();
@@ -39,12 +47,12 @@ public abstract class ContainerCluster implements Cluster, OwnEnvironment {
     private volatile Optional<AttachedEnvironment> environment = Optional.empty();
 
     /** Creates a cluster with one node for each container. */
-    protected ContainerCluster(List<? extends GenericContainer<?>> nodes) {
+    public ContainerCluster(List<? extends GenericContainer<?>> nodes) {
         this(nodes, Map.of());
     }
 
     /** Creates a cluster with further containers by name, such as a database, which the service faults target. */
-    protected ContainerCluster(
+    public ContainerCluster(
             List<? extends GenericContainer<?>> nodes, Map<String, ? extends GenericContainer<?>> services) {
         nodeCount = nodes.size();
         for (GenericContainer<?> node : nodes) {
@@ -53,6 +61,36 @@ public abstract class ContainerCluster implements Cluster, OwnEnvironment {
         for (var service : new TreeMap<>(services).entrySet()) {
             containers.put(UserContainers.serviceName(service.getKey()), service.getValue());
         }
+    }
+
+    /**
+     * Returns a cluster of a system that Schism knows, which supplies the client, the workloads and the leader. The
+     * system's module, such as {@code io.schism:schism-etcd}, must be on the class path. For jetcd's {@code
+     * EtcdClusterExtension}:
+     *
+     * <pre>{@code
+     * final Cluster cluster = ContainerCluster.of("etcd", ETCD.cluster().containers());
+     * }</pre>
+     *
+     * @param system a value of {@code --system}; its nodes must serve clients on their usual port, without TLS
+     */
+    public static ContainerCluster of(String system, List<? extends GenericContainer<?>> nodes) {
+        return new OfKnownSystem(system, nodes);
+    }
+
+    /**
+     * Returns a client for workloads. A test that only injects faults on request needs none.
+     *
+     * @throws IllegalStateException unless a subclass overrides this method
+     */
+    @Override
+    public ClusterClient client() {
+        throw new IllegalStateException("the cluster has no client; override client(), or use ContainerCluster.of");
+    }
+
+    /** Returns the port on which a node serves clients, or empty if only its client knows. */
+    OptionalInt clientPort() {
+        return OptionalInt.empty();
     }
 
     /** Returns a reason if no container engine is reachable. */
@@ -71,7 +109,7 @@ public abstract class ContainerCluster implements Cluster, OwnEnvironment {
     /**
      * Starts the containers that are not running.
      *
-     * @throws EnvironmentException if a container has a writable mount or uses the host's network
+     * @throws EnvironmentException if a container has a writable mount outside the temporary directory, or uses the host's network
      */
     @Override
     public void start() throws Exception {
@@ -91,11 +129,20 @@ public abstract class ContainerCluster implements Cluster, OwnEnvironment {
                     node + " uses the host's network, so its faults would hit other programs; use withNetwork");
         }
         for (Bind bind : container.getBinds()) {
-            if (bind.getAccessMode() != AccessMode.ro) {
+            if (bind.getAccessMode() != AccessMode.ro && !isTemporary(Path.of(bind.getPath()))) {
                 throw new EnvironmentException(
                         node + " mounts " + bind.getPath()
                                 + " writable, and the test could damage its files; use BindMode.READ_ONLY or withCopyToContainer");
             }
+        }
+    }
+
+    private static boolean isTemporary(Path path) {
+        try {
+            Path temporary = Path.of(System.getProperty("java.io.tmpdir")).toRealPath();
+            return path.toRealPath().startsWith(temporary) && !path.toRealPath().equals(temporary);
+        } catch (IOException missing) {
+            return false;
         }
     }
 
@@ -148,6 +195,36 @@ public abstract class ContainerCluster implements Cluster, OwnEnvironment {
         return Objects.requireNonNull(containers.get(new Node(node)), node);
     }
 
+    private static final class OfKnownSystem extends ContainerCluster implements OwnEnvironment.OfSystem {
+        private final String system;
+        private final GenericContainer<?> first;
+
+        OfKnownSystem(String system, List<? extends GenericContainer<?>> nodes) {
+            super(nodes);
+            this.system = system;
+            this.first = nodes.get(0);
+        }
+
+        @Override
+        public String system() {
+            return system;
+        }
+
+        @Override
+        public String image() {
+            return first.getDockerImageName();
+        }
+
+        @Override
+        OptionalInt clientPort() {
+            return ServiceLoader.load(DatabaseProvider.class).stream()
+                    .map(ServiceLoader.Provider::get)
+                    .filter(provider -> provider.name().equals(system))
+                    .flatMapToInt(provider -> TestDefaults.of(provider).defaultClientPort().stream())
+                    .findFirst();
+        }
+    }
+
     /** The containers during one run. A cluster that several tests share is neither started nor stopped. */
     private final class RunContainers implements UserContainers {
         private volatile boolean owned;
@@ -159,7 +236,20 @@ public abstract class ContainerCluster implements Cluster, OwnEnvironment {
 
         @Override
         public OptionalInt clientPort(Node node) {
-            return OptionalInt.empty();
+            return services().contains(node) ? OptionalInt.empty() : ContainerCluster.this.clientPort();
+        }
+
+        @Override
+        public OptionalInt likelyClientPort(Node node) {
+            return IntStream.concat(
+                            clientPort(node).stream(),
+                            container(node.name()).getExposedPorts().stream().mapToInt(Integer::intValue))
+                    .findFirst();
+        }
+
+        @Override
+        public void restarted(Node node) {
+            MappedPorts.restore(container(node.name()));
         }
 
         @Override

@@ -43,10 +43,21 @@ public record EnvironmentRequest(
      * @param image the value of {@code --image}
      * @param helperImage the value of {@code --helper-image}
      * @param compose the file that defines the nodes, if Schism does not
+     * @param supplied the containers of a test that defines the nodes itself
      */
-    public record Containers(Optional<String> image, Optional<String> helperImage, Optional<Compose> compose) {
+    public record Containers(
+            Optional<String> image,
+            Optional<String> helperImage,
+            Optional<Compose> compose,
+            Optional<OwnEnvironment> supplied) {
         /** No option is set. */
-        public static final Containers DEFAULTS = new Containers(Optional.empty(), Optional.empty(), Optional.empty());
+        public static final Containers DEFAULTS =
+                new Containers(Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty());
+
+        /** Returns whether the user has configured the nodes, so that Schism chooses none of their flags. */
+        public boolean definedByUser() {
+            return compose.isPresent() || supplied.isPresent();
+        }
     }
 
     /**

@@ -12,4 +12,13 @@ import io.schism.api.system.TestDefaults;
 public interface OwnEnvironment {
     /** Creates the environment of one run without starting any node. */
     Environment createEnvironment(EnvironmentRequest request);
+
+    /** Containers that run a system which Schism knows, and are tested with that system's own client and workloads. */
+    interface OfSystem extends OwnEnvironment {
+        /** Returns the name of the system, as {@code --system} accepts it. */
+        String system();
+
+        /** Returns the image of the nodes. */
+        String image();
+    }
 }

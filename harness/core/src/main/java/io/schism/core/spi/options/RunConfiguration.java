@@ -233,7 +233,7 @@ public record RunConfiguration(
         if (placement() == Placement.ENDPOINTS) {
             return ExternalCluster.attach(this, options);
         }
-        return containers.compose().isPresent() ? system.createForCompose(options) : system.create(options);
+        return containers.definedByUser() ? system.createForCompose(options) : system.create(options);
     }
 
     /** Returns the options for creating the system under test. */

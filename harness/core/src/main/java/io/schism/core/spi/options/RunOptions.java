@@ -4,6 +4,7 @@ import io.schism.api.environment.Endpoint;
 import io.schism.api.environment.provider.EnvironmentProvider;
 import io.schism.api.environment.provider.EnvironmentRequest.Compose;
 import io.schism.api.environment.provider.EnvironmentRequest.Containers;
+import io.schism.api.environment.provider.OwnEnvironment;
 import io.schism.api.environment.provider.Placement;
 import io.schism.api.spi.client.ClientProgramProvider;
 import io.schism.api.spi.image.ImageStore;
@@ -298,6 +299,7 @@ public final class RunOptions {
     private @Nullable Plugins plugins;
     private @Nullable DatabaseProvider customSystem;
     private @Nullable SessionWorkload customWorkload;
+    private @Nullable OwnEnvironment suppliedContainers;
     private List<String> commandLine = List.of();
 
     /**
@@ -352,7 +354,11 @@ public final class RunOptions {
                 seed == null ? 0 : seed,
                 allSettings(impliedSettings(type, targeted, localServers, count)),
                 Optional.ofNullable(program),
-                new Containers(Optional.ofNullable(image), Optional.ofNullable(helperImage), compose),
+                new Containers(
+                        Optional.ofNullable(image),
+                        Optional.ofNullable(helperImage),
+                        compose,
+                        Optional.ofNullable(suppliedContainers)),
                 callTimeout == null ? defaults.defaultCallTimeout(selectedWorkload, settings) : callTimeout,
                 readyTimeout,
                 checkBudget,
@@ -390,7 +396,7 @@ public final class RunOptions {
     /** Returns the settings that the faults call for. A cluster that Schism does not start has none. */
     private Map<String, String> impliedSettings(
             DatabaseProvider type, boolean targeted, boolean localServers, int count) {
-        if (composeFile != null || !endpoints.isEmpty()) {
+        if (composeFile != null || suppliedContainers != null || !endpoints.isEmpty()) {
             return Map.of();
         }
         if (plan != null) {
@@ -415,7 +421,7 @@ public final class RunOptions {
         if (environment != null) {
             return registry.environment(environment);
         }
-        if (composeFile != null) {
+        if (composeFile != null || suppliedContainers != null) {
             return registry.environmentForContainers();
         }
         return endpoints.isEmpty() ? registry.defaultEnvironment() : registry.environmentForEndpoints();
@@ -590,6 +596,12 @@ public final class RunOptions {
 
     public RunOptions composeNodes(List<String> services) {
         this.composeNodes = services;
+        return this;
+    }
+
+    /** Tests containers that the caller has defined, like those of a Compose file. */
+    public RunOptions containers(OwnEnvironment containers) {
+        this.suppliedContainers = containers;
         return this;
     }
 

@@ -115,7 +115,7 @@ public final class AttachedEnvironment extends ContainerEnvironment {
 
     @Override
     public InetSocketAddress clientAddress(Node node) {
-        OptionalInt port = containers.clientPort(node);
+        OptionalInt port = containers.likelyClientPort(node);
         return port.isPresent()
                 ? ports.address(node, port.getAsInt())
                 : InetSocketAddress.createUnresolved(node.name(), 0);
@@ -288,6 +288,7 @@ public final class AttachedEnvironment extends ContainerEnvironment {
         });
         client.startContainerCmd(sidecar(node).container()).exec();
         processes.watch(node);
+        containers.restarted(node);
         if (attach(node)) {
             try {
                 onRestart(node);

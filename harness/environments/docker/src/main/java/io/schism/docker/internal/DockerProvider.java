@@ -52,6 +52,9 @@ public final class DockerProvider implements EnvironmentProvider, ContainerImage
 
     @Override
     public Environment create(EnvironmentRequest request) {
+        if (request.containers().supplied().isPresent()) {
+            return request.containers().supplied().get().createEnvironment(request);
+        }
         Optional<Compose> compose = request.containers().compose();
         if (compose.isPresent()) {
             return AttachedEnvironment.create(

@@ -13,6 +13,14 @@ public interface UserContainers {
     /** Returns the port on which a node serves clients, or empty if only its client knows. */
     OptionalInt clientPort(Node node);
 
+    /** Returns the {@link #clientPort}, or else a guess. */
+    default OptionalInt likelyClientPort(Node node) {
+        return clientPort(node);
+    }
+
+    /** Called after a container has been started again. */
+    default void restarted(Node node) {}
+
     /**
      * Starts the containers, and returns the ID of each node and service.
      *

@@ -124,8 +124,8 @@ final class EtcdSettings {
     static void requireOnly(List<String> allowed, SystemOptions options) {
         for (String name : options.settings().keySet()) {
             if (!allowed.contains(name)) {
-                throw new IllegalArgumentException(
-                        "--set " + name + " has no effect with --compose; configure the servers in the Compose file");
+                throw new IllegalArgumentException("--set " + name
+                        + " has no effect with --compose or your own containers; configure the servers there");
             }
         }
     }

@@ -3,6 +3,7 @@ package io.schism.etcd.internal;
 import io.etcd.jetcd.api.StatusResponse;
 import io.grpc.ClientInterceptor;
 import io.schism.api.environment.Environment;
+import io.schism.api.environment.EnvironmentException;
 import io.schism.api.environment.LaunchSpec;
 import io.schism.api.environment.NodeConfig;
 import io.schism.api.spi.admin.NodePoll;
@@ -72,6 +73,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -137,6 +139,9 @@ final class EtcdSystem
     private volatile Path logs = Path.of("nodes");
 
     private volatile boolean configuredByUser;
+
+    /** Confines the workload if the user's cluster already has data. */
+    private volatile Optional<Sandbox> sandbox = Optional.empty();
 
     /** The jetcd release that the settings select, if any. */
     private final Optional<ReleasedJetcd> jetcd;
@@ -393,6 +398,13 @@ final class EtcdSystem
     private Session pinnedSession(ClientContext context) {
         InetSocketAddress address = clientAddress(context);
         Duration deadline = context.timeout();
+        Optional<Sandbox> confined = sandbox.filter(any -> context.workload().isPresent());
+        if (confined.isPresent()) {
+            return ExternalEtcd.sharedSession(
+                    PinnedChannel.open(address, deadline, EtcdErrors::kindOf, Optional.empty(), confined.get()),
+                    settings,
+                    checkedIssues);
+        }
         PinnedChannel channel = channel(address, deadline);
         boolean serializable = settings.get(EtcdSettings.READ) == Read.SERIALIZABLE;
         EtcdLeases leases = new EtcdLeases(channel);
@@ -426,6 +438,9 @@ final class EtcdSystem
 
     @Override
     public Set<Feature> storeFeatures() {
+        if (sandbox.isPresent()) {
+            return ExternalEtcd.sharedFeatures(checkedIssues);
+        }
         Set<Feature> features = EnumSet.allOf(Feature.class);
         for (EtcdIssue issue : EtcdIssue.values()) {
             issue.extra().filter(feature -> !checkedIssues.contains(issue)).ifPresent(features::remove);
@@ -443,7 +458,7 @@ final class EtcdSystem
         }
         Set<Class<?>> abilities = new HashSet<>(CAPABILITIES);
         abilities.add(ClientLibrary.class);
-        if (oldest.atLeast(3, 7)) {
+        if (oldest.atLeast(3, 7) && sandbox.isEmpty()) {
             abilities.add(StreamingStore.class);
         }
         return OptionalApi.without(missing, abilities);
@@ -452,6 +467,9 @@ final class EtcdSystem
     @Override
     public List<Guarantee> probe(ClientContext context) {
         try (PinnedChannel channel = channel(clientAddress(context), context.timeout())) {
+            if (configuredByUser) {
+                confineIfUsed(context.workload().orElse(""), EtcdMembers.revision(channel));
+            }
             missing = OptionalApi.missing(partsToProbe(context.workload().orElse("")), channel, "probe");
         }
         List<Guarantee> notTested = new ArrayList<>(OptionalApi.notTested(missing));
@@ -460,6 +478,20 @@ final class EtcdSystem
             checkedIssues.remove(EtcdIssue.PROGRESS);
         }
         return notTested;
+    }
+
+    /** Checkers expect a new store, but earlier tests of a class may have written to its cluster. */
+    private void confineIfUsed(String workload, long revision) {
+        if (revision == 1 || workload.equals("none")) {
+            return;
+        }
+        if (jetcd.isPresent() || !ExternalEtcd.WORKLOADS.contains(workload)) {
+            throw new EnvironmentException("the cluster is at revision " + revision + ", but this client and workload"
+                    + " need an empty one; start a new cluster, or use Schism's client with one of "
+                    + String.join(", ", ExternalEtcd.WORKLOADS));
+        }
+        long offset = EtcdStore.REPLAYED_WORKLOADS.contains(workload) ? revision - 1 : 0;
+        sandbox = Optional.of(new Sandbox("/schism/" + UUID.randomUUID() + "/", offset, Double.POSITIVE_INFINITY));
     }
 
     /** Returns the parts to probe. etcd itself answers progress requests, so only a proxy's silence excuses them. */

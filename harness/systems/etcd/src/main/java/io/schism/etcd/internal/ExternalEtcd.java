@@ -241,6 +241,11 @@ final class ExternalEtcd implements Database, Leadership, RoleQuery, Lifecycle, 
 
     @Override
     public Set<Feature> storeFeatures() {
+        return sharedFeatures(checkedIssues);
+    }
+
+    /** Returns the features that work in a {@link Sandbox}. */
+    static Set<Feature> sharedFeatures(Set<EtcdIssue> checkedIssues) {
         Set<Feature> features = checkedIssues.stream()
                 .flatMap(issue -> issue.extra().stream())
                 .collect(Collectors.toCollection(HashSet::new));
@@ -252,7 +257,11 @@ final class ExternalEtcd implements Database, Leadership, RoleQuery, Lifecycle, 
     @Override
     public Session connect(ClientContext context) {
         used = true;
-        PinnedChannel channel = cluster.open(context.address(), context.timeout(), sandbox);
+        return sharedSession(cluster.open(context.address(), context.timeout(), sandbox), settings, checkedIssues);
+    }
+
+    /** Returns a session on a channel that passes through a {@link Sandbox}. */
+    static Session sharedSession(PinnedChannel channel, Settings settings, Set<EtcdIssue> checkedIssues) {
         EtcdLeases leases = new EtcdLeases(channel);
         EtcdStore store =
                 new EtcdStore(channel, leases, settings.get(EtcdSettings.READ) == Read.SERIALIZABLE, checkedIssues);
