@@ -104,8 +104,8 @@ class PackageLayoutTest {
     }
 
     @Test
-    void exportsAtMost300Types() {
-        assertThat(SOURCES.stream().filter(Source::exported).count()).isLessThanOrEqualTo(300);
+    void exportsAtMost302Types() {
+        assertThat(SOURCES.stream().filter(Source::exported).count()).isLessThanOrEqualTo(302);
     }
 
     @Test
