@@ -30,6 +30,7 @@ public enum RaftRule {
     CANDIDATE_ASKS_VOTERS("A candidate asks only the voters of its latest configuration", "dissertation §4.1"),
     CONFIGURATION_MATCHES("Members at the same applied index use the same configuration", "dissertation §4.1"),
     ACK_WAS_DELIVERED("A member acknowledges only entries that it received or that are committed", "paper figure 2"),
+    ACK_KEPT("A member keeps the entries that it acknowledged to the current leader", "paper figure 2"),
     NO_ACK_TO_STALE_LEADER("A member accepts no entries in a term that it has left", "paper §5.1"),
     TERM_SYNCED("A member syncs a term before it sends it", "dissertation §3.8"),
     VOTE_SYNCED("A member syncs a vote before it sends it", "dissertation §3.8"),

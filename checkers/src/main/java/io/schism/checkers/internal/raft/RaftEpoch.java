@@ -56,6 +56,7 @@ public final class RaftEpoch {
         reads = new ReadIndexRules(logs, tally);
         cluster.voters().forEach(voter -> logs.member(voter).active = true);
         tally.resume(cluster.deviations());
+        tally.optional(RaftRule.ACK_KEPT);
         if (cluster.quorums().changes() != Quorums.Changes.JOINT) {
             tally.optional(RaftRule.JOINT_CONSENSUS, RaftRule.CHANGE_FROM_LATEST);
         }
@@ -160,6 +161,7 @@ public final class RaftEpoch {
             elections.vote(term, sent);
             durability.vote(sender, term, sent);
         } else if (message.type() == MessageType.APPEND_RESPONSE && message.index() > logs.bootstrapIndex) {
+            replication.respond(term, sent);
             if (message.rejected()) {
                 durability.reject(sender, term, sent);
             } else {
@@ -221,7 +223,7 @@ public final class RaftEpoch {
             }
             case APPEND, SNAPSHOT -> {
                 membership.deliver(term, traced);
-                term.offered.merge(message.to(), traced, Traced::further);
+                replication.offer(term, traced);
             }
             case HEARTBEAT -> durability.heartbeat(term, traced);
             case APPEND_RESPONSE, HEARTBEAT_RESPONSE, SNAPSHOT_RESPONSE -> {

@@ -107,6 +107,37 @@ final class ReplicationRules {
         return own && justified;
     }
 
+    /** Notes the delivery of an append or a snapshot. */
+    void offer(TermState term, Traced delivered) {
+        String member = delivered.message().to();
+        term.offered.merge(member, delivered, Traced::further);
+        Traced ack = term.acknowledged.get(member);
+        if (term.outstanding.merge(member, 1, Integer::sum) == 1 && ack != null) {
+            term.settled.put(member, ack);
+        }
+    }
+
+    /**
+     * Checks a response to an append. Responses can overtake each other, so a rejection is compared only with an
+     * acknowledgement that preceded every request that it may belong to.
+     */
+    void respond(TermState term, Traced sent) {
+        RaftMessage response = sent.message();
+        Traced ack = term.settled.get(response.from());
+        term.outstanding.computeIfPresent(response.from(), (member, count) -> Math.max(0, count - 1));
+        if (ack != null
+                && response.rejected()
+                && MemberState.incarnationOf(ack) == MemberState.incarnationOf(sent)
+                && tally.violated(
+                        RaftRule.ACK_KEPT, response.index() > ack.message().index())) {
+            tally.report(
+                    RaftRule.ACK_KEPT,
+                    "%s acknowledged entry %s in term %s, and later lacked entry %s"
+                            .formatted(response.from(), ack.message().index(), term.number, response.index()),
+                    cite(ack).cite(sent));
+        }
+    }
+
     void acknowledge(TermState term, Traced sent) {
         String member = sent.message().from();
         long index = sent.message().index();

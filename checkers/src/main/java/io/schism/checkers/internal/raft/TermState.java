@@ -32,6 +32,11 @@ final class TermState {
     /** The highest commit index that each member reported to the leader. */
     final Map<String, Long> reportedCommits = new HashMap<>();
 
+    /** The number of appends and snapshots that were delivered to each member, and that it has not responded to. */
+    final Map<String, Integer> outstanding = new HashMap<>();
+    /** The furthest acknowledgement that each member sent before all of those arrived. */
+    final Map<String, Traced> settled = new HashMap<>();
+
     final Map<String, Departure> departures = new HashMap<>();
 
     /** The leader, or empty while none has acted. */
@@ -84,6 +89,7 @@ final class TermState {
     void release(String member) {
         votes.remove(member);
         acknowledged.remove(member);
+        settled.remove(member);
         departures.remove(member);
     }
 }

@@ -78,6 +78,10 @@ final class RaftRulesTest {
             case CONFIGURATION_MATCHES -> s.reports("b", 1, "a", "b", bug ? "d" : "c");
             case ACK_WAS_DELIVERED ->
                 s.passUnless(bug, append("a", "b", 1, entry(1, 2))).send(ack("b", "a", 1, 2));
+            case ACK_KEPT ->
+                s.replicate("a", "b", 1, entry(1, 2))
+                        .pass(append("a", "b", 1, entry(1, 3)))
+                        .send(ack("b", "a", 1, bug ? 2 : 3).withRejected(true));
             case NO_ACK_TO_STALE_LEADER ->
                 s.passUnless(bug, append("a", "b", 1, entry(1, 2)))
                         .send(vote("b", "c", 2).withRejected(true))
@@ -113,6 +117,18 @@ final class RaftRulesTest {
             case READ_INDEX_IN_OWN_TERM ->
                 s.elect("b", "a", 2, 1, 1).replicate("b", "a", 2, entry(2, 2)).read("b", "a", 2, bug ? 1 : 2, true);
         };
+    }
+
+    @Test
+    void acceptsARejectionThatALaterAcknowledgementOvertook() {
+        RaftScript script = new RaftScript()
+                .firstTerm()
+                .pass(append("a", "b", 1, entry(1, 3)))
+                .replicate("a", "b", 1, entry(1, 2))
+                .pass(append("a", "b", 1, entry(1, 3)))
+                .send(ack("b", "a", 1, 2).withRejected(true));
+
+        assertThat(script.report().findings()).isEmpty();
     }
 
     @Test
