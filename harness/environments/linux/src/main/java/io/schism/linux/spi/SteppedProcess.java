@@ -70,6 +70,23 @@ public final class SteppedProcess implements AutoCloseable {
     }
 
     /**
+     * Confines the calling thread, and all that it starts, to a core of its own. A thread and its processes take turns,
+     * and waking one on another core costs about as much as a step. Does nothing unless there is exactly one such thread
+     * for each core that this process may use, since idle cores would then stay unused.
+     *
+     * @param index the number of this thread, from 0
+     * @param threads the number of threads that step processes
+     */
+    public static void pinThread(int index, int threads) {
+        if (unsupportedReason().isEmpty()) {
+            int[] cores = Tracer.affinity().stream().toArray();
+            if (cores.length == threads) {
+                Tracer.setAffinity(cores[index]);
+            }
+        }
+    }
+
+    /**
      * Starts a program. Its preallocation of files fails as unsupported, because that would take longer than many
      * steps, and fill the memory if the files are on a tmpfs.
      *

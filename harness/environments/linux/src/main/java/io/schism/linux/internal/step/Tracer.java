@@ -5,10 +5,12 @@ import java.lang.ref.Reference;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.time.Duration;
+import java.util.BitSet;
 import jnr.ffi.LibraryLoader;
 import jnr.ffi.Memory;
 import jnr.ffi.Pointer;
 import jnr.ffi.Runtime;
+import jnr.ffi.annotations.In;
 import jnr.ffi.annotations.Out;
 
 /**
@@ -31,6 +33,7 @@ public final class Tracer {
     private static final int SECCOMP_MODE_FILTER = 2;
     private static final int EOPNOTSUPP = 95;
     private static final int EINTR = 4;
+    private static final int AFFINITY_BYTES = 128;
 
     private static final Libc LIBC = LibraryLoader.create(Libc.class).load("c");
     private static final Runtime NATIVE = Runtime.getRuntime(LIBC);
@@ -49,6 +52,10 @@ public final class Tracer {
         int waitpid(int pid, @Out int[] status, int options);
 
         int kill(int pid, int signal);
+
+        int sched_getaffinity(int pid, long size, @Out byte[] mask);
+
+        int sched_setaffinity(int pid, long size, @In byte[] mask);
 
         int clock_gettime(int clock, @Out long[] time);
     }
@@ -84,6 +91,19 @@ public final class Tracer {
     /** Sets how late the kernel may end the sleeps of this thread and of its future children; zero is the default. */
     public static void setTimerSlack(Duration slack) {
         var unused = LIBC.prctl(PR_SET_TIMERSLACK, slack.toNanos(), 0, 0, 0);
+    }
+
+    /** Returns the cores on which this thread may run; empty if that is not known. */
+    public static BitSet affinity() {
+        byte[] mask = new byte[AFFINITY_BYTES];
+        return LIBC.sched_getaffinity(0, mask.length, mask) == 0 ? BitSet.valueOf(mask) : new BitSet();
+    }
+
+    /** Confines this thread and its future children to one core, if the kernel permits that. */
+    public static void setAffinity(int core) {
+        byte[] mask = new byte[AFFINITY_BYTES];
+        mask[core / Byte.SIZE] = (byte) (1 << core % Byte.SIZE);
+        var unused = LIBC.sched_setaffinity(0, mask.length, mask);
     }
 
     /**

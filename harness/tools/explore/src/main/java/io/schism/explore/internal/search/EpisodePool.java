@@ -6,17 +6,17 @@ import io.schism.explore.internal.engine.Episode;
 import io.schism.explore.internal.engine.Stepper;
 import io.schism.explore.internal.engine.Workspace;
 import io.schism.explore.internal.schedule.ClusterShape;
+import io.schism.linux.spi.SteppedProcess;
 import io.schism.nemesis.spi.thread.DaemonThread;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
-import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
@@ -28,7 +28,7 @@ public final class EpisodePool implements AutoCloseable {
     private final Optional<String> program;
     private final int size;
     private final Map<Map<String, String>, LockStep.Servers> servers = new ConcurrentHashMap<>();
-    private final Queue<Workspace> free = new ConcurrentLinkedQueue<>();
+    private final Map<Thread, Workspace> workspaces = new ConcurrentHashMap<>();
     private final ExecutorService threads;
     private Optional<String> disksUnsupportedReason = Optional.empty();
 
@@ -60,10 +60,19 @@ public final class EpisodePool implements AutoCloseable {
      * @param logFiles see {@link Workspace#Workspace}
      */
     public void open(Optional<Pattern> logFiles) throws IOException {
+        // A fixed thread pool starts a new thread for each of its first tasks.
+        List<CompletableFuture<Workspace>> opening = new ArrayList<>();
         for (int i = 0; i < size; i++) {
-            Workspace workspace = new Workspace(logFiles);
-            free.add(workspace);
-            disksUnsupportedReason = disksUnsupportedReason.or(workspace::disksUnsupportedReason);
+            int index = i;
+            opening.add(onThread(() -> {
+                SteppedProcess.pinThread(index, size);
+                Workspace workspace = new Workspace(logFiles);
+                workspaces.put(Thread.currentThread(), workspace);
+                return workspace;
+            }));
+        }
+        for (CompletableFuture<Workspace> workspace : opening) {
+            disksUnsupportedReason = disksUnsupportedReason.or(await(workspace)::disksUnsupportedReason);
         }
     }
 
@@ -78,23 +87,32 @@ public final class EpisodePool implements AutoCloseable {
 
     /** Queues an episode. Get its result with {@link #await}. */
     CompletableFuture<Episode> submit(ClusterShape shape, Stepper.Script script) {
+        return onThread(() -> Stepper.run(
+                servers(shape.settings()),
+                shape,
+                Objects.requireNonNull(workspaces.get(Thread.currentThread())),
+                script));
+    }
+
+    private interface Task<T> {
+        T run() throws IOException;
+    }
+
+    private <T> CompletableFuture<T> onThread(Task<T> task) {
         return CompletableFuture.supplyAsync(
                 () -> {
-                    Workspace workspace = free.remove();
                     try {
-                        return Stepper.run(servers(shape.settings()), shape, workspace, script);
+                        return task.run();
                     } catch (IOException e) {
                         throw new CompletionException(e);
-                    } finally {
-                        free.add(workspace);
                     }
                 },
                 threads);
     }
 
-    static Episode await(CompletableFuture<Episode> episode) throws IOException {
+    static <T> T await(CompletableFuture<T> result) throws IOException {
         try {
-            return episode.join();
+            return result.join();
         } catch (CompletionException e) {
             if (e.getCause() instanceof IOException failure) {
                 throw failure;
@@ -117,10 +135,9 @@ public final class EpisodePool implements AutoCloseable {
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
-        List<Workspace> workspaces = new ArrayList<>(free);
-        free.clear();
-        for (Workspace workspace : workspaces) {
+        for (Workspace workspace : workspaces.values()) {
             workspace.close();
         }
+        workspaces.clear();
     }
 }
