@@ -10,7 +10,7 @@ import picocli.CommandLine;
  * and the command line recorded with a run see only Schism's spellings.
  */
 final class Spellings extends CommandLine {
-    private static final String TIME_LIMIT = "--time-limit";
+    private static final List<String> LIMITS = List.of("--time-limit", "--shrink-limit");
     private static final String SECONDS = "\\d+(\\.\\d+)?";
 
     Spellings(Object command) {
@@ -30,8 +30,10 @@ final class Spellings extends CommandLine {
             throw new ParameterException(this, "there is no command run; did you mean test?");
         } else if (!command.equals("maelstrom")) {
             for (int i = index + 1; i < tokens.size() && !tokens.get(i).equals("--"); i++) {
-                if (valueOf(TIME_LIMIT, typed, i).matches(SECONDS)) {
-                    tokens.set(i, tokens.get(i) + "s");
+                for (String limit : LIMITS) {
+                    if (valueOf(limit, typed, i).matches(SECONDS)) {
+                        tokens.set(i, tokens.get(i) + "s");
+                    }
                 }
                 if (isOption("--nemesis", typed, i)) {
                     tokens.set(i, typed.get(i).replaceFirst("--nemesis", "--faults"));
