@@ -65,12 +65,12 @@ class ScenariosTest {
     void selectsScenariosByName() {
         Scenarios all = Scenarios.forCluster(CATALOG);
 
-        assertThat(all.only(List.of("figure-8", "split-vote")).all())
+        assertThat(all.only(List.of("log-roll", "slow-follower")).all())
                 .extracting(FaultScenario::name)
-                .containsExactly("split-vote", "figure-8");
-        assertThatThrownBy(() -> all.only(List.of("figure-9")))
+                .containsExactly("slow-follower", "log-roll");
+        assertThatThrownBy(() -> all.only(List.of("log-rolls")))
                 .isInstanceOf(IllegalArgumentException.class)
-                .hasMessageContainingAll("'figure-9'", "figure-8");
+                .hasMessageContainingAll("'log-rolls'", "log-roll");
     }
 
     @ParameterizedTest
