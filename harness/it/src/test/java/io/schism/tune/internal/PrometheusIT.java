@@ -72,6 +72,7 @@ class PrometheusIT {
                 "tune",
                 "--from-prometheus=http://user:hunter2@" + addresses.get(PROMETHEUS),
                 "--since=7d",
+                "--verbose",
                 "--runs=" + directory);
 
         assertThat(run.out() + run.err())

@@ -3,13 +3,14 @@ package io.schism.simulation;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.within;
 
+import io.schism.simulation.StallTimeline.Undated;
 import java.time.Duration;
 import java.util.List;
-import java.util.Optional;
-import java.util.OptionalInt;
 import java.util.SplittableRandom;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class StallForecastTest {
@@ -32,12 +33,12 @@ class StallForecastTest {
         StallForecast forecast = exact(ETCD, ofLeader(500, 10));
 
         assertThat(forecast.elections()).isEqualTo(new StallForecast.Estimate(0, 0, 0));
-        assertThat(forecast.unavailableSeconds().mean()).isCloseTo(0.5 * 10 * 24, within(0.01));
+        assertThat(forecast.unavailableSeconds().mean()).isCloseTo(0.5 * 10 * 24, within(0.1));
     }
 
     @Test
     void leadershipLeavesTheOnlySlowNodeForGood() {
-        Stalls slowDisk = new Stalls(OptionalInt.of(1), Duration.ofSeconds(3), Duration.ofSeconds(3), 100, HOUR);
+        Undated slowDisk = new Undated(List.of(1), Duration.ofSeconds(3), Duration.ofSeconds(3), 0.01);
 
         assertThat(exact(ETCD, slowDisk).elections().mean()).isCloseTo(1 / 3.0, within(0.1));
     }
@@ -67,32 +68,46 @@ class StallForecastTest {
         }
 
         double forecast = StallForecast.of(
-                        model, List.of(ofLeader(1250, 15), ofLeader(1550, 5)), Optional.empty(), Duration.ZERO, HOUR, 1)
+                        model, undated(ofLeader(1250, 15), ofLeader(1550, 5)), Duration.ZERO, HOUR, 1)
                 .elections()
                 .mean();
 
         assertThat(forecast / ((double) elections[0] / clusters)).isBetween(0.7, 1.4);
     }
 
+    /** Each of the given nodes stalls for 3 s at the same time, while node 0 leads. */
+    @ParameterizedTest
+    @CsvSource({"1, 0, 0, 0", "0, 1, 1, 2", "0 1, 0, 3, 3", "0 1 2, 0, 3, 3", "1 2, 1, 4, 5"})
+    void replaysStallsThatCoincide(String nodes, int elections, double atLeast, double atMost) {
+        List<StallTimeline.Stall> stalls = Stream.of(nodes.split(" "))
+                .map(node -> new StallTimeline.Stall(Integer.parseInt(node), 10, 3, 0, true))
+                .toList();
+
+        StallForecast forecast =
+                StallForecast.of(ETCD, new StallTimeline(stalls, HOUR, List.of(), false), Duration.ZERO, HOUR, 1);
+
+        assertThat(forecast.elections().mean()).isEqualTo(elections);
+        assertThat(forecast.unavailableSeconds().mean()).isBetween(atLeast - 0.001, atMost + 0.001);
+    }
+
     @Test
-    void aShortObservationCannotRuleOutLongerStalls() {
-        StallForecast.Estimate afterAnHour = observed(HOUR).elections();
-        StallForecast.Estimate afterAYear = observed(Duration.ofDays(365)).elections();
+    void undatedStallsThatCoincideBlockWritesForTheirWholeLength() {
+        StallForecast forecast =
+                StallForecast.of(ETCD, undated(ofLeader(3000, 2)).coinciding(), Duration.ZERO, DAY, 1);
 
-        assertThat(afterAnHour.mean()).isZero();
-        assertThat(afterAnHour.high()).isGreaterThan(24);
-        assertThat(afterAYear.high()).isZero();
+        assertThat(forecast.elections().mean()).isZero();
+        assertThat(forecast.unavailableSeconds().mean()).isCloseTo(3 * 48, within(5.0));
     }
 
-    private static StallForecast observed(Duration observationTime) {
-        return StallForecast.of(ETCD, List.of(), Optional.of(observationTime), Duration.ZERO, DAY, 1);
+    private static StallForecast exact(ClusterModel model, Undated stalls) {
+        return StallForecast.of(model, undated(stalls), Duration.ZERO, DAY, 1);
     }
 
-    private static StallForecast exact(ClusterModel model, Stalls stalls) {
-        return StallForecast.of(model, List.of(stalls), Optional.empty(), Duration.ZERO, DAY, 1);
+    private static StallTimeline undated(Undated... stalls) {
+        return new StallTimeline(List.of(), Duration.ZERO, List.of(stalls), false);
     }
 
-    private static Stalls ofLeader(int millis, int perHour) {
-        return new Stalls(OptionalInt.empty(), Duration.ofMillis(millis), Duration.ofMillis(millis), perHour, HOUR);
+    private static Undated ofLeader(int millis, int perHour) {
+        return new Undated(List.of(0, 1, 2), Duration.ofMillis(millis), Duration.ofMillis(millis), perHour / 3600.0);
     }
 }

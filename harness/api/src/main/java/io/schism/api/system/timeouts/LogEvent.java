@@ -13,7 +13,7 @@ public sealed interface LogEvent {
      *
      * @param length how long the node did not run or send heartbeats
      */
-    record Stall(Duration length, Kind kind) implements LogEvent {
+    record Stall(Duration length, Stall.Kind kind) implements LogEvent {
         /** What the node reported. */
         public enum Kind {
             /** A slow fsync of the write-ahead log. */
@@ -59,8 +59,28 @@ public sealed interface LogEvent {
     /** The member with this ID has closed or refused a connection. */
     record PeerClosed(String peer) implements LogEvent {}
 
-    /** The node can no longer reach the member with this ID. */
-    record PeerLost(String peer) implements LogEvent {}
+    /**
+     * A sign of trouble or of a change, which the diagnosis counts and quotes.
+     *
+     * @param peer the ID of the other member that it is about; empty if there is none
+     */
+    record Symptom(Symptom.Kind kind, String peer) implements LogEvent {
+        /** What the node reported. */
+        public enum Kind {
+            /** Messages to or from the peer are lost. */
+            PEER_LOST,
+            /** The peer's clock differs from the node's by more than the system accepts. */
+            CLOCK_SKEW,
+            /** The peer was added to the cluster, or promoted to a voter. */
+            PEER_ADDED,
+            /** The peer was removed from the cluster. */
+            PEER_REMOVED,
+            /** Applying or committing a request took longer than the system expects. */
+            SLOW_REQUEST,
+            /** The process ends with an error, or was killed. */
+            FATAL_ERROR
+        }
+    }
 
     /**
      * The node asks for votes.
@@ -71,12 +91,6 @@ public sealed interface LogEvent {
 
     /** The leader steps down because the member with this ID responded with a higher term. */
     record HigherTerm(String peer, long term) implements LogEvent {}
-
-    /** The member with this ID was removed from the cluster. */
-    record Removed(String member) implements LogEvent {}
-
-    /** The clock of the member with this ID differs from the node's by more than the system accepts. */
-    record ClockSkew(String peer) implements LogEvent {}
 
     /** The ID of the node's cluster. */
     record ClusterId(String id) implements LogEvent {}

@@ -5,11 +5,12 @@ import static io.schism.api.spi.admin.DurationText.LOGGED;
 
 import io.schism.api.spi.admin.DurationText;
 import io.schism.api.system.timeouts.LogEvent;
+import io.schism.api.system.timeouts.LogEvent.Symptom;
 import io.schism.api.system.timeouts.TimeoutModel;
 import io.schism.api.system.timeouts.Timeouts;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Arrays;
+import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -49,21 +50,52 @@ final class EtcdTimeouts implements TimeoutModel {
     private static final Pattern PRE_VOTE = Pattern.compile("\"pre-vote\": ?(true|false)");
     private static final Pattern PEER_CLOSED =
             Pattern.compile("failed to (?:read|dial) (\\p{XDigit}+) on .*(?:EOF|connection refused|connection reset)");
-    private static final Pattern PEER_LOST = Pattern.compile(
-            "(?:peer became inactive.*?\"peer-id" + JSON_VALUE + "|peer (?=\\S+ became inactive))(\\p{XDigit}+)");
+    /** The other member that a line is about, in the structured format or in that of capnslog. */
+    private static final Pattern PEER = Pattern.compile("(?:peer-id" + JSON_VALUE
+            + "|(?:peer|member|Vote from|dropped Msg\\w+ to|internal raft message to) )(\\p{XDigit}++)\\b");
+    /** The fragments by which each symptom is recognized, in all formats since etcd 3.2. */
+    private static final Map<Symptom.Kind, String[]> SYMPTOMS = new EnumMap<>(Map.of(
+            Symptom.Kind.PEER_LOST,
+            new String[] {
+                "became inactive",
+                "lost TCP streaming",
+                "lost the TCP streaming",
+                "sending buffer is full",
+                "prober detected unhealthy",
+                "could not connect: ",
+                "lease is not expired"
+            },
+            Symptom.Kind.CLOCK_SKEW,
+            new String[] {"high clock drift", "clock difference"},
+            Symptom.Kind.PEER_ADDED,
+            new String[] {"added member", "promote member", "promoted member"},
+            Symptom.Kind.SLOW_REQUEST,
+            new String[] {"apply request took too long", "apply entries took too long", ") to execute"},
+            Symptom.Kind.FATAL_ERROR,
+            new String[] {
+                "\"level\":\"fatal\"",
+                "\"level\":\"panic\"",
+                " C | ",
+                "etcd.service: Main process exited",
+                "k3s.service: Main process exited"
+            }));
+
     private static final Pattern HIGHER_TERM =
             Pattern.compile("received a MsgAppResp message with higher term from (\\p{XDigit}+) \\[term: (\\d{1,18})");
     private static final Pattern REMOVED = Pattern.compile("(?<!already )removed member(?:.*?\"removed-remote-peer-id"
             + JSON_VALUE + "| (?=\\S+ from cluster))(\\p{XDigit}+)");
-    private static final Pattern CLOCK_SKEW =
-            Pattern.compile("(?:\"remote-peer-id" + JSON_VALUE + "|against peer )(\\p{XDigit}+)");
     /** A member logs the ID 0 until it has read its own. */
     private static final Pattern CLUSTER_ID = Pattern.compile(
             "(?:\"cluster-id" + JSON_VALUE + "|starting member \\S+ in cluster )([1-9a-f]\\p{XDigit}*+)");
 
     private static final Pattern OWN_LINE = Pattern.compile(
             "[\"\\t ](?:etcdserver|etcdmain|embed|mvcc|rafthttp|wal|fileutil|traceutil|v3rpc|v3compactor)/\\w+\\.go"
-                    + "|\\d [INWE] \\| |scheduled compaction|request took too long|is starting a new election");
+                    + "|\\d [INWE] \\| ");
+    /** These make up most of a log, and are faster to find than {@link #OWN_LINE}. */
+    private static final String[] OWN_MESSAGES = {
+        "scheduled compaction", "request took too long", "is starting a new election", "\"traceutil/trace.go"
+    };
+
     private static final List<String> START_STEPS = List.of(
             "starting an etcd server",
             "embed: name = ",
@@ -183,7 +215,7 @@ final class EtcdTimeouts implements TimeoutModel {
         if (id.isPresent() || name.isPresent()) {
             events.add(new LogEvent.Identity(id, name));
         }
-        if (OWN_LINE.matcher(line).find()) {
+        if (containsAny(line, OWN_MESSAGES) || OWN_LINE.matcher(line).find()) {
             events.add(new LogEvent.Routine(containsAny(line, "\"info\"", "\tinfo\t", " I | ", "compaction")));
         }
         if (line.contains("heartbeat")) {
@@ -198,9 +230,11 @@ final class EtcdTimeouts implements TimeoutModel {
                 .ifPresent(value -> events.add(new LogEvent.PreVote(Boolean.parseBoolean(value))));
         find(VOTERS, line, "voters").ifPresent(ids -> events.add(new LogEvent.Voters(ids.split(" ", -1).length)));
         find(PEER_CLOSED, line, "failed to").ifPresent(peer -> events.add(new LogEvent.PeerClosed(peer)));
-        START_STEPS.stream()
-                .filter(line::contains)
-                .forEach(step -> events.add(new LogEvent.Start("", START_STEPS.indexOf(step))));
+        for (String step : START_STEPS) {
+            if (line.contains(step)) {
+                events.add(new LogEvent.Start("", START_STEPS.indexOf(step)));
+            }
+        }
         events.addAll(symptoms(line));
         Matcher term = TERM.matcher(line);
         if (line.contains("term") && term.find()) {
@@ -228,10 +262,18 @@ final class EtcdTimeouts implements TimeoutModel {
     /** Returns what a line says about the health of the cluster, apart from stalls and leaders. */
     private static List<LogEvent> symptoms(String line) {
         List<LogEvent> events = new ArrayList<>();
-        find(PEER_LOST, line, "became inactive").map(LogEvent.PeerLost::new).ifPresent(events::add);
-        find(REMOVED, line, "removed member").map(LogEvent.Removed::new).ifPresent(events::add);
-        find(CLOCK_SKEW, line, "high clock drift", "clock difference")
-                .map(LogEvent.ClockSkew::new)
+        SYMPTOMS.forEach((kind, fragments) -> {
+            if (!containsAny(line, fragments)) {
+                return;
+            }
+            if (kind == Symptom.Kind.SLOW_REQUEST || kind == Symptom.Kind.FATAL_ERROR) {
+                events.add(new Symptom(kind, ""));
+            } else {
+                find(PEER, line, "").ifPresent(peer -> events.add(new Symptom(kind, peer)));
+            }
+        });
+        find(REMOVED, line, "removed member")
+                .map(peer -> new Symptom(Symptom.Kind.PEER_REMOVED, peer))
                 .ifPresent(events::add);
         find(CLUSTER_ID, line, "cluster-id", "in cluster")
                 .map(LogEvent.ClusterId::new)
@@ -270,12 +312,20 @@ final class EtcdTimeouts implements TimeoutModel {
 
     /** Returns the first capture group. The markers spare most lines the slow search. */
     private static Optional<String> find(Pattern pattern, String line, String... markers) {
+        if (!containsAny(line, markers)) {
+            return Optional.empty();
+        }
         Matcher found = pattern.matcher(line);
-        return containsAny(line, markers) && found.find() ? Optional.of(found.group(1)) : Optional.empty();
+        return found.find() ? Optional.of(found.group(1)) : Optional.empty();
     }
 
     private static boolean containsAny(String line, String... markers) {
-        return Arrays.stream(markers).anyMatch(line::contains);
+        for (String marker : markers) {
+            if (line.contains(marker)) {
+                return true;
+            }
+        }
+        return false;
     }
 
     @Override

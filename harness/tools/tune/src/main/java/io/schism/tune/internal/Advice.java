@@ -9,8 +9,8 @@ import java.util.Optional;
  * A decision on the timeouts, with the simulated evidence for it. Immutable.
  *
  * @param current the setting in use
- * @param proposed the setting to change to, or that was rejected for {@link Reason#WAITING_COSTS_MORE}; otherwise
- *     {@code current}
+ * @param proposed the setting to change to, or that was rejected for {@link Reason#WAITING_COSTS_MORE} or
+ *     {@link Reason#SHARED_STALLS}; otherwise {@code current}
  * @param stall the longest stall that the decision provides for
  * @param options the settings to show side by side, by ascending election timeout
  */
@@ -50,6 +50,8 @@ public record Advice(
         FASTER_FAILOVER(Decision.CHANGE),
         /** A setting that tolerates the stalls blocks writes for longer than the elections do. */
         WAITING_COSTS_MORE(Decision.FIX_STALLS),
+        /** The members stall together, so writes are blocked for most of the time with any setting. */
+        SHARED_STALLS(Decision.FIX_STALLS),
         /** Every setting that tolerates the stalls fails over too slowly. */
         STALLS_TOO_LONG(Decision.FIX_STALLS);
 
@@ -65,8 +67,10 @@ public record Advice(
      *
      * @param outlook the elections and the unavailability within the {@linkplain StallProfile#horizon horizon}; empty
      *     if the frequency of stalls is unknown
+     * @param ifCoinciding the other bound, if the data {@linkplain StallProfile#mayCoincide cannot show} whether the
+     *     members stall together; {@code outlook} then assumes that they do not
      */
-    public record Option(Forecast forecast, Optional<StallForecast> outlook) {}
+    public record Option(Forecast forecast, Optional<StallForecast> outlook, Optional<StallForecast> ifCoinciding) {}
 
     public Advice {
         options = List.copyOf(options);
@@ -83,9 +87,13 @@ public record Advice(
 
     /** Returns the outlook with the given setting, if it is one of the {@link #options}. */
     public Optional<StallForecast> outlook(Forecast setting) {
+        return option(setting).flatMap(Option::outlook);
+    }
+
+    /** Returns the option with the given setting. */
+    public Optional<Option> option(Forecast setting) {
         return options.stream()
                 .filter(option -> option.forecast.timeouts().equals(setting.timeouts()))
-                .flatMap(option -> option.outlook.stream())
                 .findFirst();
     }
 }

@@ -5,6 +5,7 @@ import io.schism.simulation.ClusterModel;
 import io.schism.simulation.FailoverStatistics;
 import io.schism.simulation.FailoverStatistics.Way;
 import io.schism.simulation.StallForecast;
+import io.schism.simulation.StallTimeline;
 import io.schism.tune.internal.Advice.Reason;
 import io.schism.tune.internal.observation.ClusterLogs;
 import java.time.Duration;
@@ -15,6 +16,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalDouble;
 import java.util.TreeMap;
+import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
@@ -113,6 +115,9 @@ public final class Advisor {
         if (goals.objective() == Goals.Objective.ELECTIONS || !current.works()) {
             return change;
         }
+        if (goals.stalls().observed().hasSharedStalls() && 2 * downtime(change, longer) >= downtime(change, current)) {
+            return new Advice(goals, Reason.SHARED_STALLS, current, longer, stall, change.options(), grid);
+        }
         if (downtime(change, longer) > downtime(change, current) * EQUAL_DOWNTIME) {
             return new Advice(goals, Reason.WAITING_COSTS_MORE, current, longer, stall, change.options(), grid);
         }
@@ -129,13 +134,21 @@ public final class Advisor {
     }
 
     /** Forecasts the effect of the stalls, and adds a failover for each expected failure of the leader. */
-    private Optional<StallForecast> outlook(Forecast setting) {
-        Duration horizon = goals.stalls().horizon();
-        double failovers =
-                goals.stalls().leaderFailures(horizon) * setting.median().toMillis() / 1e3;
-        return forecast(setting.timeouts(), horizon)
-                .map(stalls -> new StallForecast(
-                        stalls.elections(), stalls.unavailableSeconds().plus(failovers)));
+    private Advice.Option option(Forecast setting) {
+        StallProfile stalls = goals.stalls();
+        double failovers = stalls.failoverSeconds(goals.current(), setting);
+        Function<StallTimeline, StallForecast> outlook = timeline -> {
+            StallForecast replayed = replay(timeline, setting.timeouts(), stalls.horizon());
+            return new StallForecast(
+                    replayed.elections(), replayed.unavailableSeconds().plus(failovers));
+        };
+        return new Advice.Option(
+                setting,
+                stalls.timeline().map(outlook),
+                stalls.timeline()
+                        .filter(any -> stalls.mayCoincide())
+                        .map(StallTimeline::coinciding)
+                        .map(outlook));
     }
 
     /**
@@ -171,7 +184,7 @@ public final class Advisor {
                 .distinct()
                 .sorted(Comparator.comparing(each -> each.timeouts().election()))
                 .parallel()
-                .map(each -> new Advice.Option(each, outlook(each)))
+                .map(this::option)
                 .toList();
         return new Advice(goals, reason, current, proposed, stall, options, grid);
     }
@@ -182,24 +195,28 @@ public final class Advisor {
     }
 
     private OptionalDouble dailyElections(Forecast setting) {
-        return forecast(setting.timeouts(), DAY).stream()
-                .mapToDouble(day -> day.elections().mean())
+        return goals.stalls().timeline().stream()
+                .mapToDouble(timeline -> replay(timeline.withAnyLeader(), setting.timeouts(), DAY)
+                        .elections()
+                        .mean())
                 .findFirst();
     }
 
-    /** Forecasts the elections that the stalls cause within a period; empty if their frequency is unknown. */
+    /**
+     * Returns what the stalls cause within a period if each meets the leader that it really met; empty if their
+     * frequency is unknown.
+     */
     public Optional<StallForecast> forecast(Timeouts timeouts, Duration period) {
-        StallProfile stalls = goals.stalls();
-        if (!stalls.hasRates()) {
-            return Optional.empty();
-        }
+        return goals.stalls().timeline().map(timeline -> replay(timeline.withObservedLeaders(), timeouts, period));
+    }
+
+    private StallForecast replay(StallTimeline timeline, Timeouts timeouts, Duration period) {
         ClusterModel model = conditions.model(timeouts, disk);
         Duration recovery = FailoverStatistics.simulate(model, Way.PAUSE, FAILOVERS, seed)
                 .recovery()
                 .mean();
         // An fsync stalls a leader only while clients write. Other stalls are simulated for the worse, idle case.
-        return Optional.of(StallForecast.of(
-                model.withClients(stalls.disk()), stalls.stalls(), stalls.observationTime(), recovery, period, seed));
+        return StallForecast.of(model.withClients(goals.stalls().disk()), timeline, recovery, period, seed);
     }
 
     /** Returns the forecast for a leader in each zone; empty if there is only one zone. */

@@ -178,7 +178,7 @@ public record Conditions(
 
     /** Returns the leader stalls that fsync spikes cause: none if the system syncs in the background. */
     public StallProfile stallsOf(List<Spike> spikes) {
-        return StallProfile.ofSpikes(timeouts().timer() == TimeoutModel.Timer.TICKING ? spikes : List.of());
+        return StallProfile.ofSpikes(timeouts().timer() == TimeoutModel.Timer.TICKING ? spikes : List.of(), nodes());
     }
 
     /** Returns a copy in which leader stalls are injected by blocking fsyncs. */

@@ -1,32 +1,35 @@
 package io.schism.tune.internal;
 
 import io.schism.api.system.timeouts.LogEvent;
-import io.schism.simulation.Stalls;
+import io.schism.api.system.timeouts.Timeouts;
+import io.schism.simulation.StallTimeline;
+import io.schism.simulation.StallTimeline.Undated;
 import io.schism.tune.internal.observation.ClusterLogs;
 import io.schism.tune.internal.observation.ClusterMetrics;
 import io.schism.tune.internal.observation.Histogram;
 import io.schism.tune.internal.observation.Observations;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableSet;
 import java.util.Optional;
-import java.util.OptionalInt;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
 import org.apache.commons.statistics.distribution.BinomialDistribution;
 
 /**
  * The stalls that a cluster must live with, from its logs, its metrics or the user's assumptions. Immutable.
  *
- * @param stalls the classes of stalls with their rates; empty if no rate is known
- * @param observationTime the time in which a longer stall would have been seen, summed over the members; empty if the rates
- *     are hypothetical or unknown
+ * @param timeline the stalls to replay; empty if it is unknown how often they occur
  * @param lengths the lengths that occur, longest first; for a histogram, the upper bounds of its buckets
  * @param disk whether the longest stall is an fsync rather than a pause of the process
  * @param slowNode the node that has significantly more of the long stalls than the others, if it has any of the
@@ -34,8 +37,7 @@ import org.apache.commons.statistics.distribution.BinomialDistribution;
  * @param observed the data that the profile is based on; empty if the stalls are hypothetical
  */
 public record StallProfile(
-        List<Stalls> stalls,
-        Optional<Duration> observationTime,
+        Optional<StallTimeline> timeline,
         List<Duration> lengths,
         boolean disk,
         Optional<String> slowNode,
@@ -65,43 +67,36 @@ public record StallProfile(
     private record Seen(
             String node, Duration shortest, Duration longest, long count, boolean disk, Duration span, int members) {
         /**
-         * Returns the rates. The nodes are pooled unless one is slow, because in a small sample some node has no stall
+         * Returns the rate of these stalls on the nodes whose own are not dated. The nodes are pooled unless one is slow, because in a small sample some node has no stall
          * by chance, and would keep the leadership forever in the simulation.
          */
-        Stream<Stalls> rates(Optional<String> slow, int nodes) {
-            if (node.isEmpty() || slow.isEmpty() || members == 1) {
-                return Stream.of(rate(OptionalInt.empty(), members));
-            }
-            return node.equals(slow.get())
-                    ? Stream.of(rate(OptionalInt.of(0), 1))
-                    : IntStream.range(1, nodes).mapToObj(other -> rate(OptionalInt.of(other), members - 1));
-        }
-
-        private Stalls rate(OptionalInt index, int pooled) {
-            return new Stalls(
-                    index, shortest, longest, count, Grid.max(span, MIN_SPAN).multipliedBy(pooled));
+        Undated rate(List<Integer> nodes, Optional<String> slow) {
+            boolean pooled = node.isEmpty() || slow.isEmpty() || members == 1 || nodes.size() == 1;
+            boolean own = !pooled && node.equals(slow.get());
+            double seconds = seconds(Grid.max(span, MIN_SPAN)) * (pooled ? members : own ? 1 : members - 1);
+            List<Integer> hit = pooled ? nodes : own ? nodes.subList(0, 1) : nodes.subList(1, nodes.size());
+            return new Undated(hit, shortest, longest, count / seconds);
         }
     }
 
     public StallProfile {
-        stalls = List.copyOf(stalls);
         lengths = lengths.stream().distinct().sorted(Comparator.reverseOrder()).toList();
     }
 
     /** Returns the profile of a leader pause whose frequency is unknown. */
     public static StallProfile ofPause(Duration pause) {
-        return new StallProfile(
-                List.of(), Optional.empty(), List.of(pause), false, Optional.empty(), Observations.NONE);
+        return new StallProfile(Optional.empty(), List.of(pause), false, Optional.empty(), Observations.NONE);
     }
 
     /** Returns the profile of hypothetical fsync spikes. */
-    public static StallProfile ofSpikes(List<Spike> spikes) {
+    public static StallProfile ofSpikes(List<Spike> spikes, int nodes) {
+        List<Undated> rates = spikes.stream()
+                .map(spike ->
+                        new Undated(range(0, nodes), spike.shortest(), spike.longest(), 1 / seconds(spike.interval())))
+                .toList();
         return new StallProfile(
-                spikes.stream()
-                        .map(spike ->
-                                new Stalls(OptionalInt.empty(), spike.shortest(), spike.longest(), 1, spike.interval()))
-                        .toList(),
-                Optional.empty(),
+                Optional.of(new StallTimeline(List.of(), Duration.ZERO, rates, false))
+                        .filter(any -> !rates.isEmpty()),
                 spikes.stream().map(Spike::longest).toList(),
                 true,
                 Optional.empty(),
@@ -129,29 +124,115 @@ public record StallProfile(
                 seen.addAll(bucket);
             }
         }
-        observed.logs().ifPresent(logs -> seen.addAll(fromLogs(logs, logged, nodes)));
+        List<String> replayed = replayedMembers(observed, nodes);
+        Map<Boolean, List<ClusterLogs.Stall>> byDated = logged.stream()
+                .collect(Collectors.partitioningBy(
+                        stall -> replayed.contains(stall.node()) && stall.end().isAfter(Instant.EPOCH)));
+        List<ClusterLogs.Stall> dated = byDated.getOrDefault(true, List.of());
+        seen.addAll(fromLogs(observed, byDated.getOrDefault(false, List.of()), nodes));
+        List<Seen> undated = List.copyOf(seen);
+        seen.addAll(fromLogs(observed, dated, nodes));
         Optional<String> slow = slowNode(seen);
-        Duration span = observed.span();
+
+        List<Undated> rates = new ArrayList<>();
+        undated.forEach(each -> rates.add(each.rate(range(0, nodes), slow)));
+        if (replayed.size() < nodes) {
+            fromLogs(observed, dated, nodes).stream()
+                    .filter(each -> !each.node.isEmpty() && !slow.equals(Optional.of(each.node)))
+                    .forEach(each -> rates.add(each.rate(range(replayed.size(), nodes), Optional.empty())));
+        }
+        StallTimeline timeline = new StallTimeline(
+                observed.logs()
+                        .map(logs -> dated(
+                                logs, dated, replayed, nodes, slow.isEmpty() && followTheLeader(logs, dated, nodes)))
+                        .orElse(List.of()),
+                observed.logs().map(ClusterLogs::span).orElse(Duration.ZERO),
+                rates,
+                observed.hasSharedStalls());
         boolean disk = seen.stream()
                 .max(Comparator.comparing(Seen::longest))
                 .map(Seen::disk)
                 .orElse(false);
-        boolean timed = span.compareTo(MIN_SPAN) >= 0;
         return new StallProfile(
-                timed ? seen.stream().flatMap(each -> each.rates(slow, nodes)).toList() : List.of(),
-                timed ? Optional.of(span.multipliedBy(observed.membersCovering(span.dividedBy(2)))) : Optional.empty(),
+                Optional.of(timeline).filter(any -> observed.span().compareTo(MIN_SPAN) >= 0),
                 seen.stream().map(Seen::longest).toList(),
                 disk,
                 slow.filter(node -> seen.stream().anyMatch(each -> each.node.equals(node) && each.disk == disk)),
                 observed);
     }
 
-    private static Collection<Seen> fromLogs(ClusterLogs logs, List<ClusterLogs.Stall> stalls, int nodes) {
+    /** Returns the members whose logs cover most of the time. None, if they are too few to show a stalled majority. */
+    private static List<String> replayedMembers(Observations observed, int nodes) {
+        Duration half = Grid.max(observed.logs().map(ClusterLogs::span).orElse(MIN_SPAN), MIN_SPAN)
+                .dividedBy(2);
+        List<String> names = observed.logged().stream()
+                .filter(member -> member.span().compareTo(half) >= 0)
+                .map(ClusterLogs.Member::name)
+                .toList();
+        return 2 * names.size() > nodes && names.size() <= nodes ? names : List.of();
+    }
+
+    /** Returns whether the stalls hit changing leaders too often for chance, as when the leader's load causes them. */
+    private static boolean followTheLeader(ClusterLogs logs, List<ClusterLogs.Stall> stalls, int nodes) {
+        List<ClusterLogs.Stall> own =
+                stalls.stream().filter(stall -> !isOfLeader(stall)).toList();
+        List<String> hit = own.stream()
+                .filter(stall -> logs.leaderAt(stall.start()).equals(Optional.of(stall.node())))
+                .map(ClusterLogs.Stall::node)
+                .toList();
+        return Set.copyOf(hit).size() > 1
+                && hit.size() >= 0.9 * own.size()
+                && BinomialDistribution.of(own.size(), 1.0 / nodes).survivalProbability(hit.size() - 1) < SIGNIFICANCE;
+    }
+
+    /** Numbers the members by their position in the list. The last number stands for a leader without a log. */
+    private static List<StallTimeline.Stall> dated(
+            ClusterLogs logs, List<ClusterLogs.Stall> stalls, List<String> members, int nodes, boolean ofLeader) {
+        NavigableSet<Instant> handovers = new TreeSet<>(Set.of(Instant.MIN));
+        logs.elections().stream()
+                .filter(election -> election.cause() != ClusterLogs.Cause.STALL)
+                .forEach(election -> handovers.add(election.time()));
+        List<ClusterLogs.Stall> sorted = stalls.stream()
+                .sorted(Comparator.comparing(ClusterLogs.Stall::start))
+                .toList();
+        List<StallTimeline.Stall> dated = new ArrayList<>();
+        for (ClusterLogs.Stall stall : sorted) {
+            int leader = logs.leaderAt(stall.start())
+                    .filter(name -> members.contains(name) || members.size() < nodes)
+                    .map(name -> members.contains(name) ? members.indexOf(name) : nodes - 1)
+                    .orElse(StallTimeline.UNKNOWN);
+            Set<Instant> passed = handovers.headSet(stall.start());
+            dated.add(new StallTimeline.Stall(
+                    ofLeader || isOfLeader(stall) ? StallTimeline.UNKNOWN : members.indexOf(stall.node()),
+                    seconds(Duration.between(sorted.get(0).start(), stall.start())),
+                    seconds(stall.length()),
+                    leader,
+                    !passed.isEmpty() && leader != StallTimeline.UNKNOWN));
+            passed.clear();
+        }
+        return dated;
+    }
+
+    /** Returns whether only a leader reveals such a stall, so that any other leader would have had it too. */
+    private static boolean isOfLeader(ClusterLogs.Stall stall) {
+        return stall.kind() == LogEvent.Stall.Kind.LATE_HEARTBEAT || stall.kind() == LogEvent.Stall.Kind.SILENCE;
+    }
+
+    private static List<Integer> range(int from, int to) {
+        return IntStream.range(from, to).boxed().toList();
+    }
+
+    private static double seconds(Duration time) {
+        return time.toSeconds() + time.toNanosPart() / 1e9;
+    }
+
+    private static Collection<Seen> fromLogs(Observations observed, List<ClusterLogs.Stall> stalls, int nodes) {
         // Group stalls whose lengths differ by less than 5%, so that a long log yields few classes.
         Map<List<Object>, Seen> groups = new LinkedHashMap<>();
         for (ClusterLogs.Stall stall : stalls) {
+            ClusterLogs logs = observed.logs().orElseThrow();
             boolean disk = stall.kind() == LogEvent.Stall.Kind.FSYNC;
-            boolean ofLeader = !disk && stall.kind() != LogEvent.Stall.Kind.PAUSE;
+            boolean ofLeader = isOfLeader(stall);
             String node = ofLeader ? "" : stall.node();
             int members = ofLeader ? 1 : Math.min(nodes, logs.members().size());
             // The long log of one member must not dilute the stalls in the short log of another.
@@ -213,15 +294,26 @@ public record StallProfile(
         return observed.isEmpty() || observed.span().compareTo(MIN_SPAN_FOR_A_DAY) >= 0 ? DAY : observed.span();
     }
 
-    /** Returns how often the leader is expected to crash or be isolated within a period. */
-    double leaderFailures(Duration period) {
-        double count = observed.elections(ClusterLogs.Cause.CRASH).size()
+    /**
+     * Returns the seconds per {@linkplain #horizon horizon} for which writes are blocked because the leader crashes, is
+     * isolated, or is deposed by a follower.
+     */
+    double failoverSeconds(Timeouts current, Forecast setting) {
+        int failures = observed.elections(ClusterLogs.Cause.CRASH).size()
                 + observed.elections(ClusterLogs.Cause.NETWORK).size();
-        return observed.logs()
-                .map(logs -> count
-                        * period.toSeconds()
-                        / Grid.max(logs.span(), MIN_SPAN).toSeconds())
-                .orElse(0.0);
+        double blocked = failures * seconds(setting.median());
+        double factor = seconds(setting.timeouts().election()) / seconds(current.election());
+        for (ClusterLogs.Election election : observed.elections(ClusterLogs.Cause.HIGHER_TERM)) {
+            // The follower was away for up to two timeouts before it noticed. It raises its term only if it is away
+            // for longer than its own timeout, and the outage that follows consists of further timeouts.
+            double away = 2
+                    + Math.max(0, seconds(election.longestWait().minus(election.leaderless())))
+                            / seconds(current.election());
+            blocked += Math.max(0, Math.min(1, away / factor - 1)) * factor * seconds(election.leaderless());
+        }
+        return blocked
+                * seconds(horizon())
+                / seconds(Grid.max(observed.logs().map(ClusterLogs::span).orElse(MIN_SPAN), MIN_SPAN));
     }
 
     /**
@@ -254,6 +346,15 @@ public record StallProfile(
 
     /** Returns whether the frequency of the stalls is known. */
     public boolean hasRates() {
-        return observationTime.isPresent() || !stalls.isEmpty();
+        return timeline.isPresent();
+    }
+
+    /** Returns whether the data has stalls of which it cannot show if they coincide, as metrics cannot. */
+    public boolean mayCoincide() {
+        return !observed.isEmpty()
+                && timeline.filter(all -> !all.together()).stream()
+                        .flatMap(all -> all.undated().stream())
+                        .anyMatch(each ->
+                                each.nodes().size() > 1 && each.longest().compareTo(LONG) > 0);
     }
 }

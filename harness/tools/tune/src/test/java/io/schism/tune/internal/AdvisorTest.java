@@ -12,6 +12,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -70,14 +71,12 @@ class AdvisorTest {
                         .slowNode())
                 .contains("n2");
         assertThat(observed("n2", "n2", "n2", "n1").slowNode()).isEmpty();
-        assertThat(observed("n2", "n2", "n2", "n1").stalls())
-                .allMatch(stalls ->
-                        stalls.node().isEmpty() && stalls.observedFor().equals(Duration.ofHours(18)));
     }
 
     private static StallProfile observed(String... nodes) {
         List<ClusterLogs.Stall> stalls = Stream.of(nodes)
-                .map(node -> new ClusterLogs.Stall(node, Duration.ofSeconds(2), LogEvent.Stall.Kind.FSYNC))
+                .map(node ->
+                        new ClusterLogs.Stall(node, Duration.ofSeconds(2), LogEvent.Stall.Kind.FSYNC, Instant.EPOCH))
                 .toList();
         Period period = new Period(Instant.EPOCH, Instant.EPOCH.plus(Duration.ofHours(6)));
         List<ClusterLogs.Member> members = Stream.of("n1", "n2", "n3")
@@ -88,7 +87,7 @@ class AdvisorTest {
                 members,
                 Optional.empty(),
                 stalls,
-                List.of(),
+                new TreeMap<>(),
                 List.of(),
                 0,
                 0,

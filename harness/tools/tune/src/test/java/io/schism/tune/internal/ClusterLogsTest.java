@@ -2,6 +2,7 @@ package io.schism.tune.internal;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.tuple;
 
 import io.schism.api.system.timeouts.LogEvent.Stall.Kind;
 import io.schism.api.system.timeouts.TimeoutModel;
@@ -20,6 +21,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.zip.GZIPOutputStream;
+import org.assertj.core.groups.Tuple;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -215,10 +217,11 @@ class ClusterLogsTest {
                 at("10:01", ETCD),
                 at("30:00", ETCD));
 
-        Stall fsync = new Stall("cp-2", Duration.ofMillis(1300), Kind.FSYNC);
+        Tuple fsync = tuple("cp-2", Duration.ofMillis(1300), Kind.FSYNC);
         assertThat(logs.stalls())
-                .containsExactly(new Stall("cp-2", Duration.ofMillis(1350), Kind.LATE_HEARTBEAT), fsync);
-        assertThat(logs.elections().get(1).stall()).contains(fsync);
+                .extracting(Stall::node, Stall::length, Stall::kind)
+                .containsExactly(tuple("cp-2", Duration.ofMillis(1350), Kind.LATE_HEARTBEAT), fsync);
+        assertThat(logs.elections().get(1).stall()).contains(logs.stalls().get(1));
         assertThat(logs.span()).isEqualTo(Duration.ofMinutes(30));
         assertThat(logs.members().get(0).setting().map(ClusterLogs.Setting::timeouts))
                 .contains(new Timeouts(Duration.ofMillis(50), Duration.ofSeconds(1)));

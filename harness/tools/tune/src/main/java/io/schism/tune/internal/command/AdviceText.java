@@ -19,7 +19,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.function.DoubleFunction;
+import java.util.stream.Stream;
 
 /** Explains a decision on the timeouts from its simulated evidence. */
 final class AdviceText {
@@ -46,9 +48,10 @@ final class AdviceText {
             case KEEP -> "Keep the " + (isDefault ? "default, " : "current setting, ") + name(advice.current()) + ".";
             case CHANGE -> "Change to " + name(advice.proposed()) + "." + tradeOff();
             case FIX_STALLS ->
-                "No timeout fixes this: fix the " + (stalls.disk() ? "disk" : "pauses")
+                "No timeout fixes this: fix the " + (advice.reason() == Reason.SHARED_STALLS ? "shared " : "")
+                        + (stalls.disk() ? "disk" : "pauses")
                         + stalls.slowNode().map(node -> " of " + node).orElse("") + "."
-                        + (advice.reason() == Reason.WAITING_COSTS_MORE ? tradeOff() : "");
+                        + (advice.reason() == Reason.STALLS_TOO_LONG ? "" : tradeOff());
         };
     }
 
@@ -56,24 +59,36 @@ final class AdviceText {
         Forecast current = advice.current();
         Forecast other = advice.proposed();
         return advice.outlook(current)
-                .filter(now -> forecastsDowntime())
                 .map(now -> (advice.decision() == Decision.CHANGE
                                 ? " Writes are then"
                                 : " With " + name(other) + ", writes would be")
-                        + " blocked for "
-                        + seconds(advice.outlook(other)
-                                .orElseThrow()
-                                .unavailableSeconds()
-                                .mean()) + " instead of "
-                        + seconds(now.unavailableSeconds().mean()) + " " + horizon()
+                        + " blocked for " + compare(advice.outlook(other).orElseThrow(), now)
                         + ", and for " + format(other.median()) + " instead of " + format(current.median())
                         + " per leader crash.")
                 .orElse("");
     }
 
-    /** The simulation stalls one member at a time, so it understates the downtime if they stall together. */
-    private boolean forecastsDowntime() {
-        return !stalls.observed().hasSharedStalls();
+    private String compare(StallForecast other, StallForecast current) {
+        String then = seconds(other.unavailableSeconds().mean());
+        String now = seconds(current.unavailableSeconds().mean());
+        return then.equals(now) ? now + " " + horizon() + " as now" : then + " instead of " + now + " " + horizon();
+    }
+
+    /** Returns the other bound of the downtime, if the data cannot show whether the stalls coincide. */
+    private Optional<String> ifCoinciding() {
+        return Stream.of(advice.current(), advice.proposed())
+                .distinct()
+                .flatMap(setting -> advice.option(setting).stream())
+                .flatMap(option -> option.ifCoinciding().stream()
+                        .map(together -> "with " + name(option.forecast()) + " for "
+                                + seconds(option.outlook()
+                                        .orElseThrow()
+                                        .unavailableSeconds()
+                                        .mean()) + " (independent) or "
+                                + seconds(together.unavailableSeconds().mean()) + " (coinciding)"))
+                .reduce((now, then) -> now + ", and " + then)
+                .map(bounds -> "The data cannot show whether stalls coincide. Writes are blocked " + bounds + " "
+                        + horizon() + ".");
     }
 
     private String horizon() {
@@ -111,13 +126,14 @@ final class AdviceText {
             case TOO_LITTLE_TO_SHORTEN ->
                 reasons.add("A shorter timeout would fail over faster, but the data could have missed stalls."
                         + " To rule them out, pass a day of logs from every member with --from-logs.");
-            case WAITING_COSTS_MORE ->
+            case WAITING_COSTS_MORE, SHARED_STALLS ->
                 reasons.add("Until then, keep " + name(current)
-                        + (forecastsDowntime()
-                                ? ": failing over is faster than waiting."
-                                : ", although no member can take over while they all stall.")
-                        + " If"
-                        + " elections hurt you more than blocked writes, --minimize elections changes to "
+                        + (advice.reason() == Reason.SHARED_STALLS
+                                ? ", although no member can take over while they all stall."
+                                : stalls.mayCoincide()
+                                        ? ": failing over is faster than waiting, unless the members stall together."
+                                        : ": failing over is faster than waiting.")
+                        + " If elections hurt you more than blocked writes, --minimize elections changes to "
                         + name(proposed) + ".");
             case GAIN_NOT_CONFIRMED ->
                 reasons.add("A shorter timeout was not both safe and significantly faster on the real cluster.");
@@ -153,6 +169,7 @@ final class AdviceText {
                 }
             }
         }
+        ifCoinciding().ifPresent(reasons::add);
         conditions.timeouts().pauseWarning(stalls.longest()).ifPresent(reasons::add);
         return reasons;
     }
@@ -208,9 +225,10 @@ final class AdviceText {
         List<String> headers = new ArrayList<>(List.of("setting", "failover p50", "p90", "tolerates"));
         if (stalls.hasRates()) {
             headers.add("needless elections " + horizon());
-            if (forecastsDowntime()) {
-                headers.add("writes blocked " + horizon());
-            }
+            headers.add("writes blocked " + horizon());
+        }
+        if (stalls.mayCoincide()) {
+            headers.add("if stalls coincide");
         }
         headers.add("");
         return Table.of(
@@ -220,10 +238,11 @@ final class AdviceText {
                     List<String> cells = row(option.forecast(), name(option.forecast()));
                     option.outlook().ifPresent(outlook -> {
                         cells.add(estimate(outlook.elections(), Diagnosis::number));
-                        if (forecastsDowntime()) {
-                            cells.add(estimate(outlook.unavailableSeconds(), AdviceText::seconds));
-                        }
+                        cells.add(estimate(outlook.unavailableSeconds(), AdviceText::seconds));
                     });
+                    option.ifCoinciding()
+                            .ifPresent(
+                                    outlook -> cells.add(estimate(outlook.unavailableSeconds(), AdviceText::seconds)));
                     cells.add(
                             option.forecast().equals(advice.current())
                                     ? "current"
@@ -256,16 +275,15 @@ final class AdviceText {
                     ? caveats
                     : List.of("To estimate elections per day, add --from-logs, --from-metrics or --fsync-spikes.");
         }
-        caveats.add(stalls.observationTime()
-                .map(observationTime -> "The data covers " + Diagnosis.span(observationTime)
-                        + " of member time, so a longer stall"
-                        + " could still hit the leader once every "
-                        + Diagnosis.span(observationTime.dividedBy(RULE_OF_THREE)) + ". The intervals allow for that"
-                        + (observationTime.toDays() < 7 ? "; a week of data would narrow them." : "."))
-                .orElse("The data covers too little time to estimate how often stalls occur."));
-        if (!forecastsDowntime()) {
-            caveats.add("The simulation assumes that members stall independently, so its forecasts do not apply here.");
-        }
+        Duration memberTime = observed.span()
+                .multipliedBy(observed.membersCovering(observed.span().dividedBy(2)));
+        caveats.add(
+                stalls.hasRates()
+                        ? "The data covers " + Diagnosis.span(memberTime) + " of member time, so a longer stall"
+                                + " could still hit the leader once every "
+                                + Diagnosis.span(memberTime.dividedBy(RULE_OF_THREE))
+                                + ". The forecasts include only the stalls in the data."
+                        : "The data covers too little time to estimate how often stalls occur.");
         if (observed.metrics().isEmpty()) {
             caveats.add(conditions.timeouts().unloggedStalls());
         } else if (observed.logs().isEmpty() && stalls.longest().compareTo(StallProfile.LONG) > 0) {

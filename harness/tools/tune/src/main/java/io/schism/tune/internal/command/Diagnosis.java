@@ -80,10 +80,6 @@ record Diagnosis(Observations observed, boolean stated) {
         List<String> sentences = new ArrayList<>();
         observed.logs().ifPresent(log -> {
             sentences.add(elections(log));
-            if (log.reconnections() > 0) {
-                sentences.add("A follower lost its leader and found it again in the same term "
-                        + Formats.count(log.reconnections(), "time") + ".");
-            }
             sentences.add(
                     log.stalls().isEmpty()
                             ? "No stall was logged."
@@ -156,32 +152,9 @@ record Diagnosis(Observations observed, boolean stated) {
                         .collect(Collectors.joining(", ", " (", ")"));
     }
 
-    /** Returns the metrics of each member; empty without metrics. */
-    Optional<Table> metricsTable() {
-        return observed.metrics()
-                .map(all -> Table.of(
-                        "Metrics by member",
-                        List.of("member", "WAL fsync p99", "longest", "above 1 s", "backend commit p99", "peer RTT"),
-                        all.members().stream()
-                                .map(member -> List.of(
-                                        member.name(),
-                                        percentile(member.logSyncs(), 99),
-                                        member.logSyncs()
-                                                .last()
-                                                .map(Diagnosis::range)
-                                                .orElse("-"),
-                                        Formats.count(member.logSyncs().countAbove(StallProfile.LONG)),
-                                        percentile(member.commits(), 99),
-                                        member.roundTrip().map(Timeouts::format).orElse("-")))));
-    }
-
     static String range(Histogram.Bucket bucket) {
         String low = Timeouts.format(bucket.low());
         return bucket.open() ? "above " + low : low + " to " + Timeouts.format(bucket.high());
-    }
-
-    private static String percentile(Histogram histogram, int percent) {
-        return histogram.percentile(percent).map(Timeouts::format).orElse("-");
     }
 
     /** Formats a long time in its largest sensible unit, such as {@code 6 h}. */

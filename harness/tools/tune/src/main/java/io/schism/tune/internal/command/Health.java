@@ -11,6 +11,8 @@ import io.schism.tune.internal.observation.Histogram;
 import io.schism.tune.internal.observation.Observations;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -23,10 +25,13 @@ import java.util.stream.Collectors;
  * @param status {@code healthy}, {@code unhealthy}, or {@code unknown} if the data could have missed a problem
  */
 record Health(String status, String summary, List<Problem> problems) {
+    /** Further quotes would not fit on one screen. The JSON has them all. */
+    private static final int MAX_QUOTED = 4;
+
     /**
      * All findings of one kind.
      *
-     * @param tolerable whether it was intended, or occurs less than once a week
+     * @param tolerable whether it was intended, or occurs less than once a week; slow requests, in one minute of ten
      */
     record Problem(String id, boolean tolerable, String message, String action, List<String> evidence) {}
 
@@ -40,6 +45,7 @@ record Health(String status, String summary, List<Problem> problems) {
                 .filter(finding -> finding.count() > 0)
                 .collect(Collectors.groupingBy(Finding::kind, TreeMap::new, Collectors.toList()))
                 .forEach((kind, same) -> problems.add(problem(kind, same, observed.span())));
+        problems.sort(Comparator.comparing(Problem::tolerable));
         long serious = problems.stream().filter(problem -> !problem.tolerable).count();
         String data = " in " + Diagnosis.span(observed.span()) + " of data from "
                 + Formats.count(observed.membersCovering(Duration.ZERO), "member") + ".";
@@ -47,22 +53,32 @@ record Health(String status, String summary, List<Problem> problems) {
             return new Health("unhealthy", Formats.count(serious, "problem") + data, problems);
         }
         return Objection.toInput(observed).isEmpty()
-                ? new Health("healthy", "No problem, or less than one a week," + data, problems)
+                ? new Health(
+                        "healthy",
+                        (problems.isEmpty() ? "No problem" : "Only rare or intended events") + data,
+                        problems)
                 : new Health("unknown", "No cause was identified" + data + " The data may be incomplete.", problems);
     }
 
     private static Problem problem(Kind kind, List<Finding> findings, Duration span) {
-        // These two are states that last, rather than events that recur.
-        boolean lasts = kind == Kind.NO_QUORUM || kind == Kind.NO_PRE_VOTE;
         long count = findings.stream().mapToLong(Finding::count).sum();
+        boolean tolerable =
+                switch (kind) {
+                    case REMOVED_LEADER, MEMBERSHIP_CHANGE -> true;
+                    case NO_QUORUM, NO_PRE_VOTE -> false; // states that last, rather than events that recur
+                    case SLOW_REQUESTS ->
+                        findings.stream().allMatch(minutes -> 10 * minutes.count() <= span.toMinutes());
+                    default -> Advisor.isRare(count, span);
+                };
         List<String> subjects =
                 findings.stream().map(Finding::subject).distinct().toList();
         return new Problem(
                 TuneJson.id(kind),
-                kind == Kind.REMOVED_LEADER || (!lasts && Advisor.isRare(count, span)),
+                tolerable,
                 kind.title + ": " + Diagnosis.abbreviated(subjects) + ".",
                 kind.action,
-                findings.get(0).evidence().stream().toList());
+                Collections.max(findings, Comparator.comparingLong(Finding::count)).evidence().stream()
+                        .toList());
     }
 
     /** Returns what the metrics of a member show. Logs of the same time describe stalls and restarts better. */
@@ -117,12 +133,19 @@ record Health(String status, String summary, List<Problem> problems) {
         return Finding.counted(kind, member, count, Optional.empty());
     }
 
+    /** Returns the first problem that is not tolerable. */
+    Optional<Problem> worst() {
+        return problems.stream().filter(problem -> !problem.tolerable).findFirst();
+    }
+
     /** Returns the status, and then each problem with its action and its evidence. */
     List<String> lines() {
         List<String> lines = new ArrayList<>(List.of(status.toUpperCase(Locale.ROOT) + "  " + summary));
         for (Problem problem : problems) {
             lines.add("  " + (problem.tolerable ? "(Tolerable) " : "") + problem.message + " " + problem.action);
-            problem.evidence.forEach(quote -> lines.add("    " + quote));
+            if (problems.indexOf(problem) < MAX_QUOTED) {
+                problem.evidence.forEach(quote -> lines.add("    " + quote));
+            }
         }
         return lines;
     }

@@ -12,6 +12,7 @@ import io.schism.tune.internal.observation.ClusterLogs.Cause;
 import io.schism.tune.internal.observation.ClusterLogs.Election;
 import io.schism.tune.internal.observation.ClusterLogs.Setting;
 import io.schism.tune.internal.observation.ClusterMetrics;
+import io.schism.tune.internal.observation.Finding;
 import io.schism.tune.internal.observation.Observations;
 import io.schism.tune.internal.observation.Period;
 import java.time.Duration;
@@ -28,8 +29,10 @@ import java.util.Optional;
 record Objection(Reach reach, String text) {
     /** Less data than this approves no setting. */
     static final Duration MIN_SPAN = Duration.ofMinutes(10);
-    /** A forecast is refuted if even its lower bound exceeds twice the observed elections by this many. */
+    /** The data refutes a forecast if one has twice the elections of the other, and this many more. */
     private static final int REFUTING_ELECTIONS = 5;
+    /** The same allowance for the time without a leader. */
+    private static final int REFUTING_SECONDS = 10;
 
     /** What an objection calls into question. */
     enum Reach {
@@ -70,7 +73,10 @@ record Objection(Reach reach, String text) {
                             default -> unexplained;
                         };
                 String text = "the logs contain " + Formats.count(elections.size(), "election")
-                        + " that no logged pause explains: " + Diagnosis.abbreviated(terms) + ". " + hint;
+                        + (cause == Cause.HIGHER_TERM
+                                ? " that a follower forced: "
+                                : " that no logged pause explains: ")
+                        + Diagnosis.abbreviated(terms) + ". " + hint;
                 found.add(new Objection(dominant ? Reach.CAUSE : Reach.COMPLETENESS, text));
             }
         }
@@ -81,7 +87,8 @@ record Objection(Reach reach, String text) {
         }
         if (logs.inconsistentTerms() > 0) {
             found.add(incomplete("the logs do not account for " + Formats.count(logs.inconsistentTerms(), "term")
-                    + ". Pass the unfiltered logs of all members of one cluster."));
+                    + ". Pass the unfiltered logs"
+                    + (observed.hasAllLogs() ? "." : " of all members of one cluster.")));
         }
         return found;
     }
@@ -95,9 +102,10 @@ record Objection(Reach reach, String text) {
                 .filter(files -> !files.isEmpty())
                 .ifPresent(files -> found.add(incomplete("some files were not understood: "
                         + Diagnosis.abbreviated(files) + ". Convert them to text, or leave them out.")));
-        if (observed.logged().stream().anyMatch(ClusterLogs.Member::leaderless)
+        if (observed.shows(Finding.Kind.NO_QUORUM)
+                || observed.logged().stream().anyMatch(ClusterLogs.Member::leaderless)
                 || observed.measured().stream().anyMatch(ClusterMetrics.Member::leaderless)) {
-            found.add(incomplete("a member has no leader at the end of its data. Check that it reaches a quorum."));
+            found.add(0, incomplete("a member has no leader at the end of its data. Check that it reaches a quorum."));
         }
         if (observed.span().compareTo(MIN_SPAN) < 0) {
             found.add(incomplete("the data covers only " + Diagnosis.span(observed.span()) + ". Collect at least "
@@ -134,8 +142,14 @@ record Objection(Reach reach, String text) {
             }
         }
         Duration tolerated = advice.current().toleratedPause();
+        Instant lastDay = observed.logs()
+                .flatMap(ClusterLogs::period)
+                .map(Period::to)
+                .orElse(Instant.EPOCH)
+                .minus(Duration.ofDays(1));
         long recent = observed.logs().stream()
-                .flatMap(logs -> logs.recentStalls().stream())
+                .flatMap(logs -> logs.stalls().stream())
+                .filter(stall -> stall.end().isAfter(lastDay))
                 .filter(stall -> stall.length().compareTo(tolerated) > 0)
                 .count();
         if (advice.reason() == Advice.Reason.RARE_ELECTIONS
@@ -154,15 +168,42 @@ record Objection(Reach reach, String text) {
                 .filter(forecast -> forecast.elections().low() >= 2 * happened + REFUTING_ELECTIONS)
                 .isPresent()) {
             found.add(new Objection(
-                    assumed ? Reach.MODEL : Reach.COMPLETENESS,
+                    assumed ? Reach.MODEL : Reach.CAUSE,
                     "the data refutes the " + (assumed ? "assumed" : "current") + " setting, " + current
-                            + ": its stalls would have caused far more elections. State your setting with"
-                            + " --current, and include all members."));
+                            + ": its stalls would have caused far more elections than the " + happened
+                            + " that it shows. "
+                            + (assumed ? "State your setting with --current. " : "")
+                            + (observed.hasAllLogs()
+                                    ? "Check that the clocks agree, and whether the hosts pause together."
+                                    : "The logs of all members would show whether they stall together.")));
         }
+        predicted.flatMap(forecast -> toReplay(observed, tolerated, forecast)).ifPresent(found::add);
         observed.metrics()
                 .flatMap(metrics -> toCounters(observed, metrics, advice.current(), predicted))
                 .ifPresent(found::add);
         return found;
+    }
+
+    /** Objects if the logged stalls did far more harm than their replay. Briefer ones predate the current setting. */
+    private static Optional<Objection> toReplay(Observations observed, Duration tolerated, StallForecast replay) {
+        List<Election> caused = observed.elections(Cause.STALL).stream()
+                .filter(election -> election.stall().orElseThrow().length().compareTo(tolerated) > 0)
+                .toList();
+        Duration outage = caused.stream().map(Election::leaderless).reduce(Duration.ZERO, Duration::plus);
+        if (caused.size() < 2 * replay.elections().high() + REFUTING_ELECTIONS
+                && outage.toSeconds() < 2 * replay.unavailableSeconds().high() + REFUTING_SECONDS) {
+            return Optional.empty();
+        }
+        return Optional.of(new Objection(
+                Reach.CAUSE,
+                "the simulation disagrees with the logs. It yields "
+                        + Diagnosis.number(replay.elections().mean())
+                        + " elections and "
+                        + Diagnosis.number(replay.unavailableSeconds().mean())
+                        + " s of blocked writes, but the stalls caused " + caused.size()
+                        + " and left the cluster without a leader for "
+                        + Diagnosis.span(outage) + ". Look for another cause, beginning at "
+                        + caused.get(0).source() + "."));
     }
 
     /** Compares the counted leader changes with those that the logs, the restarts and the slow fsyncs explain. */
@@ -174,7 +215,8 @@ record Objection(Reach reach, String text) {
                 .flatMap(logs -> logs.elections().stream())
                 .map(Election::time)
                 .toList();
-        String count = "the metrics count " + Formats.count(counted, "leader change") + ", but ";
+        String count =
+                "the metrics count " + Formats.count(counted, "leader change") + " on " + witness.name() + ", but ";
         long logged = elections.stream().filter(witness.period()::contains).count();
         if (witness.leaderChanges().isPresent() && witness.restarts() == 0 && logged > 2 * counted + 2) {
             return Optional.of(
@@ -190,12 +232,22 @@ record Objection(Reach reach, String text) {
                 predicted.map(forecast -> forecast.elections().high()).orElse(0.0));
         long byMetrics = metrics.total(ClusterMetrics.Member::restarts) + Math.min(slowSyncs, bySyncs);
         long explained = Math.max(byLogs, byMetrics);
+        boolean supplied = observed.logs()
+                .flatMap(ClusterLogs::period)
+                .filter(period -> period.with(witness.period())
+                                .length()
+                                .compareTo(period.length().plus(MIN_SPAN))
+                        <= 0)
+                .isPresent();
+        String hint = supplied && observed.hasAllLogs()
+                ? "Check that the logs are unfiltered, and of the same cluster."
+                : "Add --from-logs of all members for " + witness.period() + ".";
         return counted - explained <= witness.span().toDays() * Advisor.NEGLIGIBLE_ELECTIONS
                 ? Optional.empty()
                 : Optional.of(new Objection(
                         counted > 2 * explained ? Reach.CAUSE : Reach.COMPLETENESS,
-                        count + "logged elections, restarts and slow fsyncs explain at most " + explained
-                                + ". Add --from-logs for " + witness.period() + "."));
+                        count + "logged elections, restarts and slow fsyncs explain at most " + explained + ". "
+                                + hint));
     }
 
     private static Objection incomplete(String text) {

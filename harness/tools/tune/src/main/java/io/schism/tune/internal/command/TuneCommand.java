@@ -172,6 +172,11 @@ public final class TuneCommand extends Subcommand {
     @Option(names = "--runs", paramLabel = "DIR", description = "Write the results to DIR/tune/TIME (default: ./runs).")
     private Path runs = Path.of("runs");
 
+    @Option(
+            names = "--verbose",
+            description = "Also print each member's data, all simulated settings and the assumptions.")
+    private boolean verbose;
+
     @Option(names = "--json", description = "Print the result as one JSON object.")
     private boolean json;
 
@@ -390,7 +395,7 @@ public final class TuneCommand extends Subcommand {
         Files.writeString(directory.resolve(RESULT), report.json());
         return print(
                 report.verdict(),
-                json ? report.json() : report.text(Optional.ofNullable(format)) + "\npage    " + page);
+                json ? report.json() : report.text(Optional.ofNullable(format), verbose) + "\npage    " + page);
     }
 
     /** Advises a cluster of one or two members, which needs every member to commit a write. */

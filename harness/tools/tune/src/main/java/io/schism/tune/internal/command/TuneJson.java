@@ -55,7 +55,8 @@ final class TuneJson {
     record Option(
             @JsonUnwrapped Simulated setting,
             StallForecast.@Nullable Estimate elections,
-            StallForecast.@Nullable Estimate unavailableSeconds) {}
+            StallForecast.@Nullable Estimate unavailableSeconds,
+            @Nullable StallForecast ifCoinciding) {}
 
     static Measured of(Measurement measured) {
         Timeouts timeouts = measured.timeouts();
@@ -79,7 +80,8 @@ final class TuneJson {
         return new Option(
                 of(option.forecast()),
                 option.outlook().map(StallForecast::elections).orElse(null),
-                option.outlook().map(StallForecast::unavailableSeconds).orElse(null));
+                option.outlook().map(StallForecast::unavailableSeconds).orElse(null),
+                option.ifCoinciding().orElse(null));
     }
 
     static Metrics metrics(Measurement measured) {

@@ -34,6 +34,8 @@ final class TuneReport {
     /** The minimum sample size for p90 failover time. With fewer failovers, p90 is just the maximum. */
     private static final int MIN_SAMPLES_FOR_P90 = 10;
 
+    private static final String BASIS = "Basis";
+
     /** A titled list of sentences. */
     record Section(String title, List<String> items) {}
 
@@ -48,6 +50,9 @@ final class TuneReport {
     private final Optional<Health> health;
     private final List<String> reasons = new ArrayList<>();
     private final List<String> input;
+    /** The number of lines at the start of the input that each describe one member. */
+    private final int members;
+
     private final List<String> diagnosis;
     private final Optional<StallForecast> predicted;
     private final List<Table> tables = new ArrayList<>();
@@ -87,21 +92,26 @@ final class TuneReport {
                 && data.logs().orElseThrow().verbose();
         if (withheld.isEmpty()) {
             reasons.addAll(text.reasons());
+            health.flatMap(Health::worst)
+                    .filter(any -> advice.decision() == Decision.KEEP)
+                    .ifPresent(problem -> reasons.add("The cluster is unhealthy nonetheless. " + problem.message()));
             reasons.addAll(confirmation());
         }
         objections.stream()
                 .filter(objection -> !decisive.equals(Optional.of(objection)))
                 .forEach(objection -> reasons.add("Also, " + objection.text()));
         input = new ArrayList<>(observed.input());
+        members = data.logged().size() + data.measured().size();
         if (!data.isEmpty()) {
             input.add(observed.assumptions(
                     conditions.nodes(), conditions.describe(advice.current().timeouts())));
         }
         diagnosis = new ArrayList<>(observed.sentences());
-        predicted.ifPresent(forecast -> diagnosis.add("From the stalls alone, the simulation predicts "
-                + AdviceText.estimate(forecast.elections(), Diagnosis::number) + " elections in "
-                + Diagnosis.span(data.span()) + "."));
-        observed.metricsTable().ifPresent(tables::add);
+        predicted
+                .filter(any -> !advice.goals().stalls().longest().isZero())
+                .ifPresent(forecast -> diagnosis.add("Elections that the stalls cause in the simulation: "
+                        + AdviceText.estimate(forecast.elections(), Diagnosis::number) + " in "
+                        + Diagnosis.span(data.span()) + "."));
         tables.addAll(text.tables(!snippets().isEmpty()));
         if (!measurements().isEmpty()) {
             tables.add(measuredTable());
@@ -111,7 +121,7 @@ final class TuneReport {
         notes = Stream.of(
                         new Section("To collect more data", objections.isEmpty() || complete ? List.of() : commands()),
                         new Section("What it costs", withheld.isEmpty() ? text.costs() : List.of()),
-                        new Section("Basis", caveats))
+                        new Section(BASIS, caveats))
                 .filter(section -> !section.items().isEmpty())
                 .toList();
     }
@@ -230,15 +240,23 @@ final class TuneReport {
      * Formats the report for the console.
      *
      * @param format the id of the configuration snippet to print; empty for the first
+     * @param verbose whether to add the evidence that does not fit on one screen
      */
-    String text(Optional<String> format) {
+    String text(Optional<String> format, boolean verbose) {
         List<String> blocks = new ArrayList<>();
         blocks.add(label() + "  " + headline + "\n" + String.join("\n", reasons).indent(2));
         if (!diagnosis.isEmpty()) {
-            blocks.add("Input\n" + String.join("\n", input).indent(2));
-            blocks.add("Diagnosis\n" + String.join("\n", diagnosis).indent(2));
+            Stream<String> read = input.stream().skip(verbose ? 0 : members);
+            blocks.add("Input\n"
+                    + Stream.concat(read, diagnosis.stream())
+                            .collect(Collectors.joining("\n"))
+                            .indent(2));
         }
-        tables.forEach(table -> blocks.add(table.text()));
+        if (verbose) {
+            tables.forEach(table -> blocks.add(table.text()));
+        } else if (!measurements().isEmpty()) {
+            blocks.add(measuredTable().text());
+        }
         String others = snippets().stream().map(Snippet::id).collect(Collectors.joining("|"));
         snippets().stream()
                 .filter(snippet -> format.map(snippet.id()::equals).orElse(true))
@@ -246,8 +264,13 @@ final class TuneReport {
                 .ifPresent(snippet ->
                         blocks.add(snippet.title() + (others.contains("|") ? " (--format " + others + ")" : "") + "\n"
                                 + snippet.text().indent(2)));
-        notes.forEach(section -> blocks.add(
-                section.title() + "\n" + String.join("\n", section.items()).indent(2)));
+        // The basis of a measurement has its consistency verdict.
+        notes.stream()
+                .filter(section -> verbose
+                        || !section.title().equals(BASIS)
+                        || !measurements().isEmpty())
+                .forEach(section -> blocks.add(section.title() + "\n"
+                        + String.join("\n", section.items()).indent(2)));
         return String.join("\n", blocks);
     }
 

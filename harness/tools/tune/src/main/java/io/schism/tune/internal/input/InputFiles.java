@@ -79,13 +79,16 @@ public final class InputFiles {
         StringBuilder line = new StringBuilder();
         char[] buffer = new char[8192];
         for (int count = text.read(buffer); count >= 0; count = text.read(buffer)) {
-            for (int i = 0; i < count; i++) {
-                if (buffer[i] == '\n') {
+            String chunk = new String(buffer, 0, count);
+            for (int from = 0; from < count; ) {
+                int newline = chunk.indexOf('\n', from);
+                int end = newline < 0 ? count : newline;
+                line.append(buffer, from, Math.min(end - from, MAX_LINE_LENGTH - line.length()));
+                if (newline >= 0) {
                     consumer.accept(line.toString());
                     line.setLength(0);
-                } else if (line.length() < MAX_LINE_LENGTH) {
-                    line.append(buffer[i]);
                 }
+                from = end + 1;
             }
         }
         consumer.accept(line.toString());

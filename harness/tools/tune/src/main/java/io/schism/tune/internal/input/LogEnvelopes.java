@@ -21,7 +21,11 @@ import java.util.stream.Stream;
 
 /** Removes what log collectors wrap around the messages in one file. Envelopes may be nested. Not thread-safe. */
 public final class LogEnvelopes {
-    private static final ObjectMapper JSON = new ObjectMapper();
+    /** Loading Jackson takes longer than reading a day of plain logs, so it waits for the first JSON envelope. */
+    private static final class Jackson {
+        static final ObjectMapper MAPPER = new ObjectMapper();
+    }
+
     private static final int MAX_DEPTH = 6;
     private static final int HEAD_LENGTH = 256;
 
@@ -54,6 +58,7 @@ public final class LogEnvelopes {
             .map(Pattern::compile)
             .toList();
 
+    private static final Pattern ZAP_RECORD = Pattern.compile("\\{\"level\":\"\\w++\",\"ts\":");
     private static final Pattern DOCUMENT = Pattern.compile("\\s*(?:\\[\\s*\\{|\\{\\s*(?:\\n|\"(?:status|data)\"))");
     private static final Pattern CRI_PART = Pattern.compile("\\S++ std(?:out|err) ([FP]) ");
     private static final Pattern CSV_CELL = Pattern.compile("(?:^|[,;])(?:\"((?:[^\"]++|\"\")*+)\"|([^,;]*+))");
@@ -91,7 +96,7 @@ public final class LogEnvelopes {
             text.reset();
             if (DOCUMENT.matcher(new String(head, 0, length)).lookingAt()) {
                 MappingIterator<JsonNode> documents =
-                        JSON.readerFor(JsonNode.class).readValues(text);
+                        Jackson.MAPPER.readerFor(JsonNode.class).readValues(text);
                 while (documents.hasNextValue()) {
                     envelopes.document(documents.nextValue());
                 }
@@ -131,7 +136,7 @@ public final class LogEnvelopes {
                 partial.setLength(0);
             }
         } else if (!columns.isEmpty() && !line.isBlank()) {
-            ObjectNode row = JSON.createObjectNode();
+            ObjectNode row = Jackson.MAPPER.createObjectNode();
             List<String> cells = cells(line);
             for (int i = 0; i < Math.min(cells.size(), columns.size()); i++) {
                 row.set(
@@ -147,7 +152,9 @@ public final class LogEnvelopes {
     }
 
     private void unwrap(String origin, String time, String text, int depth) {
-        if (depth < MAX_DEPTH && text.startsWith("{")) {
+        // Most lines are zap's own records, which need not be searched for an envelope.
+        boolean wrapped = depth < MAX_DEPTH && !ZAP_RECORD.matcher(text).lookingAt();
+        if (wrapped && text.startsWith("{")) {
             JsonNode parsed = json(text);
             JsonNode record = parsed.has("_source") ? parsed.get("_source") : parsed; // a hit of Elasticsearch
             Optional<JsonNode> inner = MESSAGE_FIELDS.stream()
@@ -163,12 +170,12 @@ public final class LogEnvelopes {
                 return;
             }
         }
-        for (Pattern pattern : PREFIXES) {
+        for (Pattern pattern : wrapped ? PREFIXES : List.<Pattern>of()) {
             Matcher prefix = pattern.matcher(text);
-            if (depth < MAX_DEPTH && prefix.lookingAt()) {
+            if (prefix.lookingAt()) {
                 String named = prefix.group("origin");
                 if (named.startsWith("{")) {
-                    named = field(JSON.valueToTree(MetricsFile.labels(named)), ORIGIN_FIELDS);
+                    named = field(Jackson.MAPPER.valueToTree(MetricsFile.labels(named)), ORIGIN_FIELDS);
                 }
                 unwrap(
                         or(origin, named),
@@ -194,9 +201,9 @@ public final class LogEnvelopes {
 
     private static JsonNode json(String text) {
         try {
-            return JSON.readTree(text);
+            return Jackson.MAPPER.readTree(text);
         } catch (JsonProcessingException notJson) {
-            return JSON.nullNode();
+            return Jackson.MAPPER.nullNode();
         }
     }
 

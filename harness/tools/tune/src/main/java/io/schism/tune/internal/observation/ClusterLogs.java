@@ -11,7 +11,9 @@ import java.time.Instant;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Optional;
+import java.util.TreeMap;
 
 /**
  * What happened in a cluster according to its logs. Does not depend on the order of the lines, or on how often each
@@ -22,7 +24,7 @@ import java.util.Optional;
  * @param voters the most recently logged size of the cluster
  * @param stalls slow fsyncs, pauses and late heartbeats, longest first, each listed once even if it was logged in
  *     several lines
- * @param recentStalls the stalls that were logged in the last day of the logs
+ * @param leaders the name of each leader, by the time from which it led
  * @param elections the elections in time order, each listed once even if several members logged it
  * @param reconnections how often a member lost its leader and found it again in the same term
  * @param inconsistentTerms the number of terms that the logs skip, or give two leaders
@@ -36,7 +38,7 @@ public record ClusterLogs(
         List<Member> members,
         Optional<Integer> voters,
         List<Stall> stalls,
-        List<Stall> recentStalls,
+        NavigableMap<Instant, String> leaders,
         List<Election> elections,
         long reconnections,
         long inconsistentTerms,
@@ -96,20 +98,34 @@ public record ClusterLogs(
      *
      * @param source the earliest line that reports it, as {@code FILE:LINE}
      * @param stall the stall that caused it, if the cause is {@link Cause#STALL}
+     * @param leaderless how long the cluster had been without a leader, as far as its members noticed
+     * @param longestWait the longest time for which any one member had been without a leader
      */
-    public record Election(long term, Instant time, Cause cause, String source, Optional<Stall> stall) {}
+    public record Election(
+            long term,
+            Instant time,
+            Cause cause,
+            String source,
+            Optional<Stall> stall,
+            Duration leaderless,
+            Duration longestWait) {}
 
     /**
      * A stall of one member.
      *
      * @param node the name of the member; empty if its line was merged with those of others, without a prefix
+     * @param end when it was logged; {@link Instant#EPOCH} without a timestamp
      */
-    public record Stall(String node, Duration length, LogEvent.Stall.Kind kind) {}
+    public record Stall(String node, Duration length, LogEvent.Stall.Kind kind, Instant end) {
+        public Instant start() {
+            return end.minus(length);
+        }
+    }
 
     public ClusterLogs {
         members = List.copyOf(members);
         stalls = List.copyOf(stalls);
-        recentStalls = List.copyOf(recentStalls);
+        leaders = Collections.unmodifiableNavigableMap(new TreeMap<>(leaders));
         elections = List.copyOf(elections);
         unparsed = List.copyOf(unparsed);
         ignored = List.copyOf(ignored);
@@ -130,6 +146,16 @@ public record ClusterLogs(
     /** Returns the longest time that the log of a member covers. */
     public Duration span() {
         return Collections.max(members.stream().map(Member::span).toList());
+    }
+
+    /** Returns the time from the first line of any member to the last; empty without timestamps. */
+    public Optional<Period> period() {
+        return members.stream().flatMap(member -> member.period.stream()).reduce(Period::with);
+    }
+
+    /** Returns the name of the member that led at some time; empty if the logs do not tell. */
+    public Optional<String> leaderAt(Instant time) {
+        return Optional.ofNullable(leaders.floorEntry(time)).map(Map.Entry::getValue);
     }
 
     /** Returns the lengths of the stalls, longest first. */

@@ -18,9 +18,11 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 
@@ -65,25 +67,30 @@ final class Elections {
                 return; // this leader was elected before the logs begin
             }
             String previous = before.map(line -> line.event().leader())
-                    .or(() -> lines.stream()
-                            .flatMap(line -> line.event().previous().stream())
-                            .findFirst())
-                    .or(() -> lostLeaders(first)
-                            .flatMap(lost -> lost.lostLeader().stream())
-                            .findFirst())
+                    .or(() -> previousLeader(lines))
                     .orElse("");
-            Optional<ClusterLogs.Stall> stall =
-                    causingStall(first.time(), name(previous)).or(() -> before.flatMap(line -> silence(line, first)));
-            Cause cause =
-                    cause(first, previous, before.map(Entry::time).orElse(LogTimeline.UNDATED), stall.isPresent());
+            Optional<Instant> deposed = deposedAt(before, first);
+            // A leader that stepped down before the election was not silent, however late it logs the result.
+            boolean awake = deposed.filter(first.time()::isAfter).isPresent();
+            Optional<ClusterLogs.Stall> stall = causingStall(first.time(), name(previous))
+                    .or(() -> before.filter(any -> !awake).flatMap(line -> silence(line, first)));
+            Instant since = before.map(Entry::time).orElse(LogTimeline.UNDATED);
+            Cause cause = cause(first, previous, since, stall.isPresent(), deposed.isPresent());
             elections.add(new Election(
-                    term.number, first.time(), cause, first.source(), stall.filter(any -> cause == Cause.STALL)));
+                    term.number,
+                    first.time(),
+                    cause,
+                    first.source(),
+                    stall.filter(any -> cause == Cause.STALL),
+                    deposed.map(time -> Duration.between(time, first.time()).abs())
+                            .orElseGet(() -> leaderless(first)),
+                    Collections.max(lines.stream().map(this::leaderless).toList())));
         });
         return elections;
     }
 
     /** Returns why the leader with the ID {@code previous}, who was elected at {@code since}, was replaced. */
-    private Cause cause(Entry<Leader> election, String previous, Instant since, boolean stalled) {
+    private Cause cause(Entry<Leader> election, String previous, Instant since, boolean stalled, boolean deposed) {
         Instant time = election.time();
         if (election.event().bootstrap()) {
             return Cause.START;
@@ -93,8 +100,8 @@ final class Elections {
                 .anyMatch(transfer -> transfer.time().isAfter(since)
                         && transfer.event().group().equals(election.event().group()))) {
             return Cause.TRANSFER;
-        } else if (timeline.between(LogEvent.Removed.class, time.minus(STARTUP), time)
-                .anyMatch(removed -> removed.event().member().equals(previous))) {
+        } else if (timeline.symptoms(LogEvent.Symptom.Kind.PEER_REMOVED, time.minus(STARTUP), time)
+                .anyMatch(removed -> removed.event().peer().equals(previous))) {
             return Cause.REMOVAL;
         } else if (stalled) {
             return Cause.STALL;
@@ -106,12 +113,21 @@ final class Elections {
         if (timeline.logged(name(previous), LogEvent.QuorumLost.class, since, time.plus(electionTime(time)))) {
             return Cause.NETWORK;
         }
+        return deposed ? Cause.HIGHER_TERM : Cause.UNEXPLAINED;
+    }
+
+    /** Returns when a follower's higher term made the previous leader step down, if it did. */
+    private Optional<Instant> deposedAt(Optional<Entry<Leader>> before, Entry<Leader> election) {
         // A stale leader also meets a higher term, but that is the term of its successor.
-        return timeline.between(LogEvent.HigherTerm.class, time.minus(electionTime(time)), time.plus(SKEW))
-                        .anyMatch(line -> line.time().isAfter(since)
-                                && line.event().term() < election.event().term())
-                ? Cause.HIGHER_TERM
-                : Cause.UNEXPLAINED;
+        long previous = before.map(line -> line.event().term()).orElse(0L);
+        return timeline.between(
+                        LogEvent.HigherTerm.class,
+                        election.time().minus(STARTUP),
+                        election.time().plus(SKEW))
+                .filter(line -> line.event().term() > previous
+                        && line.event().term() < election.event().term())
+                .map(Entry::time)
+                .findFirst();
     }
 
     /** Returns whether the leader restarted or its connections were closed, and it never noticed that it was deposed. */
@@ -194,7 +210,8 @@ final class Elections {
         Duration wait = timeline.shortestWait(election.time());
         boolean wholeSeconds = deposed.get().truncatedTo(ChronoUnit.SECONDS).equals(deposed.get());
         return delay.compareTo(wholeSeconds ? SKEW : wait.dividedBy(5)) > 0
-                ? Optional.of(new ClusterLogs.Stall(leader, wait.plus(delay), LogEvent.Stall.Kind.SILENCE))
+                ? Optional.of(
+                        new ClusterLogs.Stall(leader, wait.plus(delay), LogEvent.Stall.Kind.SILENCE, deposed.get()))
                 : Optional.empty();
     }
 
@@ -219,17 +236,46 @@ final class Elections {
         Leader found = line.event();
         return !line.member().equals(name(found.leader()))
                 && lostLeaders(line)
+                        .map(Entry::event)
                         .anyMatch(new LogEvent.Term(found.group(), found.term(), Optional.of(found.leader()))::equals);
     }
 
     /** Returns what the writer of a line logged about terms since it last had a leader. */
-    private Stream<LogEvent.Term> lostLeaders(Entry<Leader> line) {
+    private Stream<Entry<LogEvent.Term>> lostLeaders(Entry<Leader> line) {
         Instant from = timeline.last(line.member(), Leader.class, line.time().minusNanos(1))
                 .map(Entry::time)
                 .orElse(Instant.MIN);
-        return timeline.between(LogEvent.Term.class, from, line.time())
-                .filter(term -> term.mayBeOf(line.member()))
-                .map(Entry::event);
+        return timeline.between(LogEvent.Term.class, from, line.time()).filter(term -> term.mayBeOf(line.member()));
+    }
+
+    /** Returns how long the writer of a line had been without a leader. */
+    private Duration leaderless(Entry<Leader> line) {
+        return lostLeaders(line)
+                .filter(term -> term.event().lostLeader().isPresent())
+                .findFirst()
+                .map(lost -> Duration.between(lost.time(), line.time()))
+                .orElse(Duration.ZERO);
+    }
+
+    /** Returns the name of each leader, by the time from which it led. */
+    NavigableMap<Instant, String> leaders() {
+        NavigableMap<Instant, String> names = new TreeMap<>();
+        for (List<Entry<Leader>> lines : leaders.values()) {
+            Entry<Leader> first = lines.get(0);
+            if (names.isEmpty()) {
+                previousLeader(lines).ifPresent(id -> names.put(Instant.MIN, name(id)));
+            }
+            names.put(first.time(), name(first.event().leader()));
+        }
+        return names;
+    }
+
+    /** Returns the ID of the leader that the lines about one election name as replaced or lost. */
+    private Optional<String> previousLeader(List<Entry<Leader>> lines) {
+        return Stream.concat(
+                        lines.stream().flatMap(line -> line.event().previous().stream()),
+                        lostLeaders(lines.get(0)).flatMap(lost -> lost.event().lostLeader().stream()))
+                .findFirst();
     }
 
     /** Counts the terms that no line mentions, that follow the last logged leader, or that have two leaders. */

@@ -1,10 +1,13 @@
 package io.schism.tune.internal.observation;
 
+import static io.schism.api.system.timeouts.LogEvent.Symptom.Kind.PEER_ADDED;
+import static io.schism.api.system.timeouts.LogEvent.Symptom.Kind.PEER_REMOVED;
 import static io.schism.tune.internal.observation.LogTimeline.STARTUP;
 
 import io.schism.api.system.timeouts.LogEvent;
 import io.schism.api.system.timeouts.LogEvent.Campaign;
 import io.schism.api.system.timeouts.LogEvent.Stall;
+import io.schism.api.system.timeouts.LogEvent.Symptom;
 import io.schism.tune.internal.observation.ClusterLogs.Cause;
 import io.schism.tune.internal.observation.ClusterLogs.Election;
 import io.schism.tune.internal.observation.Finding.Kind;
@@ -13,7 +16,6 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Function;
@@ -25,10 +27,10 @@ import java.util.stream.Stream;
  * Names the problems in a timeline. Needs no simulation and no minimum period.
  *
  * @param name returns the name of the member with an ID
- * @param quotes the text of each line, by {@code FILE:LINE}
+ * @param quotes returns the text of the line at a {@code FILE:LINE}
  */
 record LogFindings(
-        LogTimeline timeline, List<Election> elections, UnaryOperator<String> name, Map<String, String> quotes) {
+        LogTimeline timeline, List<Election> elections, UnaryOperator<String> name, UnaryOperator<String> quotes) {
     /** Failed campaigns and lost connections also occur in healthy clusters, but not this often. */
     private static final int REPEATED = 3;
     /** Lines belong to one incident if they are at most this far apart. */
@@ -36,7 +38,7 @@ record LogFindings(
 
     List<Finding> find(List<ClusterLogs.Member> members, List<Entry<LogEvent.Leader>> reconnections) {
         List<Finding> found = new ArrayList<>();
-        members.forEach(member -> found.addAll(ofMember(member)));
+        members.forEach(member -> found.addAll(ofMember(member, members)));
         for (Election election : elections) {
             Optional<String> quote = quote(election.source());
             election.stall()
@@ -47,15 +49,20 @@ record LogFindings(
             }
         }
         int voters = Math.max(2, timeline.voters().orElse(members.size()));
-        var shared = timeline.all(Stall.class).filter(stall -> 2 * membersStalledAt(stall) > voters);
+        var longStalls = timeline.all(Stall.class).filter(LogFindings::isLong).toList();
+        var shared = longStalls.stream()
+                .filter(stall -> 2 * membersStalledAt(stall) > voters)
+                .toList();
         var fsyncs = timeline.all(Stall.class).filter(stall -> stall.event().kind() == Stall.Kind.FSYNC);
         var pauses = timeline.all(Stall.class).filter(stall -> stall.event().kind() != Stall.Kind.FSYNC);
-        found.addAll(count(Kind.SHARED_STALLS, shared, Entry::member, 1));
+        if (4 * shared.size() > longStalls.size()) { // fewer can coincide by chance
+            found.addAll(count(Kind.SHARED_STALLS, shared.stream(), Entry::member, 1));
+        }
         found.addAll(count(Kind.SLOW_DISK, fsyncs, Entry::member, 1));
         found.addAll(count(Kind.PAUSES, pauses, Entry::member, 1));
 
         var quorums = timeline.all(LogEvent.QuorumLost.class).filter(this::isUnexplained);
-        var peers = timeline.all(LogEvent.PeerLost.class).filter(this::isUnexplained);
+        var peers = symptoms(Symptom.Kind.PEER_LOST).filter(this::isUnexplained);
         found.addAll(count(Kind.FLAPPING_LINK, quorums, line -> line.member() + " to its quorum", 1));
         found.addAll(count(
                 Kind.FLAPPING_LINK,
@@ -66,24 +73,66 @@ record LogFindings(
                 count(Kind.FLAPPING_LINK, peers, line -> link(line, line.event().peer()), REPEATED));
 
         var terms = timeline.all(LogEvent.HigherTerm.class).filter(line -> near(Cause.HIGHER_TERM, line));
-        var removals = timeline.all(LogEvent.Removed.class).filter(line -> near(Cause.REMOVAL, line));
-        var skews = timeline.all(LogEvent.ClockSkew.class);
+        var skews = symptoms(Symptom.Kind.CLOCK_SKEW);
         found.addAll(count(
                 Kind.DEPOSED_LEADER, terms, line -> name.apply(line.event().peer()), 1));
         found.addAll(
                 count(Kind.CLOCK_SKEW, skews, line -> link(line, line.event().peer()), 1));
-        // Every member logs a removal.
-        removals.forEach(line -> found.add(
-                Finding.counted(Kind.REMOVED_LEADER, name.apply(line.event().member()), 1, quote(line.source()))));
+        found.addAll(count(Kind.FATAL_ERROR, symptoms(Symptom.Kind.FATAL_ERROR), Entry::member, 1));
+        // A stall or a restart delays requests too, and is the better diagnosis.
+        var slow = symptoms(Symptom.Kind.SLOW_REQUEST)
+                .filter(line -> !near(Stall.class, line, STARTUP) && !near(LogEvent.Start.class, line, STARTUP));
+        found.addAll(count(Kind.SLOW_REQUESTS, slow, Entry::member, 1));
+        // Every member logs a membership change, and logs it again when it starts.
+        changes(Instant.MIN, Instant.MAX)
+                .filter(line -> !followsStart(line))
+                .forEach(line -> found.add(
+                        Finding.counted(effect(line), name.apply(line.event().peer()), 1, quote(line.source()))));
         return found;
     }
 
-    private List<Finding> ofMember(ClusterLogs.Member member) {
+    private Stream<Entry<Symptom>> changes(Instant from, Instant to) {
+        return Stream.of(PEER_ADDED, PEER_REMOVED).flatMap(kind -> timeline.symptoms(kind, from, to));
+    }
+
+    private Kind effect(Entry<Symptom> change) {
+        if (change.event().kind() == PEER_REMOVED) {
+            return near(Cause.REMOVAL, change) ? Kind.REMOVED_LEADER : Kind.MEMBERSHIP_CHANGE;
+        }
+        boolean unsafe = timeline.logged(
+                "", LogEvent.QuorumLost.class, change.time(), change.time().plus(STARTUP));
+        return unsafe ? Kind.UNSAFE_CHANGE : Kind.MEMBERSHIP_CHANGE;
+    }
+
+    private boolean followsStart(Entry<?> line) {
+        return timeline.logged(
+                line.member(),
+                LogEvent.Start.class,
+                line.time().minus(INCIDENT),
+                line.time().plus(LogTimeline.SKEW));
+    }
+
+    private Stream<Entry<Symptom>> symptoms(Symptom.Kind kind) {
+        return timeline.symptoms(kind, Instant.MIN, Instant.MAX);
+    }
+
+    private List<Finding> ofMember(ClusterLogs.Member member, List<ClusterLogs.Member> all) {
         List<Finding> found = new ArrayList<>();
         String own = member.name();
         if (member.crashes() > 0) {
             var start = timeline.last(own, LogEvent.Start.class, Instant.MAX);
             found.add(Finding.counted(Kind.CRASH, own, member.crashes(), start.flatMap(line -> quote(line.source()))));
+        }
+        // A rollout restarts all members equally often.
+        int graceful = member.restarts() - member.crashes();
+        int others = all.stream()
+                .filter(other -> !other.equals(member))
+                .mapToInt(ClusterLogs.Member::restarts)
+                .min()
+                .orElse(0);
+        if (graceful >= others + REPEATED) {
+            var stop = timeline.last(own, LogEvent.Stop.class, Instant.MAX);
+            found.add(Finding.counted(Kind.RESTARTS, own, graceful, stop.flatMap(line -> quote(line.source()))));
         }
         // A leadership transfer skips the pre-vote.
         List<Entry<Campaign>> campaigns = timeline.all(Campaign.class)
@@ -94,7 +143,8 @@ record LogFindings(
                 Kind.NO_PRE_VOTE, setting.stream().filter(line -> !line.event().enabled()), line -> own, 1));
         if (setting.isEmpty()
                 && campaigns.stream().noneMatch(line -> line.event().preVote())) {
-            found.addAll(count(Kind.NO_PRE_VOTE, campaigns.stream(), line -> own + " campaigned", REPEATED));
+            // An excerpt can begin between one pre-vote and its campaign.
+            found.addAll(count(Kind.NO_PRE_VOTE, campaigns.stream(), line -> own + " campaigned", 2));
         }
         var failed = campaigns.stream()
                 .filter(line -> !timeline.logged(own, LogEvent.Leader.class, line.time(), Instant.MAX));
@@ -114,10 +164,15 @@ record LogFindings(
         return found.stream().filter(finding -> finding.count() >= minimum).toList();
     }
 
+    private static boolean isLong(Entry<Stall> stall) {
+        return stall.event().length().toSeconds() > 0;
+    }
+
     /** Counts the members that were stalled in the middle of a stall. */
     private long membersStalledAt(Entry<Stall> stall) {
         Instant middle = stall.time().minus(stall.event().length().dividedBy(2));
         return timeline.between(Stall.class, middle, middle.plus(STARTUP))
+                .filter(LogFindings::isLong)
                 .filter(other -> !other.member().isEmpty() && !other.time().equals(LogTimeline.UNDATED))
                 .filter(other -> other.time().minus(other.event().length()).isBefore(middle))
                 .map(Entry::member)
@@ -125,11 +180,14 @@ record LogFindings(
                 .count();
     }
 
-    /** Returns whether no stall, restart or removal accounts for a lost connection. */
+    /** Returns whether no stall, restart or membership change accounts for a lost connection. */
     private boolean isUnexplained(Entry<?> line) {
         return !near(Stall.class, line, INCIDENT)
-                && Stream.of(LogEvent.Start.class, LogEvent.Stop.class, LogEvent.Removed.class)
-                        .noneMatch(type -> near(type, line, STARTUP))
+                && !near(LogEvent.Start.class, line, STARTUP)
+                && !near(LogEvent.Stop.class, line, STARTUP)
+                && changes(line.time().minus(STARTUP), line.time().plus(STARTUP))
+                        .findAny()
+                        .isEmpty()
                 && Stream.of(Cause.STALL, Cause.CRASH).noneMatch(cause -> near(cause, line));
     }
 
@@ -147,6 +205,6 @@ record LogFindings(
     }
 
     private Optional<String> quote(String source) {
-        return Optional.of(source + ": " + quotes.get(source));
+        return Optional.of(source + ": " + quotes.apply(source));
     }
 }

@@ -1,14 +1,15 @@
 package io.schism.tune.internal.observation;
 
 import io.schism.api.system.timeouts.LogEvent;
+import io.schism.api.system.timeouts.LogEvent.Symptom;
 import io.schism.api.system.timeouts.TimeoutModel;
 import io.schism.checkers.spi.Formats;
 import io.schism.tune.internal.input.LogEnvelopes;
 import io.schism.tune.internal.observation.LogTimeline.Entry;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
@@ -30,6 +31,8 @@ final class LogObserver {
     /** Fragments of messages about stalls and elections, and encoded text. Banners and markers have neither. */
     private static final Pattern RELEVANT = Pattern.compile(
             "at term|\\[term|fdatasync|sync duration|out heartbeat|pause in|\\btook\\b|[A-Za-z0-9+/]{80}");
+    /** The formats of Kubernetes and k3s, which share a log with an embedded etcd. */
+    private static final Pattern FOREIGN = Pattern.compile("[IWEF]\\d{4} [\\d:.]++ |time=\"|Trace\\[\\d");
     /** Binary data, or a JSON record that lacks its beginning or ends before its message does. */
     private static final Pattern DAMAGED =
             Pattern.compile("[^\\x00-\\x08\\x{FFFD}]*+.|\\{(?!.*\\}$)(?!.*\"msg\":\"[^\"]*\")|[^{]*\":\"");
@@ -47,6 +50,9 @@ final class LogObserver {
         final Set<String> aliases = new TreeSet<>();
 
         final List<Entry<LogEvent>> entries = new ArrayList<>();
+        /** The writer, time and event of each symptom among the entries. */
+        final Set<List<Object>> symptoms = new HashSet<>();
+
         final List<String> unparsed = new ArrayList<>();
         Optional<Period> period = Optional.empty();
         boolean recognized;
@@ -62,7 +68,7 @@ final class LogObserver {
     private final Set<String> ids = new HashSet<>();
     private final Map<String, String> namesById = new HashMap<>();
     /** The text of each line with an event, by {@code FILE:LINE}. */
-    private final Map<String, String> quotes = new HashMap<>();
+    private final Map<String, String> lines = new HashMap<>();
 
     private boolean verbose;
 
@@ -114,26 +120,20 @@ final class LogObserver {
         requireOneCluster(timeline, members);
         Elections elections = new Elections(timeline, namesById);
         List<ClusterLogs.Election> explained = elections.explain();
-        Instant end = periods.values().stream()
-                .flatMap(List::stream)
-                .map(Period::to)
-                .max(Instant::compareTo)
-                .orElse(LogTimeline.UNDATED);
         return new ClusterLogs(
                 system,
                 members,
                 timeline.voters(),
                 timeline.stalls(explained),
-                timeline.around(LogEvent.Stall.class, end, Duration.ofDays(1))
-                        .map(LogTimeline::stall)
-                        .toList(),
+                elections.leaders(),
                 explained,
                 elections.reconnections().size(),
                 elections.inconsistentTerms(),
                 verbose,
                 unparsed,
                 ignored,
-                new LogFindings(timeline, explained, this::name, quotes).find(members, elections.reconnections()));
+                new LogFindings(timeline, explained, this::name, location -> quote(lines.getOrDefault(location, "")))
+                        .find(members, elections.reconnections()));
     }
 
     /** Compares only the last ID of each member, because restoring a backup changes it. */
@@ -163,20 +163,17 @@ final class LogObserver {
                 linesBySystem.merge(name, 1L, Long::sum);
             }
         });
-        if (events.contains(new LogEvent.Malformed())
-                || DAMAGED.matcher(message.text()).lookingAt()
-                || (events.isEmpty()
-                        && message.time().isEmpty()
-                        && RELEVANT.matcher(message.text()).find())) {
+        if (events.contains(new LogEvent.Malformed()) || isUnread(message, !events.isEmpty())) {
             source.unparsed.add(location);
         }
         if (events.isEmpty()) {
             return; // another program's line, whose timestamp says nothing about the period
         }
         source.recognized = true;
-        source.period = Stream.concat(
-                        source.period.stream(), message.time().map(time -> new Period(time, time)).stream())
-                .reduce(Period::with);
+        message.time()
+                .map(time -> new Period(time, time))
+                .ifPresent(moment ->
+                        source.period = Optional.of(source.period.orElse(moment).with(moment)));
         String writer = "";
         for (LogEvent event : events) {
             if (event instanceof LogEvent.Identity identity) {
@@ -188,10 +185,32 @@ final class LogObserver {
                 verbose |= routine.verbose();
             } else {
                 verbose |= event instanceof LogEvent.Leader || event instanceof LogEvent.Campaign;
-                quotes.computeIfAbsent(location, any -> quote(message.text()));
-                source.entries.add(new Entry<>(writer, message.time().orElse(LogTimeline.UNDATED), event, location));
+                Entry<LogEvent> entry = new Entry<>(writer, time(message, event), event, location);
+                if (!(event instanceof Symptom) || source.symptoms.add(List.of(writer, entry.time(), event))) {
+                    lines.put(location, message.text());
+                    source.entries.add(entry);
+                }
             }
         }
+    }
+
+    /** Returns whether a line is damaged or in an unknown format, and so may hide a stall or an election. */
+    private static boolean isUnread(LogEnvelopes.Message message, boolean recognized) {
+        String text = message.text();
+        return !FOREIGN.matcher(text).lookingAt()
+                && (DAMAGED.matcher(text).lookingAt()
+                        || (!recognized
+                                && message.time().isEmpty()
+                                && RELEVANT.matcher(text).find()));
+    }
+
+    /** Symptoms come in bursts. Rounding their times merges the lines of one burst, in whichever order they are read. */
+    private static Instant time(LogEnvelopes.Message message, LogEvent event) {
+        Instant time = message.time().orElse(LogTimeline.UNDATED);
+        return event instanceof Symptom symptom
+                ? time.truncatedTo(
+                        symptom.kind() == Symptom.Kind.SLOW_REQUEST ? ChronoUnit.MINUTES : ChronoUnit.SECONDS)
+                : time;
     }
 
     /** Names each ID after the only name that is logged beside it, or else after its host, pod or file. */

@@ -100,6 +100,10 @@ final class LogTimeline {
                         .map(entry -> new Entry<>(entry.member, entry.time, type.cast(entry.event), entry.source));
     }
 
+    Stream<Entry<LogEvent.Symptom>> symptoms(LogEvent.Symptom.Kind kind, Instant from, Instant to) {
+        return between(LogEvent.Symptom.class, from, to).filter(line -> line.event.kind() == kind);
+    }
+
     /** Returns whether a member logged an event of this type between two times. */
     boolean logged(String member, Class<? extends LogEvent> type, Instant from, Instant to) {
         return between(type, from, to).anyMatch(entry -> entry.mayBeOf(member));
@@ -125,7 +129,7 @@ final class LogTimeline {
     }
 
     static ClusterLogs.Stall stall(Entry<LogEvent.Stall> entry) {
-        return new ClusterLogs.Stall(entry.member, entry.event.length(), entry.event.kind());
+        return new ClusterLogs.Stall(entry.member, entry.event.length(), entry.event.kind(), entry.time);
     }
 
     /** Returns the last size of the cluster. A starting member adds the voters one by one, within a moment. */

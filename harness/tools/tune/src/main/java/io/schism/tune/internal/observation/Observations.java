@@ -27,11 +27,14 @@ public record Observations(Optional<ClusterLogs> logs, Optional<ClusterMetrics> 
         return logs.map(log -> log.elections(cause)).orElse(List.of());
     }
 
-    /** Returns whether a majority of the members stalled at the same time, which the simulation does not model. */
+    /** Returns whether a majority of the members often stalled at the same time. */
     public boolean hasSharedStalls() {
-        return logs.stream()
-                .flatMap(log -> log.findings().stream())
-                .anyMatch(finding -> finding.kind() == Finding.Kind.SHARED_STALLS);
+        return shows(Finding.Kind.SHARED_STALLS);
+    }
+
+    /** Returns whether the logs show a problem. */
+    public boolean shows(Finding.Kind kind) {
+        return logs.stream().flatMap(log -> log.findings().stream()).anyMatch(finding -> finding.kind() == kind);
     }
 
     /** Returns whether the logs cover every member, assuming at least three unless they state the size. */

@@ -15,6 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests the first answer of {@code schism tune}, and which doubts block the second. */
 class HealthTest {
@@ -25,17 +26,17 @@ class HealthTest {
 
     @ParameterizedTest(name = "{1}")
     @CsvSource(delimiter = '|', textBlock = """
-            logs | shared-storage | 1 | UNHEALTHY & none can take over: cp1 (8 times), cp2 (8 times), cp3 (8 times) & FIX | faster than waiting & writes blocked
+            logs | shared-storage | 1 | UNHEALTHY & none can take over: cp1 (8 times), cp2 (8 times), cp3 (8 times) & FIX & 91 s per day as now | faster than waiting & cannot show
             logs | follower-without-pre-vote | 2 | UNHEALTHY & deposed a working leader: cp3 (3 times). Enable pre-vote & cp1.log:12 | Include the logs & To collect
-            logs | terms-climb-on-an-isolated-member.log | 2 | UNHEALTHY & cp3 campaigned in vain (4 times) & No pre-vote | info level
+            logs | terms-climb-on-an-isolated-member.log | 2 | UNHEALTHY & cp3 campaigned in vain (4 times) & No pre-vote | info level & No setting can be approved: the logs do not
             logs | entrypoint-banner | 0 | HEALTHY & KEEP | Not understood
             logs | cluster-info-dump.log | 0 | HEALTHY & KEEP | Not understood
             logs | one-stall-in-a-month | 0 | HEALTHY & (Tolerable) Slow disk, with fsyncs above 1 s: cp1. & KEEP | FIX
-            logs | long-timeout-hides-a-slow-disk | 0 | UNHEALTHY & fsyncs above 1 s: cp1 (10 times). & KEEP | Tolerable
+            logs | long-timeout-hides-a-slow-disk | 0 | UNHEALTHY & fsyncs above 1 s: cp1 (10 times). & KEEP & nonetheless. Slow disk | Tolerable
             logs | leader-was-removed | 0 | HEALTHY & removed from the cluster: cp1. & followed the removal of the leader & KEEP | unexplained
             logs | wrong-member-is-blamed | 1 | UNHEALTHY & above 1 s: cp2 (8 times). & briefly isolated: cp1. | pauses of cp2
             logs | crash-loop.log | 0 | UNHEALTHY & no logged shutdown: cp1 (6 times) | Tolerable
-            metrics | wal-fsync-p99-of-227ms | 0 | UNHEALTHY & 10 ms of etcd & cp1 (227 ms) & KEEP | 25 ms of etcd
+            metrics | wal-fsync-p99-of-227ms | 0 | UNHEALTHY & 10 ms of etcd & cp1 (227 ms) & KEEP & nonetheless. Slow disk | 25 ms of etcd
             metrics | one-member-counts-the-changes | 2 | UNHEALTHY & cp3 (280 leader changes, against 0 on the others) | Slow disk
             metrics | one-member-restarted | 2 | UNHEALTHY & Leader changes: seen by | Lost contact
             metrics | two-clusters-in-one-job | 64 | schism & 2 clusters & [events-0, events-1, events-2] & [main-0, main-1, main-2] | FIX
@@ -48,6 +49,7 @@ class HealthTest {
                 .contains(phrases.split(" & "))
                 .doesNotContain(absent.split(" & "));
         assertThat(run.exit()).isEqualTo(exit);
+        assertThat(run.out().lines()).hasSizeLessThanOrEqualTo(24);
     }
 
     @ParameterizedTest
@@ -72,6 +74,112 @@ class HealthTest {
         assertThat(String.join(" ", health.findValuesAsText("id"))).isEqualTo(problem);
         assertThat(health.findValues("evidence"))
                 .allMatch(lines -> lines.path(0).asText().startsWith(log + ":3: "));
+    }
+
+    /** Repeats a message three times in two minutes, in each format of etcd and in the journal of k3s. */
+    @ParameterizedTest(name = "{0}")
+    @CsvSource(delimiter = '|', textBlock = """
+            slow-requests | apply request took too long | "took":"412ms","expected-duration":"100ms" | request "put" with result "size:6" took too long (412ms) to execute
+            pauses | leader failed to send out heartbeat on time | "heartbeat-interval":"100ms","expected-duration":"200ms","exceeded-duration":"310ms" | failed to send out heartbeat on time (exceeded the 100ms timeout for 310ms, to b2)
+            flapping-link | lost TCP streaming connection with remote peer | "local-member-id":"a1","remote-peer-id":"b2","error":"EOF" | lost the TCP streaming connection with peer b2 (stream Message reader)
+            flapping-link | dropped internal Raft message since sending buffer is full (overloaded network) | "message-type":"MsgHeartbeat","remote-peer-id":"b2" | dropped internal raft message to b2 since stream Message's sending buffer is full (bad/overloaded network)
+            flapping-link | prober detected unhealthy status | "remote-peer-id":"b2","rtt":"0s" | health check for peer b2 could not connect: dial tcp 192.0.2.2:2380: i/o timeout
+            clock-skew | prober found high clock drift | "remote-peer-id":"b2","clock-drift":"4s" | the clock difference against peer b2 is too high [4s > 1s]
+            membership-change | added member | "local-member-id":"a1","added-peer-id":"d4" | added member d4 [https://192.0.2.4:2380] to cluster f1
+            membership-change | removed member | "local-member-id":"a1","removed-remote-peer-id":"d4" | removed member d4 from cluster f1
+            """)
+    void namesTheCauseInEveryFormat(String problem, String message, String fields, String capnslog) throws IOException {
+        String zap = "{\"level\":\"warn\",\"ts\":\"2026-02-03T08:0%1$d:00.000Z\",\"msg\":\"" + message + "\"," + fields
+                + "}";
+        List<String> formats = List.of(
+                zap,
+                "2026-02-03 08:0%1$d:00.000000 W | etcdserver: " + capnslog,
+                "2026-02-03T08:0%1$d:00.000Z\twarn\tetcdserver/util.go:1\t" + message + "\t{"
+                        + fields.replace("\":", "\": ") + "}",
+                "[pod/etcd-cp1/etcd] " + zap,
+                "Feb 03 08:0%1$d:00 cp1 k3s[7]: " + zap);
+
+        for (String format : formats) {
+            assertThat(problems(format.formatted(1), format.formatted(2), format.formatted(3)))
+                    .as(format)
+                    .containsExactly(problem);
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "{\"level\":\"fatal\",\"ts\":\"2026-02-03T08:00:00.000Z\",\"msg\":\"discovery failed\"}",
+                "2026-02-03 08:00:00.000000 C | etcdmain: member a1 has already been bootstrapped",
+                "Feb 03 08:00:00 cp1 systemd[1]: etcd.service: Main process exited, code=killed, status=9/KILL"
+            })
+    void namesAFatalError(String line) throws IOException {
+        assertThat(problems(line)).containsExactly("fatal-error");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"2, ''", "3, restarts"})
+    void namesAMemberThatIsRestartedAgainAndAgain(int restarts, String problem) throws IOException {
+        List<String> lines = new ArrayList<>();
+        for (int i = 1; i <= restarts; i++) {
+            lines.add("2026-02-03 08:" + i + "0:00 received terminated signal, shutting down...");
+            lines.add("2026-02-03 08:" + i + "0:05 restarting member a1 in cluster f1 at commit index 9");
+        }
+
+        assertThat(String.join(" ", problems(lines.toArray(String[]::new)))).isEqualTo(problem);
+    }
+
+    @Test
+    void namesAMembershipChangeThatCostTheQuorum() throws IOException {
+        assertThat(problems(
+                        "2026-02-03 08:00:00 added member d4 [https://192.0.2.4:2380] to cluster f1",
+                        "2026-02-03 08:00:02 a1 stepped down to follower since quorum is not active"))
+                .containsExactly("unsafe-change");
+    }
+
+    @Test
+    void ignoresTheOwnLinesOfKubernetes() throws IOException {
+        Path log = Files.writeString(
+                directory.resolve("k3s.log"), Files.readString(Path.of(INPUTS, "cluster-info-dump.log")) + """
+                I1220 10:00:00.000000       7 request.go:700] Waiting took 1.1s
+                time="2026-12-20T10:00:00Z" level=info msg="Snapshot took 2s"
+                """);
+
+        assertThat(tune("--from-logs", log.toString()).out()).contains("\n\nKEEP");
+    }
+
+    @Test
+    void forecastsTheWholeLengthOfStallsThatCoincide() throws IOException {
+        JsonNode options = options("--from-logs", INPUTS + "shared-storage");
+
+        // Eight stalls of 22.8 s in all, in a quarter of a day.
+        assertThat(options).isNotEmpty().allSatisfy(option -> {
+            assertThat(option.at("/unavailableSeconds/mean").asDouble()).isBetween(91.0, 92.0);
+            assertThat(option.path("ifCoinciding").isObject()).isFalse();
+        });
+    }
+
+    @Test
+    void givesBothBoundsFromMetrics() throws IOException {
+        String metrics = INPUTS + "one-range-query-per-day";
+        JsonNode current = options("--from-metrics", metrics).get(0);
+
+        assertThat(current.at("/ifCoinciding/unavailableSeconds/mean").asDouble())
+                .isGreaterThan(1.2 * current.at("/unavailableSeconds/mean").asDouble());
+        assertThat(tune("--from-metrics", metrics).out()).contains("(independent) or", "(coinciding)");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"01, FIX", "50, UNKNOWN  No setting can be approved: the simulation disagrees with the logs"})
+    void advisesOnlyIfTheReplayAgreesWithTheOutage(String second, String advice) throws IOException {
+        Path log = log(
+                "n1",
+                "00:00 raft.node: a1 elected leader a1 at term 2",
+                "20:00 raft.node: a1 lost leader a1 at term 3",
+                "20:" + second + " sync duration of 3s, expected less than 1s",
+                "20:" + second + " raft.node: a1 elected leader b2 at term 3");
+
+        assertThat(tune("--from-logs", log.toString()).out()).contains("\n\n" + advice);
     }
 
     @Test
@@ -112,6 +220,19 @@ class HealthTest {
         Path second = log("n2", "00:00 starting member b2 in cluster " + cluster);
 
         assertThat(tune("--from-logs=" + first, "--from-logs=" + second).exit()).isEqualTo(exit);
+    }
+
+    private List<String> problems(String... lines) throws IOException {
+        Path log = Files.write(directory.resolve("cp1.log"), List.of(lines));
+        return new ObjectMapper()
+                .readTree(tune("--from-logs", log.toString(), "--json", "--nodes=1")
+                        .out())
+                .path("health")
+                .findValuesAsText("id");
+    }
+
+    private JsonNode options(String source, String path) throws IOException {
+        return new ObjectMapper().readTree(tune(source, path, "--json").out()).path("options");
     }
 
     /** Writes the log of a member from lines that begin with the minute and the second. */

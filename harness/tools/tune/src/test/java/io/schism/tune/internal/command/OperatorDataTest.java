@@ -32,13 +32,13 @@ class OperatorDataTest {
             --from-logs @single-member-log.log | 1 | FIX  A single member & fix the disk
             --from-logs @grafana-csv-export.csv --nodes 1 | 1 | FIX  A single member
             --from-logs @eight-seconds-of-log.log | 2 | covers only 8 s & journalctl -u etcd
-            --from-logs @members-merged-by-kubectl.log | 1 | 3 on etcd-cp1, 3 on etcd-cp2, 3 on etcd-cp3 & 72 (
+            --from-logs @members-merged-by-kubectl.log | 1 | 3 on etcd-cp1, 3 on etcd-cp2, 3 on etcd-cp3 & simulation: 9 in 60 min
             --from-logs @same-leader-same-term.log | 0 | 0 elections in 60 min
             --from-logs @follower-stall-is-no-election.log | 0 | KEEP & 0 elections in 30 days
-            --from-logs @newest-line-first.log | 1 | 1 election in 60 min & 54 (
+            --from-logs @newest-line-first.log | 1 | 1 election in 60 min & 4 stalls logged & simulation: 2.
             --from-metrics @one-member-restarted | 2 | 214 leader changes and 0 WAL fsyncs above 1 s in 30 days
             --from-metrics @one-range-query-per-day | 1 | 19 leader changes and 60 WAL fsyncs above 1 s in 48 h
-            --from-logs @quiet.log --from-metrics @churn.prom | 2 | 214 leader changes, but
+            --from-logs @quiet.log --from-metrics @churn.prom | 2 | 214 leader changes on churn, but
             --from-metrics @metrics-refute-the-default | 2 | refutes the assumed setting & --current
             --from-metrics @metrics-refute-the-default SLOW | 0 | KEEP
             --from-metrics @late-heartbeats-in-metrics.prom SLOW | 0 | KEEP & heartbeat_send_failures & --from-logs
@@ -92,6 +92,17 @@ class OperatorDataTest {
 
         assertThat(out).startsWith("CHANGE");
         assertThat(out.contains("intermediate setting")).isEqualTo(warns);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"2s, 8 s can end after 3 s", "1s, 8 s can end after 2 s"})
+    void warnsThatTheRolloutCanShortenLeases(String current, String warning) {
+        String out = tune("--pause=2s", "--no-confirm", "--current=heartbeat=100ms,election-timeout=" + current)
+                .out();
+
+        assertThat(out)
+                .startsWith("CHANGE")
+                .contains("a lease that was granted for " + warning, "First make all clients");
     }
 
     @ParameterizedTest
@@ -149,7 +160,7 @@ class OperatorDataTest {
     }
 
     private CommandRun tune(String... arguments) {
-        return CommandRun.of(Stream.concat(Stream.of("tune", "--runs=" + directory), Stream.of(arguments))
+        return CommandRun.of(Stream.concat(Stream.of("tune", "--verbose", "--runs=" + directory), Stream.of(arguments))
                 .toArray(String[]::new));
     }
 }

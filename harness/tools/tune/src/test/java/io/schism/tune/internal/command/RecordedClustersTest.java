@@ -248,9 +248,10 @@ class RecordedClustersTest {
     }
 
     private String tune(Path logs, String... options) {
-        CommandRun run = CommandRun.of(
-                Stream.concat(Stream.of("tune", "--runs=" + directory, "--from-logs=" + logs), Stream.of(options))
-                        .toArray(String[]::new));
+        CommandRun run = CommandRun.of(Stream.concat(
+                        Stream.of("tune", "--verbose", "--runs=" + directory, "--from-logs=" + logs),
+                        Stream.of(options))
+                .toArray(String[]::new));
         return run.out() + run.err();
     }
 

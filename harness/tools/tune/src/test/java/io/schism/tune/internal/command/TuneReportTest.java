@@ -118,7 +118,7 @@ class TuneReportTest {
     }
 
     private static String text(TuneReport report) {
-        return report.text(Optional.empty());
+        return report.text(Optional.empty(), false);
     }
 
     private static TuneReport report(String system) {
