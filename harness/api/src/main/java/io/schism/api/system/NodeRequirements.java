@@ -2,6 +2,7 @@ package io.schism.api.system;
 
 import io.schism.api.environment.Launcher;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 
 /** A {@link Database} whose nodes need something unusual from the environment. Every method is optional. */
@@ -27,6 +28,18 @@ public interface NodeRequirements {
     /** Returns the delay between consecutive node starts when the cluster first boots; zero by default. */
     default Duration startInterval() {
         return Duration.ZERO;
+    }
+
+    /**
+     * Returns the beginning of every node's command if it can be started ahead of time, to shorten restarts; empty by
+     * default. The local environment then keeps a spare process for each node.
+     *
+     * <p>A spare gets one more argument: a directory that it may create and use. It warms up without any output, reads
+     * the rest of the node's command from standard input, one argument per line until the end, and becomes that node. It
+     * must not touch the node's data or ports before.
+     */
+    default List<String> spareCommand() {
+        return List.of();
     }
 
     /** Returns a one-line reason if faults must not change the nodes' monotonic clock. Empty by default. */

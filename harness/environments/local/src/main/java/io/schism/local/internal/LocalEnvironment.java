@@ -279,7 +279,8 @@ public final class LocalEnvironment implements Environment, Tappable {
         for (Node node : processes.nodes()) {
             try {
                 processes.kill(node);
-            } catch (FaultException e) {
+                processes.of(node).discardSpares();
+            } catch (FaultException | IOException e) {
                 errors.add(String.valueOf(e.getMessage()));
             }
         }

@@ -4,15 +4,19 @@ import io.schism.api.environment.LaunchSpec;
 import io.schism.api.environment.Launcher;
 import io.schism.api.environment.NodeConfig;
 import io.schism.api.spi.tap.Tappable;
+import io.schism.api.system.NodeRequirements;
 import io.schism.local.internal.proxy.LinkProxy;
 import io.schism.nemesis.FaultException;
+import io.schism.nemesis.Polling;
 import io.schism.nemesis.control.Node;
 import io.schism.nemesis.control.ProcessControl;
 import io.schism.nemesis.control.ProcessExit;
+import io.schism.nemesis.spi.thread.DaemonThread;
 import io.schism.process.spi.ExitWatch;
 import io.schism.process.spi.ProcessTable;
 import io.schism.process.spi.Shell;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -29,6 +33,9 @@ import org.jspecify.annotations.Nullable;
 final class LocalProcesses implements ProcessControl {
     /** The file that collects a node's stdout and stderr across restarts. */
     static final String LOG = "output.log";
+
+    /** How long a node that has just started need not compete with its next spare for a processor. */
+    private static final Duration SPARE_DELAY = Duration.ofSeconds(1);
 
     private final List<NodeConfig> sites;
     private final LinkProxy proxy;
@@ -111,6 +118,25 @@ final class LocalProcesses implements ProcessControl {
             process.start(launch, () -> exits.watch(node), () -> updateClientPort(node));
             updateClientPort(node);
             onStarted.accept(node);
+            List<String> spare = NodeRequirements.of(current).spareCommand();
+            if (Spare.suits(spare, launch)) {
+                var unused = DaemonThread.start("schism-spare", () -> prepareSpare(process, spare, launch));
+            }
+        }
+    }
+
+    private void prepareSpare(NodeProcess process, List<String> command, LaunchSpec launch) {
+        if (!Polling.sleep(SPARE_DELAY)) {
+            return;
+        }
+        synchronized (process) {
+            try {
+                if (launcher != null) {
+                    process.prepareSpare(command, launch.environment());
+                }
+            } catch (FaultException e) {
+                // The next start is a cold one, which reports the problem if it persists.
+            }
         }
     }
 

@@ -12,6 +12,7 @@ import io.schism.process.spi.ProcessTable;
 import io.schism.process.spi.SearchPath;
 import io.schism.process.spi.Shell;
 import io.schism.process.spi.Signals;
+import io.schism.process.spi.Subprocess;
 import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -20,7 +21,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
@@ -56,6 +59,9 @@ final class NodeProcess {
     private volatile boolean paused;
 
     private volatile boolean throttled;
+
+    private @Nullable Spare spare;
+    private int spares;
 
     // Facts about the latest start, for termination().
     private long logOffset;
@@ -101,47 +107,89 @@ final class NodeProcess {
             return;
         }
         requireProgram(launch.command().get(0));
-        List<String> arguments = new ArrayList<>(List.of(LAUNCHER_MARKER));
-        arguments.addAll(JvmOptions.withClassData(launch.command(), launch.environment()));
-        ProcessBuilder.Redirect toLog = ProcessBuilder.Redirect.appendTo(log.toFile());
-        boolean silent = launch.stdioHandler().isEmpty();
-        ProcessBuilder builder = silent
-                ? shell.prepare(NO_STDIN_SCRIPT, arguments)
-                        .redirectErrorStream(true)
-                        .redirectOutput(toLog)
-                : shell.prepare(SCRIPT, arguments);
-        Shell.withoutProxies(builder.environment());
-        builder.environment().putAll(launch.environment());
         logOffset = log.toFile().length();
         oomKillsAtStart = oomKills();
-        logIsCopied = !silent;
+        logIsCopied = launch.stdioHandler().isPresent();
+        Spare waiting = spare;
+        spare = null;
+        Process started;
+        if (waiting != null && waiting.become(launch)) {
+            started = waiting.process();
+        } else {
+            if (waiting != null) {
+                Subprocess.kill(waiting.process());
+            }
+            started = spawn(launch, logIsCopied);
+            launch.stdioHandler().ifPresent(handler -> handler.accept(started));
+        }
+        process = started;
+        paused = false;
+        var unused = started.onExit().thenRun(onExit);
+        onSpawn.run();
+        await(10 * SECOND, () -> !started.isAlive() || hasExecedProgram(started.pid()));
+        if (!started.isAlive()) {
+            throw new FaultException(node + " exited immediately with status " + started.exitValue() + "; see " + log);
+        }
+    }
+
+    private Process spawn(LaunchSpec launch, boolean readsInput) {
+        List<String> arguments = new ArrayList<>(List.of(LAUNCHER_MARKER));
+        arguments.addAll(JvmOptions.withClassData(launch.command(), launch.environment()));
+        ProcessBuilder builder = shell.prepare(readsInput ? SCRIPT : NO_STDIN_SCRIPT, arguments);
+        if (launch.stdioHandler().isEmpty()) {
+            builder.redirectErrorStream(true).redirectOutput(ProcessBuilder.Redirect.appendTo(log.toFile()));
+        }
+        Shell.withoutProxies(builder.environment());
+        builder.environment().putAll(launch.environment());
         Process started = null;
         try {
             started = builder.start();
-            reaper.watch(started.pid());
-            process = started;
-            paused = false;
             long pid = started.pid();
-            var unused = started.onExit().thenRun(() -> reaper.forget(pid)).thenRun(onExit);
+            reaper.watch(pid);
+            var unused = started.onExit().thenRun(() -> reaper.forget(pid));
             started.getOutputStream().write("go\n".getBytes(StandardCharsets.US_ASCII));
-            if (silent) {
-                started.getOutputStream().close();
-            } else {
+            if (readsInput) {
                 started.getOutputStream().flush();
-                launch.stdioHandler().get().accept(started);
+            } else {
+                started.getOutputStream().close();
             }
+            return started;
         } catch (IOException e) {
             if (started != null) {
                 started.destroyForcibly();
             }
             throw new FaultException("cannot start " + node + " (" + e.getMessage() + ")", e);
         }
-        onSpawn.run();
-        Process current = started;
-        await(10 * SECOND, () -> !current.isAlive() || hasExecedProgram(current.pid()));
-        if (!current.isAlive()) {
-            throw new FaultException(node + " exited immediately with status " + current.exitValue() + "; see " + log);
+    }
+
+    /** Starts a spare for the next {@link #start}, unless there is one. */
+    synchronized void prepareSpare(List<String> command, Map<String, String> environment) {
+        if (spare == null) {
+            List<String> arguments = new ArrayList<>(command);
+            arguments.add(scratch().resolve(String.valueOf(++spares)).toString());
+            spare = new Spare(spawn(new LaunchSpec(arguments, environment), true), command, environment);
         }
+    }
+
+    /** Kills the spare, and deletes the files of all spares. */
+    synchronized void discardSpares() throws IOException {
+        if (spare != null) {
+            Process waiting = spare.process();
+            spare = null;
+            Subprocess.kill(waiting);
+            await(10 * SECOND, () -> !waiting.isAlive());
+        }
+        if (Files.exists(scratch())) {
+            try (Stream<Path> files = Files.walk(scratch())) {
+                for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
+                    Files.delete(file);
+                }
+            }
+        }
+    }
+
+    private Path scratch() {
+        return log.resolveSibling("spares");
     }
 
     /**

@@ -5,7 +5,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.schism.api.Await;
 import io.schism.api.environment.EnvironmentException;
+import io.schism.api.environment.LaunchSpec;
+import io.schism.api.environment.Launcher;
 import io.schism.api.environment.NodeConfig;
+import io.schism.api.system.NodeRequirements;
 import io.schism.nemesis.FaultException;
 import io.schism.nemesis.control.CpuControl;
 import io.schism.nemesis.control.CpuControl.CpuLimit;
@@ -20,8 +23,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.Test;
@@ -69,6 +74,48 @@ final class LocalEnvironmentIT {
         processes.start(N1);
         assertThat(processes.state(N1)).isEqualTo(State.RUNNING);
         assertThat(processes.pid(N1).orElseThrow()).isNotEqualTo(first);
+    }
+
+    @Test
+    void restartsANodeInItsSpareAndLeavesNoSpareBehind() {
+        class WithSpares implements Launcher, NodeRequirements {
+            @Override
+            public List<String> spareCommand() {
+                return List.of("sh", "-c", """
+                        case $1 in /*) mkdir -p "$1"; echo "spare $$ waits"; read -r name ;; *) name=$1 ;; esac
+                        echo "$name runs in $$"; exec sleep 600""".replace("\n", "; "), "node");
+            }
+
+            @Override
+            public LaunchSpec launch(NodeConfig node, List<NodeConfig> cluster) {
+                return new LaunchSpec(
+                        Stream.concat(
+                                        spareCommand().stream(),
+                                        Stream.of(node.node().name()))
+                                .toList(),
+                        Map.of());
+            }
+        }
+        environment = LocalEnvironment.create(LocalNodes.layout(2, run), Optional.empty(), Optional.empty());
+        environment.start(new WithSpares());
+        ProcessControl processes = environment.processes();
+        long spare = awaitSpare(N1);
+        long unused = awaitSpare(N2);
+
+        processes.kill(N1);
+        processes.start(N1);
+
+        assertThat(processes.pid(N1)).contains(spare);
+        Await.until("n1 runs", () -> environment.logTail(N1, 9).contains("n1 runs in " + spare));
+        Path logs = environment.liveLog(N2).orElseThrow().getParent();
+        environment.close();
+        assertThat(ProcessHandle.of(unused).filter(ProcessHandle::isAlive)).isEmpty();
+        assertThat(logs).isDirectoryNotContaining("glob:**spares");
+    }
+
+    private long awaitSpare(Node node) {
+        Await.until(node + " has a spare", () -> environment.logTail(node, 9).contains("waits"));
+        return Long.parseLong(environment.logTail(node, 9).replaceFirst("(?s).*spare (\\d+) waits.*", "$1"));
     }
 
     @Test
