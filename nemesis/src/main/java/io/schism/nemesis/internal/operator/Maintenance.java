@@ -60,7 +60,7 @@ record Maintenance(Action action, List<Node> nodes, AdminControl admin, SharedPr
                                 "the number of bytes committed"),
                         variant(
                                 Action.RECONFIGURE,
-                                "Commits a membership change that leaves the members as they are.",
+                                "Requests a membership change that leaves the members as they are.",
                                 "the node's response")));
     }
 

@@ -27,6 +27,7 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiConsumer;
@@ -78,13 +79,35 @@ class ScenariosTest {
     void injectsAndHealsEveryStep(FaultScenario scenario) throws InterruptedException {
         cluster.messages().simulateTraffic(cluster.nodes());
         for (Step step : scenario.samples()) {
-            NemesisSummary summary = run(step.fault());
+            NemesisSummary summary = run(alone(step.fault()));
 
             assertThat(summary.problems()).isEmpty();
             assertThat(summary.verified()).as("%s: %s", step, summary).isOne();
             assertThat(cluster.healthy()).isTrue();
             assertThat(subscriptions).hasValue(0);
         }
+    }
+
+    /** Without the steps that depose it, the leader cannot be given the leadership, so a follower stands in for it. */
+    private static PlannedFault alone(PlannedFault step) {
+        if (!step.fault().equals("leadership")) {
+            return step;
+        }
+        Optional<Trigger> atFollower = step.on().map(on -> {
+            Map<String, String> conditions = new HashMap<>(on.conditions());
+            conditions.replace("node", "leader", "follower");
+            return new Trigger(on.event(), conditions);
+        });
+        return new PlannedFault(
+                step.id(),
+                step.at(),
+                step.hold(),
+                step.fault(),
+                step.variant(),
+                step.seed(),
+                step.parameters(),
+                atFollower,
+                step.until());
     }
 
     @Test
