@@ -43,9 +43,7 @@ public interface KnownBugs {
     default List<Deviation> raftDeviations(Map<String, String> description, boolean release) {
         String version = description.getOrDefault("version", "");
         return recognizableBugs().stream()
-                .filter(bug -> description
-                        .entrySet()
-                        .containsAll(bug.signature().settings().entrySet()))
+                .filter(bug -> bug.signature().matchesSettings(description))
                 // The first deviation that fits counts, and a setting explains more than a bug.
                 .sorted(Comparator.comparing(bug -> !bug.documented()))
                 .flatMap(bug -> bug.signature().deviations().entrySet().stream()

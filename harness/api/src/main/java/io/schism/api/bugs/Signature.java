@@ -4,7 +4,9 @@ import io.schism.checkers.raft.RaftRule;
 import io.schism.checkers.raft.RaftRule.Circumstance;
 import io.schism.results.RunInfo;
 import java.lang.module.ModuleDescriptor.Version;
+import java.util.Arrays;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -15,7 +17,8 @@ import java.util.stream.Stream;
  * The conditions that identify a known bug in a run. Immutable.
  *
  * @param symptom what a violation must show, unless it is one of the deviations
- * @param settings the required settings, by their names in {@code run.json}; {@code workload} is one of them
+ * @param settings the required settings, by their names in {@code run.json}; {@code workload} is one of them. A value
+ *     may have alternatives, as in {@code linearizable or lease}.
  * @param releases the affected versions or release series, such as {@code 3.5}; empty for all
  * @param fixed the first fixed version of each release series, oldest first; empty if there is no fix
  * @param deviations the rules of Raft that the bug breaks, each with the evidence that the trace must show. What
@@ -71,12 +74,16 @@ public record Signature(
 
     /** Returns whether a run had these settings. */
     public boolean matchesSettings(RunInfo run) {
+        Map<String, String> actual = new HashMap<>(run.versions());
+        actual.put("workload", run.workload());
+        return matchesSettings(actual);
+    }
+
+    /** Returns whether each required setting has one of its values. */
+    public boolean matchesSettings(Map<String, String> actual) {
         return settings.entrySet().stream()
-                .allMatch(setting -> setting.getValue()
-                        .equals(
-                                setting.getKey().equals("workload")
-                                        ? run.workload()
-                                        : run.versions().get(setting.getKey())));
+                .allMatch(setting ->
+                        Arrays.asList(setting.getValue().split(" or ", -1)).contains(actual.get(setting.getKey())));
     }
 
     /** Returns whether the version that a run tested is known to have the bug. */
@@ -106,7 +113,8 @@ public record Signature(
     /** Returns what a run tested, such as {@code ratis 3.3.0 with read=linearizable}. */
     public String describe(RunInfo run) {
         String required = settings.entrySet().stream()
-                .map(setting -> setting.getKey() + "=" + setting.getValue())
+                .map(setting ->
+                        setting.getKey() + "=" + run.versions().getOrDefault(setting.getKey(), setting.getValue()))
                 .sorted()
                 .collect(Collectors.joining(", "));
         return run.system() + " " + version(run) + (required.isEmpty() ? "" : " with " + required);

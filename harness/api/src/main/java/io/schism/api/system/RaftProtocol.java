@@ -1,6 +1,8 @@
 package io.schism.api.system;
 
+import io.schism.api.environment.Environment;
 import io.schism.checkers.raft.Quorums;
+import io.schism.checkers.raft.RaftEvent.Configured;
 import io.schism.checkers.raft.RaftEvent.HardState;
 import io.schism.checkers.raft.RaftMessage;
 import io.schism.checkers.raft.RaftMessage.LogEntry;
@@ -31,6 +33,16 @@ public interface RaftProtocol {
      * io.schism.api.bugs.KnownBugs#raftDeviations known bugs}, so that a baseline can accept them.
      */
     default List<Deviation> raftDeviations() {
+        return List.of();
+    }
+
+    /**
+     * Asks the nodes which configuration they use, and leaves out those that do not respond. Called every second, on a
+     * thread of its own. None by default.
+     *
+     * @param time the time of the returned events
+     */
+    default List<Configured> raftConfigurations(Environment environment, long time) {
         return List.of();
     }
 

@@ -120,6 +120,7 @@ class KnownBugsHideNothingTest {
             this.workload = workload;
             this.known = known;
             Map<String, String> settings = new HashMap<>(known.signature().settings());
+            settings.replaceAll((name, values) -> values.replaceFirst(" or .*", ""));
             settings.put(
                     "version", known.signature().releases().stream().findFirst().orElse("3.4.23"));
             info = new RunInfo(

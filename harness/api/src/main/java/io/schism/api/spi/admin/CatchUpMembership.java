@@ -51,6 +51,11 @@ public final class CatchUpMembership<C extends OperatorClient.Connection> implem
         /** Returns this node's view of the member list. */
         List<Node> listMembers(C node);
 
+        /** Returns whether the leader's member list may yet be lost, because it is not committed. */
+        default boolean isChanging(C leader) {
+            return false;
+        }
+
         /** Asks the leader to apply the membership change in one step, and blocks until it is committed. */
         void change(C leader, Change change);
 
@@ -190,7 +195,7 @@ public final class CatchUpMembership<C extends OperatorClient.Connection> implem
     private void change(Change change) {
         var unused = operator.callWithQuorum(change.describe(), timeout, leader -> {
             // An earlier attempt may have succeeded even though its response was lost.
-            if (!change.isAppliedTo(listMembers(leader))) {
+            if (api.isChanging(leader) || !change.isAppliedTo(listMembers(leader))) {
                 api.change(leader, change);
             }
             return true;

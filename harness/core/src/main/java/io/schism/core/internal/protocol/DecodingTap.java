@@ -3,6 +3,7 @@ package io.schism.core.internal.protocol;
 import io.schism.api.spi.tap.Tappable;
 import io.schism.api.system.RaftProtocol;
 import io.schism.checkers.raft.RaftEvent;
+import io.schism.checkers.raft.RaftEvent.Configured;
 import io.schism.checkers.raft.RaftEvent.Gap;
 import io.schism.checkers.raft.RaftEvent.Sent;
 import io.schism.core.internal.protocol.TraceAssembler.DecodedPiece;
@@ -22,6 +23,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -44,6 +46,7 @@ final class DecodingTap implements Tappable.Tap {
     private final Queue<Observed> queue = new ConcurrentLinkedQueue<>();
     private final long capacity;
     private final AtomicLong free;
+    private final AtomicLong changes = new AtomicLong();
     private final LongSupplier clock;
     private final Consumer<RaftEvent> events;
     private final TraceAssembler assembler;
@@ -82,7 +85,19 @@ final class DecodingTap implements Tappable.Tap {
 
     @Override
     public void changed(Node node, Tappable.NodeChange change) {
+        changes.incrementAndGet();
         add(0, time -> assembler.changed(time, node, change));
+    }
+
+    /** Adds the configurations that a query returns, unless a node is started or restored while it runs. */
+    void report(Supplier<List<Configured>> query) {
+        long before = changes.get();
+        List<Configured> reports = query.get();
+        add(0, time -> {
+            if (changes.get() == before) {
+                reports.forEach(events);
+            }
+        });
     }
 
     @Override

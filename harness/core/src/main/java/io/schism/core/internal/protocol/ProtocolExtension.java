@@ -14,6 +14,7 @@ import io.schism.checkers.spi.raft.ProtocolReport;
 import io.schism.checkers.spi.raft.RaftChecker;
 import io.schism.checkers.spi.raft.RaftTraceReader;
 import io.schism.core.spi.protocol.MessageGate;
+import io.schism.nemesis.Polling;
 import io.schism.nemesis.control.DiskControl;
 import io.schism.nemesis.control.Node;
 import io.schism.nemesis.spi.thread.DaemonThread;
@@ -33,6 +34,8 @@ public final class ProtocolExtension implements RunExtension {
     private static final long MAX_QUEUE_BYTES = 128 << 20;
     private static final long MAX_TRACE_BYTES = 64 << 20;
     private static final Duration INTERVAL = Duration.ofMillis(100);
+
+    private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
 
     private final ProtocolMode mode;
     private final long diskBudget;
@@ -149,7 +152,18 @@ public final class ProtocolExtension implements RunExtension {
                     }
                 },
                 task -> DaemonThread.start("schism-protocol", task));
-        onDetach = done::join;
+        Thread poller = DaemonThread.start("schism-configurations", () -> {
+            while (!detached && Polling.sleep(POLL_INTERVAL)) {
+                if (report.elections() > 0) {
+                    tap.report(() -> protocol.raftConfigurations(
+                            run.environment(), run.events().nanos()));
+                }
+            }
+        });
+        onDetach = () -> {
+            poller.interrupt();
+            done.join();
+        };
     }
 
     private void follow(DecodingTap tap, RaftChecker checker) {

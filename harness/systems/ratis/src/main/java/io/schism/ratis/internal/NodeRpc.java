@@ -15,7 +15,6 @@ import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
-import java.util.List;
 
 /** The RPCs that the harness sends to a Ratis node. */
 final class NodeRpc {
@@ -72,11 +71,11 @@ final class NodeRpc {
         throw unexpected(reply);
     }
 
-    /** Returns the names of the members in the node's current configuration. */
-    static List<String> members(PinnedChannel channel) {
+    /** Returns the node's latest configuration. */
+    static Reply.MemberList members(PinnedChannel channel) {
         Reply reply = call(channel, new Request.Members());
         if (reply instanceof Reply.MemberList listed) {
-            return listed.members();
+            return listed;
         }
         throw unexpected(reply);
     }

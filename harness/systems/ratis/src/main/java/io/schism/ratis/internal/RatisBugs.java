@@ -54,7 +54,10 @@ final class RatisBugs {
                             Once an index has been confirmed, later reads at that index skip the heartbeats (since \
                             RATIS-1643). The control run appends a log entry before each read""")
                     .recognizedBy(
-                            Signature.of(Symptom.causedBy(Cause.Rule.STALE_LEADER), Map.of("read", "linearizable"))
+                            // A leader whose lease has expired falls back to the same heartbeats.
+                            Signature.of(
+                                            Symptom.causedBy(Cause.Rule.STALE_LEADER),
+                                            Map.of("read", "linearizable or lease"))
                                     .deviates(Circumstance.CONFIRMED_EARLIER, RaftRule.READ_INDEX_CONFIRMED)
                                     .deviates(Circumstance.STALE_LEADER, RaftRule.READ_INDEX_CURRENT)
                                     .seenIn("3.3.0"))

@@ -12,7 +12,7 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 
-/** Admin operations on running Ratis nodes: snapshots and leadership transfer. */
+/** Admin operations on running Ratis nodes: snapshots, empty membership changes and leadership transfer. */
 final class RatisMaintenance implements AdminControl {
     private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
@@ -31,14 +31,16 @@ final class RatisMaintenance implements AdminControl {
             case DEFRAGMENT ->
                 Optional.of("ratis has no database file to defragment; use maintenance:snapshot or another system");
             case ROLL_LOG ->
-                Optional.of("ratis rolls its log often by itself; lower --set snapshot-threshold for smaller segments");
-            case RECONFIGURE -> Optional.of("ratis ignores a configuration that changes nothing; use membership");
-            case SNAPSHOT -> Optional.empty();
+                Optional.of("ratis rolls its log often by itself; lower --set segment-size for smaller segments");
+            case SNAPSHOT, RECONFIGURE -> Optional.empty();
         };
     }
 
     @Override
     public String perform(Action action, Node node) {
+        if (action == Action.RECONFIGURE) {
+            return reconfigure(node);
+        }
         return operator.call(node, action.id(), channel -> {
             long previousIndex = StoreException.beforeWrite(() -> NodeRpc.inspect(channel, 0))
                     .snapshotIndex();
@@ -46,6 +48,19 @@ final class RatisMaintenance implements AdminControl {
             return String.format(
                     Locale.ROOT, "took a snapshot at index %,d (previous snapshot: %,d)", index, previousIndex);
         });
+    }
+
+    /** Sends the change to the leader that the node knows, which may be a stale one. */
+    private String reconfigure(Node node) {
+        String leader = operator.query(
+                        node, channel -> NodeRpc.inspect(channel, 0).leader())
+                .filter(name -> !name.isEmpty())
+                .orElseThrow(() -> new FaultException(node + " knows no leader"));
+        long index = operator.call(
+                new Node(leader), "reconfigure", channel -> NodeRpc.admin(channel, new Request.Reconfigure()));
+        return index < 0
+                ? leader + " refused the change, because another is in progress"
+                : String.format(Locale.ROOT, "%s appended a joint configuration at index %,d", leader, index);
     }
 
     @Override

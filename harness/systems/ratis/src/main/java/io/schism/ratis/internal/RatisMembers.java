@@ -5,6 +5,7 @@ import io.schism.api.spi.admin.CatchUpMembership;
 import io.schism.api.spi.admin.CatchUpMembership.Change;
 import io.schism.grpc.spi.PinnedChannel;
 import io.schism.nemesis.control.Node;
+import io.schism.ratis.internal.store.Reply;
 import io.schism.ratis.internal.store.Request;
 import java.time.Duration;
 import java.util.List;
@@ -15,7 +16,13 @@ final class RatisMembers implements CatchUpMembership.MemberApi<PinnedChannel> {
 
     @Override
     public List<Node> listMembers(PinnedChannel node) {
-        return NodeRpc.members(node).stream().map(Node::new).toList();
+        return NodeRpc.members(node).members().stream().map(Node::new).toList();
+    }
+
+    @Override
+    public boolean isChanging(PinnedChannel leader) {
+        Reply.MemberList latest = NodeRpc.members(leader);
+        return !latest.oldMembers().isEmpty() || latest.index() > latest.applied();
     }
 
     @Override

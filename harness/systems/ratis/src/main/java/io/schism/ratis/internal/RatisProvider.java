@@ -82,6 +82,11 @@ public final class RatisProvider
     @Override
     public String notes() {
         return """
+                ### Which version is tested
+
+                Ratis 3.3.0 is bundled. `--binary DIRECTORY` tests [your own build](../how-to/test-your-ratis-build.md), and
+                `--binary VERSION` another release.
+
                 ### Known bugs of Ratis 3.3.0
 
                 Schism found these bugs. `./schism bugs NAME` reproduces the named ones.
@@ -97,20 +102,23 @@ public final class RatisProvider
 
     @Override
     public Database create(SystemOptions options) {
-        return new RatisSystem(RatisSettings.of(options.settings()));
+        return new RatisSystem(
+                RatisSettings.of(options.settings()), RatisBuild.select(options.program(), options.progress()));
     }
 
     @Override
     public Optional<String> unsupportedReason(String program) {
-        String version = String.valueOf(create().description().get("version"));
-        return program.equals(version)
-                ? Optional.empty()
-                : Optional.of("ratis " + program + " is not available; Schism bundles only Apache Ratis " + version);
+        return RatisJars.unsupportedReason(program);
     }
 
     @Override
     public List<Packaging> packagings(List<String> programs, Consumer<String> progress) {
-        return List.of(new RatisSystem(RatisSettings.of(Map.of())).packaging());
+        return (programs.isEmpty()
+                        ? Stream.of(Optional.<String>empty())
+                        : programs.stream().map(Optional::of))
+                .map(program ->
+                        Packaging.ofJava(RatisBuild.select(program, progress).classPath()))
+                .toList();
     }
 
     @Override
@@ -164,5 +172,33 @@ public final class RatisProvider
     @Override
     public Map<String, String> crashPointSettings() {
         return Map.of(RatisSettings.SNAPSHOT_THRESHOLD.name(), "100");
+    }
+
+    /** Triples the timeout, because a JVM pauses, and Ratis draws each timeout from a third of it upwards. */
+    @Override
+    public Map<String, String> shortTimeoutSettings(Duration electionTimeout) {
+        long millis = Math.min(1000, 3 * electionTimeout.toMillis());
+        return Map.of(
+                RatisSettings.HEARTBEAT.name(),
+                millis / 6 + "ms",
+                RatisSettings.ELECTION_TIMEOUT.name(),
+                millis + "ms");
+    }
+
+    /**
+     * Varies only what must not affect correctness. A lease is measured on the monotonic clock, which no fault changes
+     * for Ratis. {@code RaftClient} is left to its own workload, which tells its known bugs from others.
+     */
+    @Override
+    public Map<String, List<String>> variedSettings(Map<String, String> explicit) {
+        return Map.of(
+                RatisSettings.SNAPSHOT_THRESHOLD.name(), List.of("60", "100", "200"),
+                RatisSettings.SEGMENT_SIZE.name(), List.of("8", "16", "32"),
+                RatisSettings.BATCH_SIZE.name(), List.of("0", "8", "32"),
+                RatisSettings.PURGE.name(), List.of("snapshot", "snapshot", "snapshot", "replicated"),
+                RatisSettings.STEP_DOWN_WAIT.name(), List.of("500ms", "2s"),
+                RatisSettings.READ.name(), List.of("linearizable", "linearizable", "lease"),
+                RatisSettings.CLIENT.name(), List.of("idempotent", "idempotent", "idempotent", "pinned"),
+                RatisSettings.SPARES.name(), List.of("on"));
     }
 }

@@ -2,6 +2,7 @@ package io.schism.ratis.internal;
 
 import io.schism.api.system.Settings;
 import io.schism.nemesis.schedule.Parameter;
+import io.schism.ratis.internal.node.NodeOptions;
 import io.schism.ratis.internal.node.NodeOptions.ReadMode;
 import java.time.Duration;
 import java.util.List;
@@ -30,6 +31,28 @@ final class RatisSettings {
                     + " intervals.");
     static final Parameter<Long> SNAPSHOT_THRESHOLD =
             Parameter.number("snapshot-threshold", 10_000, 10, 10_000_000, "Number of log entries between snapshots.");
+    static final Parameter<Long> SEGMENT_SIZE = Parameter.number(
+            "segment-size",
+            0,
+            0,
+            1 << 16,
+            "Size of a log segment in KiB, and twice that of a snapshot chunk. With 0, it follows `snapshot-threshold`.");
+    static final Parameter<Long> BATCH_SIZE =
+            Parameter.number("batch-size", 0, 0, 1 << 20, "Maximum number of entries in one append; 0 for no limit.");
+    static final Parameter<Purge> PURGE = Parameter.choice(
+            "purge",
+            Purge.SNAPSHOT,
+            "Up to where the log is purged: the latest `snapshot`, or with `replicated`, the Ratis default, only what all"
+                    + " members have committed.");
+    static final Parameter<SnapshotInstall> SNAPSHOT_INSTALL = Parameter.choice(
+            "snapshot-install",
+            SnapshotInstall.GUARDED,
+            "With `guarded`, the state machine works around known bugs by which installing a snapshot can disable a"
+                    + " server. With `plain`, it leaves the installation to Ratis.");
+    static final Parameter<Boolean> SPARES = Parameter.onOff(
+            "spares",
+            false,
+            "Whether each local node has a second, warmed-up JVM that takes over at its next restart.");
     static final Parameter<Boolean> PRE_VOTE = Parameter.onOff(
             "pre-vote", true, "Whether a node starts an election only if a majority would vote for it.");
     static final Parameter<Duration> STEP_DOWN_WAIT = Parameter.duration(
@@ -55,7 +78,8 @@ final class RatisSettings {
     static final Parameter<ClientMode> CLIENT = Parameter.choice(
             "client",
             ClientMode.PINNED,
-            "With `retrying`, a client retries a write once after a timeout, as many clients do. This is a deliberate"
+            "With `idempotent`, a node retries its clients' writes at each new leader, and Ratis' retry cache must apply"
+                    + " them once. With `retrying`, a client retries a write once after a timeout, as many clients do. This is a deliberate"
                     + " client bug: the first attempt may have been applied. With `ratis`, writes go through Ratis'"
                     + " own `RaftClient`, which finds the leader, retries and pipelines.");
 
@@ -64,6 +88,11 @@ final class RatisSettings {
             HEARTBEAT,
             ELECTION_TIMEOUT,
             SNAPSHOT_THRESHOLD,
+            SEGMENT_SIZE,
+            BATCH_SIZE,
+            PURGE,
+            SNAPSHOT_INSTALL,
+            SPARES,
             PRE_VOTE,
             STEP_DOWN_WAIT,
             FLUSH,
@@ -78,6 +107,16 @@ final class RatisSettings {
         UNSAFE
     }
 
+    enum Purge {
+        SNAPSHOT,
+        REPLICATED
+    }
+
+    enum SnapshotInstall {
+        GUARDED,
+        PLAIN
+    }
+
     enum Bootstrap {
         COMMON,
         PER_NODE
@@ -90,8 +129,26 @@ final class RatisSettings {
 
     enum ClientMode {
         PINNED,
+        IDEMPOTENT,
         RETRYING,
         RATIS
+    }
+
+    static NodeOptions.LogOptions log(Settings settings) {
+        long segment = settings.get(SEGMENT_SIZE) << 10;
+        return new NodeOptions.LogOptions(
+                segment > 0 ? segment : Math.min(4 << 20, Math.max(8 << 10, settings.get(SNAPSHOT_THRESHOLD) * 128)),
+                Math.toIntExact(settings.get(BATCH_SIZE)),
+                settings.get(PURGE) == Purge.SNAPSHOT,
+                settings.get(SNAPSHOT_INSTALL) == SnapshotInstall.GUARDED);
+    }
+
+    static NodeOptions.Clients clients(Settings settings) {
+        return switch (settings.get(CLIENT)) {
+            case PINNED, RETRYING -> NodeOptions.Clients.PLAIN;
+            case IDEMPOTENT -> NodeOptions.Clients.IDEMPOTENT;
+            case RATIS -> NodeOptions.Clients.RATIS;
+        };
     }
 
     /**

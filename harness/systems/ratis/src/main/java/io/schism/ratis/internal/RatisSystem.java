@@ -22,6 +22,7 @@ import io.schism.api.system.Packaging;
 import io.schism.api.system.RaftProtocol;
 import io.schism.api.system.Settings;
 import io.schism.api.system.Snapshots;
+import io.schism.checkers.raft.RaftEvent.Configured;
 import io.schism.checkers.raft.RaftRule.Deviation;
 import io.schism.grpc.spi.PinnedChannel;
 import io.schism.nemesis.control.AdminControl;
@@ -45,13 +46,13 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import org.apache.ratis.server.RaftServer;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** A cluster of the Ratis store. Each node is a JVM that uses the harness's class path. */
 final class RatisSystem
@@ -72,7 +73,7 @@ final class RatisSystem
      * methods, and a node serves few requests in a short run. With the default thresholds, most of these methods would
      * stay in the interpreter.
      */
-    private static final List<String> JAVA_COMMAND = List.of(
+    static final List<String> JVM = List.of(
             Path.of(System.getProperty("java.home"), "bin", "java").toString(),
             "-Xms128m",
             "-Xmx128m",
@@ -89,8 +90,10 @@ final class RatisSystem
             "-Dorg.apache.ratis.thirdparty.io.netty.leakDetection.level=disabled",
             "-Dorg.slf4j.simpleLogger.defaultLogLevel=info",
             "-Dorg.slf4j.simpleLogger.showDateTime=true",
-            "-Dorg.slf4j.simpleLogger.dateTimeFormat=yyyy-MM-dd'T'HH:mm:ss.SSS",
-            RatisNode.class.getName());
+            "-Dorg.slf4j.simpleLogger.dateTimeFormat=yyyy-MM-dd'T'HH:mm:ss.SSS");
+
+    private static final List<String> JAVA_COMMAND =
+            Stream.concat(JVM.stream(), Stream.of(RatisNode.class.getName())).toList();
 
     private static final Pattern ROLE =
             Pattern.compile("changes role from +\\w+ to (LEADER|FOLLOWER|CANDIDATE) at term (\\d+)");
@@ -100,11 +103,17 @@ final class RatisSystem
             Pattern.compile("(\\S+)@\\S+: change Leader from \\S+ to (\\S+) at term (\\d+)");
 
     private final Settings settings;
+    private final RatisBuild build;
     private final Set<Node> joining = ConcurrentHashMap.newKeySet();
     private final Map<Environment, OperatorClient<PinnedChannel>> operators = new ConcurrentHashMap<>();
 
-    RatisSystem(Settings settings) {
+    RatisSystem(Settings settings, RatisBuild build) {
+        this.build = build;
         this.settings = settings;
+    }
+
+    RatisBuild build() {
+        return build;
     }
 
     @Override
@@ -116,8 +125,11 @@ final class RatisSystem
     public Map<String, String> description() {
         Map<String, String> description = new LinkedHashMap<>();
         description.put("software", "Apache Ratis");
-        description.put("version", version());
-        description.put("sha256", RatisBuild.current().sha256());
+        description.put("version", build.version());
+        description.put("sha256", build.sha256());
+        if (!build.jars().isEmpty()) {
+            description.put("jars", build.jars().stream().map(Path::toString).collect(Collectors.joining(" ")));
+        }
         description.put("java", System.getProperty("java.version"));
         description.putAll(settings.all());
         return description;
@@ -125,7 +137,7 @@ final class RatisSystem
 
     @Override
     public Packaging packaging() {
-        return Packaging.ofJava(System.getProperty("java.class.path"));
+        return Packaging.ofJava(build.classPath());
     }
 
     @Override
@@ -170,17 +182,29 @@ final class RatisSystem
                 joining.contains(site.node()),
                 settings.get(RatisSettings.BOOTSTRAP) == Bootstrap.COMMON,
                 settings.get(RatisSettings.APPEND) == Append.COMPOSED,
-                usesLibrary());
+                RatisSettings.clients(settings),
+                RatisSettings.log(settings));
         List<String> command = new ArrayList<>(JAVA_COMMAND);
         command.addAll(options.arguments());
         // Pass the class path in the environment; it would make the command line too long for the process table.
-        return new LaunchSpec(command, Map.of("CLASSPATH", System.getProperty("java.class.path")));
+        return new LaunchSpec(command, Map.of("CLASSPATH", build.classPath()));
+    }
+
+    @Override
+    public List<String> spareCommand() {
+        return settings.get(RatisSettings.SPARES) ? JAVA_COMMAND : List.of();
+    }
+
+    @Override
+    public List<Configured> raftConfigurations(Environment environment, long time) {
+        return operator(environment).queryAll(NodeRpc::members).entrySet().stream()
+                .flatMap(view -> RatisDecoder.configured(time, view.getKey().name(), view.getValue()).stream())
+                .toList();
     }
 
     @Override
     public List<Deviation> raftDeviations() {
-        return new RatisProvider()
-                .raftDeviations(description(), RatisBuild.current().equals(RatisBuild.BUNDLED));
+        return new RatisProvider().raftDeviations(description(), build.isKnownRelease());
     }
 
     @Override
@@ -270,10 +294,6 @@ final class RatisSystem
                         (node, deadline) ->
                                 PinnedChannel.open(env.clientAddress(node), deadline, PinnedChannel::transportError),
                         new MajorityLeaderFinder()));
-    }
-
-    private static String version() {
-        return Objects.requireNonNullElse(RaftServer.class.getPackage().getImplementationVersion(), "unknown");
     }
 
     @Override

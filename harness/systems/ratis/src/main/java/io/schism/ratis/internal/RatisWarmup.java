@@ -15,7 +15,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.OptionalInt;
 import java.util.concurrent.TimeoutException;
 
 /** Loads the classes of a node and its client by running a two-node cluster inside this JVM. */
@@ -74,25 +73,7 @@ public final class RatisWarmup implements Warmup {
 
     private record Member(String name, int peerPort, int clientPort) {
         NodeOptions options(Map<String, String> peers, Path directory) {
-            return new NodeOptions(
-                    name,
-                    HOST,
-                    peerPort,
-                    clientPort,
-                    peers,
-                    directory.resolve(name),
-                    OptionalInt.empty(),
-                    /* heartbeat= */ Duration.ofMillis(100),
-                    /* electionTimeout= */ Duration.ofSeconds(1),
-                    /* snapshotThreshold= */ 10_000,
-                    NodeOptions.ReadMode.LINEARIZABLE,
-                    /* preVote= */ true,
-                    /* stepDownWait= */ Duration.ZERO,
-                    /* unsafeFlush= */ false,
-                    /* joining= */ false,
-                    /* commonBootstrap= */ true,
-                    /* composedAppend= */ false,
-                    /* raftClients= */ false);
+            return NodeOptions.of(name, peerPort, clientPort, peers, directory.resolve(name), Duration.ofSeconds(1));
         }
     }
 }

@@ -1,6 +1,7 @@
 package io.schism.ratis.internal;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
 import io.schism.checkers.raft.RaftRule.Deviation;
 import java.io.IOException;
@@ -17,7 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 final class RatisBuildTest {
     @Test
     void excusesTheKnownBugsOfTheBundledRelease() {
-        assertThat(RatisBuild.current()).isEqualTo(RatisBuild.BUNDLED);
+        assertThat(RatisBuild.current().isKnownRelease()).isTrue();
         assertThat(deviations(Map.of(), RatisBuild.current())).isNotEmpty().allMatch(Deviation::excused);
     }
 
@@ -38,10 +39,65 @@ final class RatisBuildTest {
         }
     }
 
+    private static Path jars(Path directory, String version, String... modules) throws IOException {
+        for (String module : modules) {
+            Path target = Files.createDirectories(directory.resolve("ratis-" + module + "/target"));
+            Files.writeString(target.resolve("ratis-" + module + "-" + version + ".jar"), module);
+            Files.writeString(target.resolve("ratis-" + module + "-" + version + "-tests.jar"), module);
+        }
+        return directory;
+    }
+
+    private static Path sourceTree(Path directory) throws IOException {
+        return jars(
+                directory,
+                "4.0.0-SNAPSHOT",
+                "client",
+                "common",
+                "grpc",
+                "metrics-api",
+                "proto",
+                "server",
+                "server-api",
+                "shell");
+    }
+
+    @Test
+    void replacesTheBundledJarsWithThoseOfASourceTree(@TempDir Path tree) throws IOException {
+        jars(sourceTree(tree).resolve("ratis-assembly/target"), "4.0.0-SNAPSHOT", "server");
+        RatisJars jars = RatisJars.below(tree);
+
+        RatisBuild build = RatisBuild.of(jars);
+
+        assertThat(build.version()).isEqualTo("4.0.0-SNAPSHOT");
+        assertThat(build.isKnownRelease()).isFalse();
+        assertThat(build.jars())
+                .hasSize(7)
+                .contains(tree.resolve("ratis-server/target/ratis-server-4.0.0-SNAPSHOT.jar"));
+        assertThat(build.classPath()).startsWith(tree.toString());
+        assertThat(jars.replaces(Path.of("lib/ratis-server-api-3.3.0.jar"))).isTrue();
+        assertThat(jars.replaces(Path.of("lib/ratis-thirdparty-misc-1.1.0.jar")))
+                .isFalse();
+        assertThat(jars.replaces(Path.of("lib/schism-ratis-0.1.0.jar"))).isFalse();
+    }
+
+    @Test
+    void namesMissingAndMixedJars(@TempDir Path tree) throws IOException {
+        jars(tree, "4.0.0-SNAPSHOT", "client", "common", "metrics-api", "proto", "server");
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> RatisJars.below(tree))
+                .withMessageContaining("has no jar of ratis-grpc, ratis-server-api;");
+
+        jars(tree, "3.2.1", "grpc", "server-api");
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> RatisJars.below(tree))
+                .withMessageContainingAll("mixes versions", "ratis-grpc-3.2.1.jar");
+    }
+
     private static List<Deviation> deviations(Map<String, String> settings, RatisBuild build) {
         Map<String, String> description =
                 new HashMap<>(RatisSettings.of(settings).all());
         description.put("version", "3.3.0");
-        return new RatisProvider().raftDeviations(description, build.equals(RatisBuild.BUNDLED));
+        return new RatisProvider().raftDeviations(description, build.isKnownRelease());
     }
 }

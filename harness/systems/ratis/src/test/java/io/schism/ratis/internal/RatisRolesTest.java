@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 
 /** Parses log lines from Ratis 3.3.0. */
 class RatisRolesTest {
-    private final RatisSystem system = new RatisSystem(RatisSettings.of(Map.of()));
+    private final RatisSystem system = new RatisSystem(RatisSettings.of(Map.of()), RatisBuild.current());
 
     @Test
     void parsesRoleChanges() {

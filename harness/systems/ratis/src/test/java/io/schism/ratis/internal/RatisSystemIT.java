@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Test;
 class RatisSystemIT extends SystemContract {
     @Override
     protected Database system() {
-        return new RatisSystem(RatisSettings.of(Map.of("snapshot-threshold", "100")));
+        return new RatisSystem(RatisSettings.of(Map.of("snapshot-threshold", "100")), RatisBuild.current());
     }
 
     @Test

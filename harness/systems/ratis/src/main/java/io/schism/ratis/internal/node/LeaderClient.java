@@ -33,7 +33,14 @@ final class LeaderClient implements AutoCloseable {
     /** Returns the leader's reply. After a transport failure the request may still take effect. */
     CompletableFuture<Reply> send(String leader, byte[] request) {
         CompletableFuture<Reply> future = new CompletableFuture<>();
-        ManagedChannel channel = channels.computeIfAbsent(leader, this::dial);
+        ManagedChannel channel;
+        try {
+            channel = channels.computeIfAbsent(leader, this::dial);
+        } catch (IllegalArgumentException unknown) {
+            // A node that joins hears from its leader before it gets a configuration.
+            return CompletableFuture.completedFuture(
+                    new Reply.Failure(Kind.NOT_LEADER, leader + " has no known address"));
+        }
         if (channel.getState(false) == ConnectivityState.TRANSIENT_FAILURE) {
             channel.resetConnectBackoff();
         }

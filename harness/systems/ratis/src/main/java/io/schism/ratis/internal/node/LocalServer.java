@@ -10,11 +10,14 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
 import org.apache.ratis.proto.RaftProtos.RoleInfoProto;
 import org.apache.ratis.protocol.ClientId;
@@ -30,6 +33,7 @@ import org.apache.ratis.protocol.exceptions.LeaderNotReadyException;
 import org.apache.ratis.protocol.exceptions.LeaderSteppingDownException;
 import org.apache.ratis.protocol.exceptions.NotLeaderException;
 import org.apache.ratis.protocol.exceptions.ReadIndexException;
+import org.apache.ratis.protocol.exceptions.ReconfigurationInProgressException;
 import org.apache.ratis.protocol.exceptions.ResourceUnavailableException;
 import org.apache.ratis.protocol.exceptions.ServerNotReadyException;
 import org.apache.ratis.server.DivisionInfo;
@@ -41,11 +45,13 @@ import org.apache.ratis.thirdparty.io.grpc.Status;
 import org.apache.ratis.thirdparty.io.grpc.StatusRuntimeException;
 import org.jspecify.annotations.Nullable;
 
-/** Wraps this node's Ratis server. Each request is submitted once, with a unique call ID. Thread-safe. */
+/** Wraps this node's Ratis server. Each request but an {@link #attempt} is submitted once, with a unique call ID. Thread-safe. */
 final class LocalServer {
     private static final long SNAPSHOT_TIMEOUT_MS = 6_000;
     /** Timeout for a leadership transfer, during which the leader rejects all requests. */
     private static final long TRANSFER_TIMEOUT_MS = 2_000;
+    /** Two of this many attempts are submitted twice. */
+    private static final int DUPLICATE_INTERVAL = 16;
     /** A no-op entry that confirms leadership, because a stale leader cannot commit it. */
     private static final Message BARRIER = ReplicatedStore.message(KeyValueStateMachine.noOp());
 
@@ -93,24 +99,64 @@ final class LocalServer {
 
     private CompletableFuture<Reply> submit(Message content, RaftClientRequest.Type type) {
         long callId = callIds.incrementAndGet();
+        return toReply(submit(client, callId, content, type), callId, LocalServer::result);
+    }
+
+    /**
+     * Submits an attempt at a write, unless the retry cache may have lost an earlier one. Some attempts are submitted
+     * twice, while the first is pending or once it has succeeded, so that the cache is tested even without faults.
+     */
+    CompletableFuture<Reply> attempt(Request.Attempt attempt) throws IOException {
+        if (!info().isLeaderReady()) {
+            return CompletableFuture.completedFuture(
+                    new Reply.Failure(Kind.NOT_LEADER, id() + " is not a ready leader"));
+        }
+        if (!stateMachine.retryHorizon().covers(attempt.after(), System.nanoTime())) {
+            // Even a first attempt may arrive after its retry.
+            return CompletableFuture.completedFuture(
+                    new Reply.Failure(Kind.TOO_MANY_REQUESTS, "the retry cache of " + id() + " may lack this write"));
+        }
+        Supplier<CompletableFuture<RaftClientReply>> submission = () -> submit(
+                ClientId.valueOf(attempt.client()),
+                attempt.call(),
+                ReplicatedStore.message(attempt.command()),
+                RaftClientRequest.writeRequestType());
+        CompletableFuture<RaftClientReply> first = submission.get();
+        CompletableFuture<RaftClientReply> last =
+                switch ((int) (attempt.call() % DUPLICATE_INTERVAL)) {
+                    case 0 -> submission.get();
+                    case 1 ->
+                        first.thenComposeAsync(reply -> reply.isSuccess()
+                                        && stateMachine.retryHorizon().covers(attempt.after(), System.nanoTime())
+                                ? submission.get()
+                                : first);
+                    default -> first;
+                };
+        return last.handle((reply, failure) -> failure == null && reply.isSuccess()
+                ? result(reply)
+                : new Reply.Failure(
+                        Kind.LEADER_CHANGED, String.valueOf(failure == null ? reply.getException() : unwrap(failure))));
+    }
+
+    private static Reply result(RaftClientReply reply) {
+        return new Reply.Result(reply.getMessage().getContent().toByteArray());
+    }
+
+    private CompletableFuture<RaftClientReply> submit(
+            ClientId sender, long callId, Message content, RaftClientRequest.Type type) {
         RaftClientRequest request = RaftClientRequest.newBuilder()
-                .setClientId(client)
+                .setClientId(sender)
                 .setServerId(server.getId())
                 .setGroupId(RatisConfiguration.GROUP)
                 .setCallId(callId)
                 .setMessage(content)
                 .setType(type)
                 .build();
-        CompletableFuture<RaftClientReply> submitted;
         try {
-            submitted = server.submitClientRequestAsync(request);
+            return server.submitClientRequestAsync(request);
         } catch (IOException e) {
-            submitted = CompletableFuture.failedFuture(e);
+            return CompletableFuture.failedFuture(e);
         }
-        return toReply(submitted, callId, reply -> {
-            Message message = reply.getMessage();
-            return new Reply.Result(message.getContent().toByteArray());
-        });
     }
 
     /** Takes a snapshot and replies with its log index. */
@@ -146,11 +192,39 @@ final class LocalServer {
         }
     }
 
-    Reply members() throws IOException {
-        return new Reply.MemberList(configuration().getCurrentPeers().stream()
-                .map(peer -> peer.getId().toString())
-                .sorted()
-                .toList());
+    Reply.MemberList members() throws IOException {
+        long applied = info().getLastAppliedIndex();
+        RaftConfiguration latest = configuration();
+        return new Reply.MemberList(
+                names(latest.getCurrentPeers()), names(latest.getPreviousPeers()), latest.getLogEntryIndex(), applied);
+    }
+
+    private static List<String> names(Collection<RaftPeer> peers) {
+        return peers.stream().map(peer -> peer.getId().toString()).sorted().toList();
+    }
+
+    /**
+     * Raises the priority of all members alike, which changes nothing but takes joint consensus. Replies with the index of
+     * the joint configuration, or -1 if another change is in progress.
+     */
+    CompletableFuture<Reply> reconfigure() throws IOException {
+        RaftConfiguration before = configuration();
+        List<RaftPeer> current = List.copyOf(before.getCurrentPeers());
+        try {
+            CompletableFuture<Reply> reply = change(
+                    current,
+                    current.stream()
+                            .map(peer -> RaftPeer.newBuilder(peer)
+                                    .setPriority(peer.getPriority() + 1)
+                                    .build())
+                            .toList());
+            long index = configuration().getLogEntryIndex();
+            return index == before.getLogEntryIndex()
+                    ? reply
+                    : CompletableFuture.completedFuture(new Reply.Done(index));
+        } catch (ReconfigurationInProgressException e) {
+            return CompletableFuture.completedFuture(new Reply.Done(-1));
+        }
     }
 
     /** Changes the membership by compare-and-set, so that one of two concurrent changes fails. */
@@ -163,8 +237,14 @@ final class LocalServer {
             requested.add(RaftPeer.newBuilder()
                     .setId(change.added())
                     .setAddress(change.address())
+                    .setPriority(
+                            currentPeers.isEmpty() ? 0 : currentPeers.get(0).getPriority())
                     .build());
         }
+        return change(currentPeers, requested);
+    }
+
+    private CompletableFuture<Reply> change(List<RaftPeer> currentPeers, List<RaftPeer> requested) throws IOException {
         long callId = callIds.incrementAndGet();
         SetConfigurationRequest request = new SetConfigurationRequest(
                 client,
@@ -217,6 +297,10 @@ final class LocalServer {
     /** Returns whether a follower could not get a read index from the leader, which is a normal effect of faults. */
     private static boolean leaderUnreachable(@Nullable Throwable cause) {
         return cause instanceof ReadIndexException
+                // A leader that has removed itself is shutting down.
+                || cause instanceof RejectedExecutionException
+                || (cause instanceof StatusRuntimeException
+                        && String.valueOf(cause.getMessage()).contains("current state is CLOS"))
                 || (cause instanceof StatusRuntimeException rpc
                         && (rpc.getStatus().getCode() == Status.Code.UNAVAILABLE
                                 || rpc.getStatus().getCode() == Status.Code.DEADLINE_EXCEEDED));

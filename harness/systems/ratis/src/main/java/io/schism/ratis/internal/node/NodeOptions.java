@@ -29,7 +29,8 @@ import java.util.OptionalInt;
  * @param joining whether an empty node waits to be added to an existing cluster instead of bootstrapping a new one
  * @param commonBootstrap whether all empty nodes start from the same initial snapshot; see {@link ReplicatedStore}
  * @param composedAppend whether a follower chains its appends, the Ratis default; see {@link RatisConfiguration}
- * @param raftClients whether the client port also serves Ratis' {@code RaftClient}
+ * @param clients how writes reach the leader
+ * @param log how the log is stored, sent and purged
  */
 public record NodeOptions(
         String name,
@@ -49,7 +50,8 @@ public record NodeOptions(
         boolean joining,
         boolean commonBootstrap,
         boolean composedAppend,
-        boolean raftClients) {
+        Clients clients,
+        LogOptions log) {
     /**
      * Name of the backup file in the data directory from which an empty node restores its state, if it exists. The
      * format is that of {@code KeyValueStore.save}.
@@ -58,6 +60,50 @@ public record NodeOptions(
 
     public NodeOptions {
         peers = Map.copyOf(peers);
+    }
+
+    /** Returns the options of a node on the loopback interface, outside a run. */
+    public static NodeOptions of(
+            String name, int peerPort, int clientPort, Map<String, String> peers, Path data, Duration electionTimeout) {
+        return new NodeOptions(
+                name,
+                "127.0.0.1",
+                peerPort,
+                clientPort,
+                peers,
+                data,
+                OptionalInt.empty(),
+                /* heartbeat= */ electionTimeout.dividedBy(10),
+                electionTimeout,
+                /* snapshotThreshold= */ 10_000,
+                ReadMode.LINEARIZABLE,
+                /* preVote= */ true,
+                /* stepDownWait= */ electionTimeout,
+                /* unsafeFlush= */ false,
+                /* joining= */ false,
+                /* commonBootstrap= */ true,
+                /* composedAppend= */ false,
+                Clients.IDEMPOTENT,
+                new LogOptions(1 << 16, 0, true, true));
+    }
+
+    /**
+     * How the log is stored, sent and purged.
+     *
+     * @param batchEntries the most entries in one append, or 0 for no limit
+     * @param purgeToSnapshot whether entries that a follower still needs are purged
+     * @param guardedInstall whether the {@link SnapshotGuard} is used
+     */
+    public record LogOptions(long segmentBytes, int batchEntries, boolean purgeToSnapshot, boolean guardedInstall) {}
+
+    /** How writes reach the leader. */
+    public enum Clients {
+        /** A node forwards each write, and it is submitted once. */
+        PLAIN,
+        /** A node forwards each write under one call ID until it has a result, and relies on the retry cache. */
+        IDEMPOTENT,
+        /** The client port also serves Ratis' {@code RaftClient}. */
+        RATIS
     }
 
     /** Read modes. */
@@ -98,7 +144,11 @@ public record NodeOptions(
         arguments.add("joining=" + joining);
         arguments.add("common-beginning=" + commonBootstrap);
         arguments.add("composed-append=" + composedAppend);
-        arguments.add("raft-clients=" + raftClients);
+        arguments.add("clients=" + clients);
+        arguments.add("segment-bytes=" + log.segmentBytes());
+        arguments.add("batch-entries=" + log.batchEntries());
+        arguments.add("purge-to-snapshot=" + log.purgeToSnapshot());
+        arguments.add("guarded-install=" + log.guardedInstall());
         return arguments;
     }
 
@@ -138,7 +188,12 @@ public record NodeOptions(
                 Boolean.parseBoolean(required(values, "joining")),
                 Boolean.parseBoolean(required(values, "common-beginning")),
                 Boolean.parseBoolean(required(values, "composed-append")),
-                Boolean.parseBoolean(required(values, "raft-clients")));
+                Clients.valueOf(required(values, "clients")),
+                new LogOptions(
+                        Long.parseLong(required(values, "segment-bytes")),
+                        Integer.parseInt(required(values, "batch-entries")),
+                        Boolean.parseBoolean(required(values, "purge-to-snapshot")),
+                        Boolean.parseBoolean(required(values, "guarded-install"))));
     }
 
     private static String required(Map<String, String> values, String name) {

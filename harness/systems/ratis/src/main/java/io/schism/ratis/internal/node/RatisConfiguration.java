@@ -46,9 +46,11 @@ public final class RatisConfiguration {
         configureLog(properties, options);
         configureReads(properties, options);
         RaftServerConfigKeys.LeaderElection.setPreVote(properties, options.preVote());
-        if (options.raftClients()) {
+        if (options.clients() == NodeOptions.Clients.RATIS) {
             GrpcConfigKeys.Client.setHost(properties, options.listenHost());
             GrpcConfigKeys.Client.setPort(properties, options.clientPort());
+        } else if (options.clients() == NodeOptions.Clients.IDEMPOTENT) {
+            RaftServerConfigKeys.RetryCache.setExpiryTime(properties, millis(RetryHorizon.EXPIRY.toMillis()));
         } else {
             // Each request is sent once with a unique call ID, so the retry cache is not needed.
             RaftServerConfigKeys.RetryCache.setExpiryTime(properties, TimeDuration.ONE_SECOND);
@@ -83,7 +85,7 @@ public final class RatisConfiguration {
      * then receives only client entries, so a power failure at any time hits an acknowledged but unsynced entry.
      *
      * <p>Segments are small because Ratis only purges whole segments. With large segments, no follower would ever need
-     * a snapshot.
+     * a snapshot. Chunks shrink with them, so that a snapshot takes several messages.
      *
      * <p>Composed appends, in which a follower chains each append onto those still being written, are off unless
      * {@link NodeOptions#composedAppend} is set. With them, Ratis 3.3.0 identifies the entries that a follower is still
@@ -92,7 +94,7 @@ public final class RatisConfiguration {
      * The follower lags until the next write; if the leader fails before then, the entry is lost.
      */
     private static void configureLog(RaftProperties properties, NodeOptions options) {
-        long segment = Math.min(4 << 20, Math.max(8 << 10, options.snapshotThreshold() * 128));
+        long segment = options.log().segmentBytes();
         RaftServerConfigKeys.Log.setSegmentSizeMax(properties, SizeInBytes.valueOf(segment));
         RaftServerConfigKeys.Log.setPreallocatedSize(properties, SizeInBytes.valueOf(Math.min(segment, 1 << 20)));
         RaftServerConfigKeys.Log.setSegmentCacheNumMax(properties, 3);
@@ -101,8 +103,13 @@ public final class RatisConfiguration {
         RaftServerConfigKeys.Log.setWriteBufferSize(properties, SizeInBytes.valueOf((1 << 20) + 64));
         RaftServerConfigKeys.Log.setUnsafeFlushEnabled(properties, options.unsafeFlush());
         RaftServerConfigKeys.Log.setLogMetadataEnabled(properties, !options.unsafeFlush());
-        RaftServerConfigKeys.Log.setAppendEntriesComposeEnabled(properties, options.composedAppend());
-        RaftServerConfigKeys.Log.setPurgeUptoSnapshotIndex(properties, true);
+        // A constant is compiled in, so the node also links with releases that lack this setting.
+        properties.setBoolean(RaftServerConfigKeys.Log.APPEND_ENTRIES_COMPOSE_ENABLED_KEY, options.composedAppend());
+        RaftServerConfigKeys.Log.Appender.setBufferElementLimit(
+                properties, options.log().batchEntries());
+        RaftServerConfigKeys.Log.Appender.setSnapshotChunkSizeMax(properties, SizeInBytes.valueOf(segment / 2));
+        RaftServerConfigKeys.Log.setPurgeUptoSnapshotIndex(
+                properties, options.log().purgeToSnapshot());
         RaftServerConfigKeys.Log.setPurgeGap(properties, 1);
         RaftServerConfigKeys.Snapshot.setAutoTriggerEnabled(properties, true);
         RaftServerConfigKeys.Snapshot.setAutoTriggerThreshold(properties, options.snapshotThreshold());

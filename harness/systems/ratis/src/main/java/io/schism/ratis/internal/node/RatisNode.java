@@ -1,11 +1,18 @@
 package io.schism.ratis.internal.node;
 
+import java.io.BufferedReader;
+import java.io.Closeable;
 import java.io.IOException;
+import java.io.InputStreamReader;
 import java.net.InetSocketAddress;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import org.apache.ratis.conf.Parameters;
+import org.apache.ratis.conf.RaftProperties;
 import org.apache.ratis.grpc.GrpcConfigKeys;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.RaftServer;
@@ -13,57 +20,99 @@ import org.apache.ratis.server.storage.RaftStorage;
 import org.apache.ratis.thirdparty.io.grpc.NameResolverRegistry;
 import org.apache.ratis.thirdparty.io.grpc.Server;
 import org.apache.ratis.thirdparty.io.grpc.netty.NettyServerBuilder;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The main class of a node. Runs until it is killed; no clean shutdown is needed, since acknowledged writes are on
  * disk.
  */
-public final class RatisNode {
-    private RatisNode() {}
+public final class RatisNode implements Closeable {
+    private final RaftServer server;
+    private final ExecutorService clientThreads = Executors.newFixedThreadPool(8);
+    /** Null if Ratis has opened the client port, and the customizer has added the service to it. */
+    private final @Nullable Server clientServer;
 
-    /** Starts the node with the arguments from {@link NodeOptions#arguments()}. */
+    /**
+     * Starts the node with the arguments from {@link NodeOptions#arguments()}. With a scratch directory as its only
+     * argument, it is a spare: it rehearses there, and then reads those arguments from standard input.
+     */
     public static void main(String[] arguments) throws IOException, InterruptedException {
         Thread.currentThread().setUncaughtExceptionHandler(RatisNode::exit);
-        NodeOptions options = NodeOptions.parse(List.of(arguments));
+        NodeOptions options =
+                NodeOptions.parse(arguments.length == 1 ? awaitArguments(Path.of(arguments[0])) : List.of(arguments));
         if (options.proxyPort().isPresent()) {
             NameResolverRegistry.getDefaultRegistry()
                     .register(ProxyTunnelResolverProvider.create(
                             options.proxyPort().getAsInt()));
         }
-        ReplicatedStore stateMachine =
-                new ReplicatedStore(options.commonBootstrap(), options.data().resolve(NodeOptions.RESTORE_FILE));
+        var unused = new RatisNode(options, RatisConfiguration.properties(options));
+        Thread.currentThread().join();
+    }
+
+    private static List<String> awaitArguments(Path scratch) {
+        CompletableFuture<List<String>> input = CompletableFuture.supplyAsync(
+                () -> new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8))
+                        .lines()
+                        .toList(),
+                task -> new Thread(task, "arguments").start());
+        try {
+            Rehearsal.run(scratch, input::isDone);
+        } catch (IOException | RuntimeException e) {
+            // The node only starts more slowly.
+        }
+        List<String> arguments = input.join();
+        if (arguments.isEmpty()) {
+            Runtime.getRuntime().halt(0); // the harness has ended
+        }
+        return arguments;
+    }
+
+    /** Starts a server. */
+    RatisNode(NodeOptions options, RaftProperties properties) throws IOException {
+        ReplicatedStore stateMachine = new ReplicatedStore(options);
         // The server opens its port during construction, so early requests must wait for the router.
         CompletableFuture<RequestRouter> routerReady = new CompletableFuture<>();
         NodeService service = new NodeService(request -> routerReady.thenCompose(router -> router.handle(request)));
         Parameters parameters = new Parameters();
         GrpcConfigKeys.Server.setServicesCustomizer(parameters, (builder, types) -> builder.addService(service));
-        RaftServer server = RaftServer.newBuilder()
+        server = RaftServer.newBuilder()
                 .setServerId(RaftPeerId.valueOf(options.name()))
                 .setGroup(RatisConfiguration.group(options))
                 .setOption(RaftStorage.StartupOption.RECOVER)
-                .setProperties(RatisConfiguration.properties(options))
+                .setProperties(properties)
                 .setParameters(parameters)
                 .setStateMachine(stateMachine)
                 .build();
         LocalServer local = new LocalServer(server, stateMachine, options.read());
-        RequestRouter router = new RequestRouter(
-                local,
-                new LeaderClient(local::address),
-                options.read(),
-                options.electionTimeout().multipliedBy(2));
+        RequestRouter router = new RequestRouter(local, new LeaderClient(local::address), options);
         server.start();
         routerReady.complete(router);
-        if (options.raftClients()) {
-            // Ratis has opened the client port, and the customizer has added the service to it.
-            Thread.currentThread().join();
+        clientServer = options.clients() == NodeOptions.Clients.RATIS
+                ? null
+                : NettyServerBuilder.forAddress(new InetSocketAddress(options.listenHost(), options.clientPort()))
+                        .addService(service)
+                        .executor(clientThreads)
+                        .build()
+                        .start();
+    }
+
+    int peerPort() {
+        return server.getServerRpc().getInetSocketAddress().getPort();
+    }
+
+    int clientPort() {
+        return clientServer == null
+                ? server.getServerRpc().getClientServerAddress().getPort()
+                : clientServer.getPort();
+    }
+
+    @Override
+    public void close() throws IOException {
+        if (clientServer != null) {
+            clientServer.shutdownNow();
         }
-        Server clientServer = NettyServerBuilder.forAddress(
-                        new InetSocketAddress(options.listenHost(), options.clientPort()))
-                .addService(service)
-                .executor(Executors.newFixedThreadPool(8))
-                .build()
-                .start();
-        clientServer.awaitTermination();
+        server.close();
+        clientThreads.shutdown();
     }
 
     /** Ends a server that failed to start, which the threads of Ratis would otherwise keep alive. */

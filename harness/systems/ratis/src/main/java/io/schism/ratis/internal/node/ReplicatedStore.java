@@ -5,6 +5,7 @@ import java.io.File;
 import java.io.FileOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -48,24 +49,29 @@ final class ReplicatedStore extends BaseStateMachine {
     private final KeyValueStateMachine store = new KeyValueStateMachine(0);
 
     private final boolean commonBootstrap;
+    private final boolean guardedInstall;
     private final Path restoreFile;
+    private final RetryHorizon retryHorizon = new RetryHorizon();
     private final ClientId localClient = ClientId.randomId();
     private final Set<Long> proposed = ConcurrentHashMap.newKeySet();
 
     /**
      * Creates the state machine.
      *
-     * @param commonBootstrap whether an empty node starts from an empty snapshot at index 0. This works around a bug in
-     *     Ratis 3.3.0, which treats a heartbeat without a previous entry as proof that entry 0 matches
-     *     (effectiveCommitIndex starts at 0 instead of -1). A first leader that loses its leadership then commits its
-     *     own entry 0, conflicts with every later leader, and never recovers. Nodes that start with the same entry 0
-     *     cannot disagree on it.
-     * @param restoreFile the backup file from which an empty node restores its state, if it exists; must be identical
-     *     on all nodes
+     * <p>With {@link NodeOptions#commonBootstrap}, an empty node starts from an empty snapshot at index 0. This works
+     * around a bug in Ratis 3.3.0, which treats a heartbeat without a previous entry as proof that entry 0 matches
+     * (effectiveCommitIndex starts at 0 instead of -1). A first leader that loses its leadership then commits its own
+     * entry 0, conflicts with every later leader, and never recovers. Nodes that start with the same entry 0 cannot
+     * disagree on it.
      */
-    ReplicatedStore(boolean commonBootstrap, Path restoreFile) {
-        this.commonBootstrap = commonBootstrap;
-        this.restoreFile = restoreFile;
+    ReplicatedStore(NodeOptions options) {
+        commonBootstrap = options.commonBootstrap();
+        guardedInstall = options.log().guardedInstall();
+        restoreFile = options.data().resolve(NodeOptions.RESTORE_FILE);
+    }
+
+    RetryHorizon retryHorizon() {
+        return retryHorizon;
     }
 
     KeyValueStateMachine store() {
@@ -89,6 +95,9 @@ final class ReplicatedStore extends BaseStateMachine {
     @Override
     public void initialize(RaftServer server, RaftGroupId group, RaftStorage raftStorage) throws IOException {
         super.initialize(server, group, raftStorage);
+        if (guardedInstall) {
+            SnapshotGuard.recover(raftStorage.getStorageDir());
+        }
         storage.init(raftStorage);
         File[] logs =
                 raftStorage.getStorageDir().getCurrentDir().listFiles((directory, name) -> name.startsWith("log_"));
@@ -122,13 +131,32 @@ final class ReplicatedStore extends BaseStateMachine {
      */
     @Override
     public synchronized void pause() {
+        if (guardedInstall) {
+            try {
+                SnapshotGuard.beforeInstall(
+                        division().getRaftStorage().getStorageDir(), division().getRaftLog());
+            } catch (IOException e) {
+                throw new UncheckedIOException("cannot sync the received snapshot", e);
+            }
+        }
         getLifeCycle().transition(LifeCycle.State.PAUSING);
         getLifeCycle().transition(LifeCycle.State.PAUSED);
     }
 
     @Override
     public void reinitialize() throws IOException {
+        if (guardedInstall) {
+            try {
+                SnapshotGuard.afterInstall(division().getRaftStorage().getStorageDir());
+            } catch (IOException e) {
+                notifyLogFailed(e, null);
+            }
+        }
         getLifeCycle().startAndTransition(() -> load(storage.loadLatestSnapshot()), IOException.class);
+    }
+
+    private RaftServer.Division division() throws IOException {
+        return getServer().join().getDivision(getGroupId());
     }
 
     /**
@@ -155,6 +183,7 @@ final class ReplicatedStore extends BaseStateMachine {
         LogEntryProto entry = context.getLogEntry();
         byte[] command = entry.getStateMachineLogEntry().getLogData().toByteArray();
         byte[] response = store.apply(entry.getIndex(), command);
+        retryHorizon.applied(entry.getIndex(), System.nanoTime());
         updateLastAppliedTermIndex(entry.getTerm(), entry.getIndex());
         return CompletableFuture.completedFuture(message(response));
     }
@@ -201,6 +230,7 @@ final class ReplicatedStore extends BaseStateMachine {
             MD5FileUtil.verifySavedMD5(file, digest);
         }
         load(file.toPath());
+        retryHorizon.loadedSnapshot(snapshot.getIndex());
         setLastAppliedTermIndex(SimpleStateMachineStorage.getTermIndexFromSnapshotFile(file));
     }
 

@@ -8,10 +8,13 @@ import io.schism.statemachine.Route;
 import io.schism.workloads.client.StoreException.Kind;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.UUID;
+import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import org.apache.ratis.protocol.Message;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.DivisionInfo;
@@ -28,19 +31,20 @@ final class RequestRouter {
     private final LocalServer server;
     private final LeaderClient leaders;
     private final ReadMode read;
+    private final boolean idempotent;
+    /** How long a request waits for a leader to be elected. */
     private final Duration leaderWaitTimeout;
+
+    private final UUID client = UUID.randomUUID();
+    private final AtomicLong calls = new AtomicLong();
     private final ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor();
 
-    /**
-     * Creates a router for this node's server.
-     *
-     * @param leaderWaitTimeout how long a request waits for a leader to be elected
-     */
-    RequestRouter(LocalServer server, LeaderClient leaders, ReadMode read, Duration leaderWaitTimeout) {
+    RequestRouter(LocalServer server, LeaderClient leaders, NodeOptions options) {
         this.server = server;
         this.leaders = leaders;
-        this.read = read;
-        this.leaderWaitTimeout = leaderWaitTimeout;
+        read = options.read();
+        idempotent = options.clients() == NodeOptions.Clients.IDEMPOTENT;
+        leaderWaitTimeout = options.electionTimeout().multipliedBy(2);
     }
 
     CompletableFuture<Reply> handle(Request request) {
@@ -66,10 +70,27 @@ final class RequestRouter {
             if (request instanceof Request.ChangeMembers change) {
                 return server.change(change);
             }
-            Call call = new Call((Request.Execute) request);
-            return call.forwarded
-                    ? run(call)
-                    : runWithRetries(call, Context.current(), System.nanoTime() + leaderWaitTimeout.toNanos());
+            if (request instanceof Request.Reconfigure) {
+                return server.reconfigure();
+            }
+            if (request instanceof Request.Attempt attempt) {
+                return server.attempt(attempt);
+            }
+            Request.Execute execute = (Request.Execute) request;
+            Call call = new Call(execute);
+            if (call.forwarded) {
+                return run(call);
+            }
+            long deadline = System.nanoTime() + leaderWaitTimeout.toNanos();
+            if (idempotent && !call.readOnly) {
+                Request.Attempt first = new Request.Attempt(
+                        execute.command(),
+                        client,
+                        calls.incrementAndGet(),
+                        server.info().getLastAppliedIndex());
+                return attempt(first, false, Context.current(), deadline);
+            }
+            return runWithRetries(call, Context.current(), deadline);
         } catch (IOException e) {
             return failed(Kind.OTHER, e.toString());
         }
@@ -98,27 +119,58 @@ final class RequestRouter {
             if (caller.isCancelled() || System.nanoTime() > deadline) {
                 return failed(Kind.NO_LEADER, rejected.message());
             }
-            CompletableFuture<Reply> retryResult = new CompletableFuture<>();
-            var unused = timer.schedule(
-                    caller.wrap(() -> retry(call, caller, deadline, retryResult)),
-                    RETRY_INTERVAL_MS,
-                    TimeUnit.MILLISECONDS);
-            return retryResult;
+            return later(caller, () -> runWithRetries(call, caller, deadline));
         });
     }
 
-    private void retry(Call call, Context caller, long deadline, CompletableFuture<Reply> retryResult) {
-        try {
-            var unused = runWithRetries(call, caller, deadline).whenComplete((reply, failure) -> {
-                if (failure == null) {
-                    retryResult.complete(reply);
-                } else {
-                    retryResult.completeExceptionally(failure);
-                }
-            });
-        } catch (IOException e) {
-            retryResult.completeExceptionally(e);
+    /**
+     * Sends a write to each leader in turn, until it has a result.
+     *
+     * @param open whether an earlier attempt may take effect
+     */
+    private CompletableFuture<Reply> attempt(Request.Attempt write, boolean open, Context caller, long deadline)
+            throws IOException {
+        RaftPeerId leader = server.info().getLeaderId();
+        CompletableFuture<Reply> sent;
+        if (leader == null || leader.equals(server.id())) {
+            sent = server.attempt(write);
+        } else {
+            sent = leaders.send(leader.toString(), Wire.encode(write));
+            failOnLeaderChange(leader, false, sent);
         }
+        return sent.thenCompose(reply -> {
+            if (!(reply instanceof Reply.Failure failure)) {
+                return CompletableFuture.completedFuture(reply);
+            }
+            boolean uncached = failure.kind() == Kind.TOO_MANY_REQUESTS;
+            if (uncached && !open) {
+                // This node lags too far behind for retries to be safe.
+                Call once = new Call(new Request.Execute(write.command(), false));
+                return later(caller, () -> runWithRetries(once, caller, deadline));
+            }
+            boolean nowOpen = open || failure.kind() != Kind.NOT_LEADER;
+            // A write that is open gets twice the time, because its leader has yet to be replaced.
+            long end = nowOpen ? deadline + leaderWaitTimeout.toNanos() : deadline;
+            if (uncached || caller.isCancelled() || System.nanoTime() - end > 0) {
+                return failed(nowOpen ? Kind.LEADER_CHANGED : Kind.NO_LEADER, failure.message());
+            }
+            return later(caller, () -> attempt(write, nowOpen, caller, deadline));
+        });
+    }
+
+    private CompletableFuture<Reply> later(Context caller, Callable<CompletableFuture<Reply>> retry) {
+        CompletableFuture<CompletableFuture<Reply>> started = new CompletableFuture<>();
+        var unused = timer.schedule(
+                caller.wrap(() -> {
+                    try {
+                        started.complete(retry.call());
+                    } catch (Exception e) {
+                        started.completeExceptionally(e);
+                    }
+                }),
+                RETRY_INTERVAL_MS,
+                TimeUnit.MILLISECONDS);
+        return started.thenCompose(reply -> reply);
     }
 
     private CompletableFuture<Reply> run(Call call) throws IOException {

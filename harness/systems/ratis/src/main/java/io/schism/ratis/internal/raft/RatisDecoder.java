@@ -2,10 +2,12 @@ package io.schism.ratis.internal.raft;
 
 import io.schism.api.system.RaftProtocol;
 import io.schism.checkers.raft.Quorums;
+import io.schism.checkers.raft.RaftEvent.Configured;
 import io.schism.checkers.raft.RaftEvent.HardState;
 import io.schism.checkers.raft.RaftMessage;
 import io.schism.checkers.raft.RaftMessage.MessageType;
 import io.schism.nemesis.control.Node;
+import io.schism.ratis.internal.store.Reply;
 import java.io.IOException;
 import java.io.StringReader;
 import java.nio.charset.StandardCharsets;
@@ -43,6 +45,14 @@ public final class RatisDecoder implements RaftProtocol.Decoder {
                 .map(type -> RaftMessage.of(type, client.name(), server.name(), 0)
                         .withRequest(type == MessageType.READ_INDEX ? ++reads : 0))
                 .map(template -> new ServerCall(template, initialIndex, messages)));
+    }
+
+    /** Converts a node's configuration, unless it has not applied it, or is still waiting for its first. */
+    public static Optional<Configured> configured(long time, String member, Reply.MemberList latest) {
+        return latest.index() > latest.applied() || latest.members().isEmpty()
+                ? Optional.empty()
+                : Optional.of(new Configured(
+                        time, member, LogSegment.index(latest.applied()), latest.members(), latest.oldMembers()));
     }
 
     @Override

@@ -19,9 +19,16 @@ public sealed interface Reply {
     @SuppressWarnings("ArrayRecordComponent") // only sent, never compared
     record StateDump(byte[] state) implements Reply {}
 
-    /** The names of the members in the node's current configuration. */
-    record MemberList(List<String> members) implements Reply {
+    /**
+     * The node's latest configuration.
+     *
+     * @param oldMembers the outgoing members of a joint configuration, otherwise empty
+     * @param index the log index of the configuration, or -1 for the initial one
+     * @param applied an index that the node had applied before its configuration was read
+     */
+    record MemberList(List<String> members, List<String> oldMembers, long index, long applied) implements Reply {
         public MemberList {
+            oldMembers = List.copyOf(oldMembers);
             members = List.copyOf(members);
         }
     }

@@ -1,5 +1,7 @@
 package io.schism.ratis.internal.store;
 
+import java.util.UUID;
+
 /** A request to a node. */
 public sealed interface Request {
     /**
@@ -9,6 +11,15 @@ public sealed interface Request {
      * @param forwarded whether another node forwarded the request, in which case it is not forwarded again
      */
     record Execute(byte[] command, boolean forwarded) implements Request {}
+
+    /**
+     * One attempt at a write, from the node that a client sent it to. Must be sent to the leader.
+     *
+     * @param client identifies the write together with {@code call}, in all its attempts
+     * @param after an index that was applied before the first attempt
+     */
+    @SuppressWarnings("ArrayRecordComponent") // only sent, never compared
+    record Attempt(byte[] command, UUID client, long call, long after) implements Request {}
 
     /**
      * Requests the node's status. Never goes through the log.
@@ -28,6 +39,9 @@ public sealed interface Request {
 
     /** Requests the members in the node's current configuration. */
     record Members() implements Request {}
+
+    /** Starts a membership change that keeps the members, and does not wait for it. Must be sent to the leader. */
+    record Reconfigure() implements Request {}
 
     /**
      * Adds a member, removes one, or does both in one step. Must be sent to the leader.

@@ -10,6 +10,7 @@ import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.UUID;
 
 /**
  * The binary encoding of requests and replies. It is unversioned because all nodes
@@ -28,6 +29,17 @@ public final class Wire {
                 out.writeByte(0);
                 out.writeBoolean(execute.forwarded());
                 out.write(execute.command());
+            }
+            if (request instanceof Request.Attempt attempt) {
+                out.writeByte(7);
+                out.writeLong(attempt.client().getMostSignificantBits());
+                out.writeLong(attempt.client().getLeastSignificantBits());
+                out.writeLong(attempt.call());
+                out.writeLong(attempt.after());
+                out.write(attempt.command());
+            }
+            if (request instanceof Request.Reconfigure) {
+                out.writeByte(8);
             }
             if (request instanceof Request.State) {
                 out.writeByte(2);
@@ -62,6 +74,8 @@ public final class Wire {
                 case 4 -> new Request.TransferLeadership(string(in));
                 case 5 -> new Request.Members();
                 case 6 -> new Request.ChangeMembers(string(in), string(in), string(in));
+                case 7 -> attempt(in);
+                case 8 -> new Request.Reconfigure();
                 default -> throw new IOException("unknown request tag " + tag);
             };
         });
@@ -92,10 +106,10 @@ public final class Wire {
             }
             if (reply instanceof Reply.MemberList memberList) {
                 out.writeByte(4);
-                out.writeInt(memberList.members().size());
-                for (String member : memberList.members()) {
-                    write(out, member);
-                }
+                write(out, memberList.members());
+                write(out, memberList.oldMembers());
+                out.writeLong(memberList.index());
+                out.writeLong(memberList.applied());
             }
         });
     }
@@ -108,7 +122,7 @@ public final class Wire {
                 case 1 -> new Reply.Status(report(in));
                 case 2 -> new Reply.Failure(Kind.values()[in.readByte()], string(in));
                 case 3 -> new Reply.Done(in.readLong());
-                case 4 -> memberList(in);
+                case 4 -> new Reply.MemberList(strings(in), strings(in), in.readLong(), in.readLong());
                 case 5 -> new Reply.StateDump(in.readAllBytes());
                 default -> throw new IOException("unknown reply tag " + tag);
             };
@@ -120,13 +134,27 @@ public final class Wire {
         return new Request.Execute(in.readAllBytes(), forwarded);
     }
 
-    private static Reply memberList(DataInputStream in) throws IOException {
+    private static Request attempt(DataInputStream in) throws IOException {
+        UUID client = new UUID(in.readLong(), in.readLong());
+        long call = in.readLong();
+        long after = in.readLong();
+        return new Request.Attempt(in.readAllBytes(), client, call, after);
+    }
+
+    private static void write(DataOutputStream out, List<String> strings) throws IOException {
+        out.writeInt(strings.size());
+        for (String string : strings) {
+            write(out, string);
+        }
+    }
+
+    private static List<String> strings(DataInputStream in) throws IOException {
         int count = in.readInt();
         List<String> members = new ArrayList<>(count);
         for (int i = 0; i < count; i++) {
             members.add(string(in));
         }
-        return new Reply.MemberList(members);
+        return members;
     }
 
     private static void write(DataOutputStream out, NodeReport report) throws IOException {

@@ -32,7 +32,8 @@ class NodeOptionsTest {
                 true,
                 true,
                 false,
-                true);
+                NodeOptions.Clients.RATIS,
+                new NodeOptions.LogOptions(8192, 4, false, true));
 
         assertThat(NodeOptions.parse(options.arguments())).isEqualTo(options);
     }

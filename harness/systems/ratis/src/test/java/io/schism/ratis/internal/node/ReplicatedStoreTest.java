@@ -4,7 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
 import java.lang.reflect.Proxy;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
 import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.RaftServer;
@@ -22,7 +27,7 @@ class ReplicatedStoreTest {
                 .setStorageFreeSpaceMin(SizeInBytes.ZERO)
                 .build()) {
             storage.initialize();
-            ReplicatedStore store = new ReplicatedStore(true, directory.resolve("none"));
+            ReplicatedStore store = new ReplicatedStore(unguarded(directory));
             store.initialize(serverWithOnlyAnId(), RaftGroupId.randomId(), storage);
 
             store.pause();
@@ -31,6 +36,44 @@ class ReplicatedStoreTest {
             store.reinitialize();
             assertThat(store.takeSnapshot()).isZero();
         }
+    }
+
+    private static NodeOptions unguarded(Path directory) {
+        List<String> arguments = new ArrayList<>(NodeOptions.of("n1", 1, 2, Map.of(), directory, Duration.ofSeconds(1))
+                .arguments());
+        arguments.add("guarded-install=false");
+        return NodeOptions.parse(arguments);
+    }
+
+    @Test
+    void restoresTheSnapshotsThatAnInstallationMovedAway(@TempDir Path directory) throws IOException {
+        Files.writeString(Files.createDirectories(directory.resolve("sm.tmp1")).resolve("snapshot.1_5"), "old");
+        try (RaftStorage storage = RaftStorage.newBuilder()
+                .setDirectory(directory.toFile())
+                .setOption(RaftStorage.StartupOption.FORMAT)
+                .setStorageFreeSpaceMin(SizeInBytes.ZERO)
+                .build()) {
+            SnapshotGuard.recover(storage.getStorageDir());
+            Files.writeString(
+                    Files.createDirectories(directory.resolve("sm.tmp2")).resolve("snapshot.1_2"), "older");
+            SnapshotGuard.recover(storage.getStorageDir());
+        }
+
+        assertThat(directory.resolve("sm/snapshot.1_5")).hasContent("old");
+        assertThat(directory).isDirectoryNotContaining("glob:**sm.tmp*");
+    }
+
+    @Test
+    void reliesOnTheRetryCacheOnlyForRecentWritesAfterTheSnapshot() {
+        RetryHorizon cache = new RetryHorizon();
+        cache.loadedSnapshot(10);
+        cache.applied(11, 0);
+        cache.applied(12, Duration.ofSeconds(4).toNanos());
+
+        assertThat(cache.covers(9, 0)).isFalse();
+        assertThat(cache.covers(10, Duration.ofSeconds(4).toNanos())).isTrue();
+        assertThat(cache.covers(10, Duration.ofSeconds(6).toNanos())).isFalse();
+        assertThat(cache.covers(11, Duration.ofSeconds(6).toNanos())).isTrue();
     }
 
     private static RaftServer serverWithOnlyAnId() {

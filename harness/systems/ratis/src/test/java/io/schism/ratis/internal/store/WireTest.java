@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.schism.workloads.client.StoreException.Kind;
 import java.io.UncheckedIOException;
 import java.util.List;
+import java.util.UUID;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -20,6 +21,8 @@ class WireTest {
                 new Request.TakeSnapshot(),
                 new Request.TransferLeadership("n2"),
                 new Request.Members(),
+                new Request.Reconfigure(),
+                new Request.Attempt(new byte[] {1}, new UUID(2, 3), 4, 5),
                 new Request.ChangeMembers("n6", "192.0.2.6:1", "n2"));
     }
 
@@ -27,7 +30,7 @@ class WireTest {
         return Stream.of(
                 new Reply.Result(new byte[] {3}),
                 new Reply.Done(12),
-                new Reply.MemberList(List.of("n1", "n2")),
+                new Reply.MemberList(List.of("n1", "n2"), List.of("n3"), 4, 5),
                 new Reply.Status(new NodeReport("n1", "LEADER", true, 4, "n1", "", 8, 7, -1, 7, true, -3)),
                 new Reply.Failure(Kind.LEADER_CHANGED, "why"));
     }

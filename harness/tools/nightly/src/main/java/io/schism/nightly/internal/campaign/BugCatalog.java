@@ -35,10 +35,9 @@ public final class BugCatalog {
     public List<Baseline.Entry> baseline() {
         return providers.stream()
                 .flatMap(system -> KnownBugs.of(system).recognizableBugs().stream()
-                        .filter(bug -> Settings.of(system.parameters(), Map.of())
-                                .all()
-                                .entrySet()
-                                .containsAll(bug.signature().settings().entrySet()))
+                        .filter(bug -> bug.signature()
+                                .matchesSettings(Settings.of(system.parameters(), Map.of())
+                                        .all()))
                         .map(bug -> new Baseline.Entry(
                                 bug.id(),
                                 "a known bug of released " + system.name() + "; see docs/reference/bugs.md#" + bug.id(),

@@ -1,0 +1,187 @@
+package io.schism.ratis.internal;
+
+import io.schism.api.environment.EnvironmentException;
+import io.schism.process.spi.SearchPath;
+import io.schism.process.spi.Subprocess;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.apache.ratis.util.FileUtils;
+
+/**
+ * The jars that {@code --binary} selects: those below a directory, or those of a release.
+ *
+ * @param files the jar of each module
+ */
+record RatisJars(String version, Map<String, Path> files) {
+    private static final Pattern RELEASE = Pattern.compile("\\d+\\.\\d+\\.\\d+");
+    private static final Pattern JAR =
+            Pattern.compile("ratis-([a-z-]+)-(\\d.*?)(?<!-tests|-sources|-javadoc|-shaded)\\.jar");
+    private static final List<String> REQUIRED =
+            List.of("client", "common", "grpc", "metrics-api", "proto", "server", "server-api");
+    /** Not every release has it, and the bundled one will do. */
+    private static final String METRICS = "metrics-default";
+    /** It has a version of its own, and is not built with Ratis. */
+    private static final String THIRD_PARTY = "thirdparty-misc";
+
+    private static final Duration DOWNLOAD_TIMEOUT = Duration.ofMinutes(10);
+    private static final int MAX_DEPTH = 8;
+
+    /** Returns why a value of {@code --binary} names neither a directory nor a release. */
+    static Optional<String> unsupportedReason(String program) {
+        return RELEASE.matcher(program).matches() || Files.isDirectory(Path.of(program))
+                ? Optional.empty()
+                : Optional.of("ratis " + program + " is not available; name a directory with Ratis' jars, or a release"
+                        + " such as 3.2.1");
+    }
+
+    /**
+     * Finds the jars, and downloads those of a release once.
+     *
+     * @throws IllegalArgumentException if a jar is missing or ambiguous
+     * @throws EnvironmentException if the release cannot be downloaded
+     */
+    static RatisJars select(String program, Consumer<String> progress) {
+        unsupportedReason(program).ifPresent(reason -> {
+            throw new IllegalArgumentException("--binary: " + reason);
+        });
+        if (!RELEASE.matcher(program).matches()) {
+            return below(Path.of(program).toAbsolutePath().normalize());
+        }
+        String cache = System.getenv().getOrDefault("XDG_CACHE_HOME", "");
+        Path directory = (cache.isEmpty() ? SearchPath.home(System.getenv()).resolve(".cache") : Path.of(cache))
+                .resolve("schism/ratis")
+                .resolve(program)
+                .toAbsolutePath();
+        if (!Files.isDirectory(directory)) {
+            progress.accept("downloading Ratis " + program + " with Maven");
+            download(program, directory);
+        }
+        return below(directory);
+    }
+
+    /** Takes the jar of each module that is nearest to the directory, since a source tree has copies further down. */
+    static RatisJars below(Path directory) {
+        Map<String, Path> files = new TreeMap<>();
+        Map<String, String> versions = new TreeMap<>();
+        for (Path file : walk(directory)) {
+            Matcher jar = JAR.matcher(file.getFileName().toString());
+            String module = jar.matches() ? jar.group(1) : "";
+            if (!REQUIRED.contains(module) && !List.of(METRICS, THIRD_PARTY).contains(module)) {
+                continue;
+            }
+            Path first = files.computeIfAbsent(module, none -> file);
+            if (!first.getFileName().equals(file.getFileName())) {
+                throw ambiguous(directory, first, file);
+            }
+            versions.put(module, jar.group(2));
+        }
+        List<String> missing = REQUIRED.stream()
+                .filter(module -> !files.containsKey(module))
+                .map(module -> "ratis-" + module)
+                .toList();
+        if (!missing.isEmpty()) {
+            throw new IllegalArgumentException("--binary: " + directory + " has no jar of " + String.join(", ", missing)
+                    + "; build Ratis there with mvn package -DskipTests, or copy the jars into it");
+        }
+        String version = versions.getOrDefault("server", "");
+        files.forEach((module, file) -> {
+            if (!module.equals(THIRD_PARTY) && !version.equals(versions.get(module))) {
+                throw ambiguous(directory, files.getOrDefault("server", file), file);
+            }
+        });
+        return new RatisJars(version, files);
+    }
+
+    private static IllegalArgumentException ambiguous(Path directory, Path one, Path other) {
+        return new IllegalArgumentException("--binary: " + directory + " mixes versions (" + directory.relativize(one)
+                + ", " + directory.relativize(other) + "); delete the old jars");
+    }
+
+    private static List<Path> walk(Path directory) {
+        try (Stream<Path> all = Files.walk(directory.toRealPath(), MAX_DEPTH)) {
+            Path real = directory.toRealPath();
+            return all.filter(Files::isRegularFile)
+                    .map(file -> directory.resolve(real.relativize(file)))
+                    .sorted(Comparator.comparingInt(Path::getNameCount).thenComparing(Comparator.naturalOrder()))
+                    .toList();
+        } catch (IOException | UncheckedIOException e) {
+            throw new IllegalArgumentException("--binary: cannot read " + directory + " (" + e + ")", e);
+        }
+    }
+
+    /** Returns whether one of these jars takes the place of an entry of Schism's own class path. */
+    boolean replaces(Path entry) {
+        Matcher jar = JAR.matcher(String.valueOf(entry.getFileName()));
+        return jar.matches() && files.containsKey(jar.group(1));
+    }
+
+    /** Leaves the download to Maven, which knows the user's mirrors and the release's dependencies. */
+    private static void download(String version, Path directory) {
+        Path maven = SearchPath.find("mvn")
+                .orElseThrow(() -> new EnvironmentException("downloading Ratis " + version
+                        + " needs mvn on the PATH; install Maven, or give --binary a directory with the jars"));
+        try {
+            Path staging = Files.createTempDirectory(
+                    Files.createDirectories(directory.resolve("..").normalize()), ".new");
+            try {
+                Path pom = Files.writeString(staging.resolve("pom.xml"), pom(version));
+                Path jars = staging.resolve("jars");
+                Subprocess.Result result = Subprocess.run(
+                        DOWNLOAD_TIMEOUT,
+                        maven.toString(),
+                        "--batch-mode",
+                        "--quiet",
+                        "--strict-checksums",
+                        "--file=" + pom,
+                        "dependency:copy-dependencies",
+                        "-DincludeGroupIds=org.apache.ratis",
+                        "-DoutputDirectory=" + jars);
+                if (result.exitCode() != 0) {
+                    throw new IOException(
+                            result.output().contains("Could not find artifact org.apache.ratis")
+                                    ? "Maven does not find its jars"
+                                    : result.output()
+                                            .strip()
+                                            .lines()
+                                            .findFirst()
+                                            .orElse("mvn failed"));
+                }
+                if (!Files.isDirectory(directory)) {
+                    Files.move(jars, directory, StandardCopyOption.ATOMIC_MOVE);
+                }
+            } finally {
+                FileUtils.deleteFully(staging);
+            }
+        } catch (IOException e) {
+            throw new EnvironmentException(
+                    "Ratis " + version + " cannot be downloaded (" + e.getMessage()
+                            + "); check the version, or give --binary a directory with the jars",
+                    e);
+        }
+    }
+
+    private static String pom(String version) {
+        return REQUIRED.stream()
+                .map(module -> "<dependency><groupId>org.apache.ratis</groupId><artifactId>ratis-" + module
+                        + "</artifactId><version>" + version + "</version></dependency>")
+                .collect(Collectors.joining(
+                        "\n",
+                        "<project><modelVersion>4.0.0</modelVersion><groupId>io.schism</groupId>"
+                                + "<artifactId>ratis-release</artifactId><version>1</version><dependencies>",
+                        "</dependencies></project>"));
+    }
+}

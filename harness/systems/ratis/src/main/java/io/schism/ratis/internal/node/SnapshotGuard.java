@@ -1,0 +1,73 @@
+package io.schism.ratis.internal.node;
+
+import java.io.IOException;
+import java.nio.channels.FileChannel;
+import java.nio.file.DirectoryStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.locks.LockSupport;
+import java.util.stream.Stream;
+import org.apache.ratis.server.raftlog.RaftLog;
+import org.apache.ratis.server.storage.RaftStorageDirectory;
+import org.apache.ratis.util.FileUtils;
+
+/**
+ * Makes the installation of a snapshot durable and atomic. Without this, Ratis 3.3.0 can lose a server
+ * ({@code ratis-unsynced-snapshot}, {@code ratis-stuck-after-snapshot}), and a run would find nothing else after that.
+ */
+final class SnapshotGuard {
+    private static final Duration FLUSH_TIMEOUT = Duration.ofSeconds(10);
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(2);
+
+    private SnapshotGuard() {}
+
+    /** Syncs the received files, and lets the log finish its writes. */
+    static void beforeInstall(RaftStorageDirectory directory, RaftLog log) throws IOException {
+        if (Files.isDirectory(directory.getTmpDir().toPath())) {
+            try (Stream<Path> files = Files.walk(directory.getTmpDir().toPath())) {
+                for (Path file : files.toList()) {
+                    sync(file);
+                }
+            }
+        }
+        long deadline = System.nanoTime() + FLUSH_TIMEOUT.toNanos();
+        while (log.getFlushIndex() < log.getNextIndex() - 1 && System.nanoTime() - deadline < 0) {
+            LockSupport.parkNanos(POLL_INTERVAL.toNanos());
+        }
+    }
+
+    /** Syncs the new name of the snapshot directory. */
+    static void afterInstall(RaftStorageDirectory directory) throws IOException {
+        sync(directory.getRoot().toPath());
+    }
+
+    /** Restores the previous snapshot directory if an installation did not complete. */
+    static void recover(RaftStorageDirectory directory) throws IOException {
+        Path current = directory.getStateMachineDir().toPath();
+        try (DirectoryStream<Path> previous =
+                Files.newDirectoryStream(directory.getRoot().toPath(), current.getFileName() + ".tmp*")) {
+            for (Path moved : previous) {
+                if (entries(current).isEmpty()) {
+                    Files.deleteIfExists(current);
+                    Files.move(moved, current);
+                } else {
+                    FileUtils.deleteFully(moved);
+                }
+            }
+        }
+    }
+
+    private static List<Path> entries(Path directory) throws IOException {
+        try (Stream<Path> files = Files.isDirectory(directory) ? Files.list(directory) : Stream.empty()) {
+            return files.toList();
+        }
+    }
+
+    private static void sync(Path file) throws IOException {
+        try (FileChannel channel = FileChannel.open(file)) {
+            channel.force(true);
+        }
+    }
+}
