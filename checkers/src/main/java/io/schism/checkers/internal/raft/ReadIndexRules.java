@@ -70,7 +70,7 @@ final class ReadIndexRules {
         if (tally.violated(RaftRule.READ_INDEX_CONFIRMED, ledTerm(response, confirmed) != null)) {
             tally.report(
                     RaftRule.READ_INDEX_CONFIRMED,
-                    unconfirmed(response, latest),
+                    unconfirmed(response, latest, commit),
                     describe(response) + ", although no quorum had responded since the request",
                     cite(request.sent()).citeAll(latest.heard).cite(sent));
         }
@@ -87,8 +87,11 @@ final class ReadIndexRules {
         }
     }
 
-    private Circumstance unconfirmed(RaftMessage response, TermState latest) {
-        long index = response.index();
+    private Circumstance unconfirmed(RaftMessage response, TermState latest, long commitAtRequest) {
+        // The index of a leader's own read is not in the trace, but is at least that of its first entry and its commit.
+        long index = response.from().equals(response.to())
+                ? Math.max(Math.min(latest.commit(), commitAtRequest), latest.baseIndex + 1)
+                : response.index();
         Predicate<TermState> reported = term -> logs.quorum(
                 term,
                 index,
