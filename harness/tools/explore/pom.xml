@@ -45,6 +45,20 @@
       <artifactId>schism-cli</artifactId>
     </dependency>
     <dependency>
+      <groupId>io.schism</groupId>
+      <artifactId>schism-workloads</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.schism</groupId>
+      <artifactId>schism-state-machine</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>org.ow2.asm</groupId>
+      <artifactId>asm</artifactId>
+      <!-- The version that jnr-ffi brings, with its other modules of ASM. -->
+      <version>9.2</version>
+    </dependency>
+    <dependency>
       <groupId>info.picocli</groupId>
       <artifactId>picocli</artifactId>
     </dependency>

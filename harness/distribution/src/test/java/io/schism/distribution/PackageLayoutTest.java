@@ -100,12 +100,13 @@ class PackageLayoutTest {
                         "core",
                         "cli",
                         "junit",
+                        "explore",
                         "docker");
     }
 
     @Test
-    void exportsAtMost302Types() {
-        assertThat(SOURCES.stream().filter(Source::exported).count()).isLessThanOrEqualTo(302);
+    void exportsAtMost307Types() {
+        assertThat(SOURCES.stream().filter(Source::exported).count()).isLessThanOrEqualTo(307);
     }
 
     @Test

@@ -18,6 +18,7 @@ import java.util.function.Consumer;
  * <p>Schism starts the servers with frozen clocks, waits until they are idle, and chooses what happens next. The system
  * supplies the wire protocol: a {@link Driver} stands in for the peers and the clients of every node. It must have no
  * threads or timers, and use only connections that wake their receiver before a write returns, such as Unix sockets.
+ * A Java library needs no driver; see {@link EmbeddedLibrary}.
  */
 public interface LockStep {
     /**
@@ -41,6 +42,16 @@ public interface LockStep {
         /** Returns the period of the servers' shortest Raft timer, by which a tick advances a clock. */
         Duration tick();
 
+        /** Returns whether the servers count any jump of their clock as one tick, instead of timing out. */
+        default boolean skipsMissedTicks() {
+            return false;
+        }
+
+        /** Returns whether episodes also run on Schism's disks, which needs a decoder of the servers' log files. */
+        default boolean usesDisks() {
+            return true;
+        }
+
         /** Returns the driver of a new cluster. */
         Driver drive(List<Node> voters, Host host) throws IOException;
     }
@@ -52,6 +63,12 @@ public interface LockStep {
 
         /** Returns the directory for a node's durable state. */
         Path dataDirectory(Node node);
+
+        /** Starts a program with frozen clocks, for {@link Driver#start}. This needs Linux. */
+        void launch(Node node, LaunchSpec program) throws IOException;
+
+        /** Returns a driver that runs the nodes inside this JVM. */
+        Driver embed(EmbeddedServers servers, List<Node> voters);
 
         /** Takes a message that a node has sent. It reaches its receiver only through {@link Driver#deliver}. */
         void sent(Message message);
@@ -66,10 +83,18 @@ public interface LockStep {
         RaftProtocol.Decoder decoder();
 
         /**
-         * Returns how to start or restart a node, or empty if it is no initial voter and none of the running nodes
-         * knows it as a member yet.
+         * Starts or restarts a node with {@link Host#launch}. Returns false if the node cannot start, because it is no
+         * initial voter and none of the running nodes knows it as a member yet.
          */
-        Optional<LaunchSpec> launch(Node node, List<Node> running) throws IOException;
+        boolean start(Node node, List<Node> running) throws IOException;
+
+        /**
+         * Returns whether a node can run without being a member. It is then started before the request that adds it,
+         * and again by a {@code join} step after it has exited with status 0.
+         */
+        default boolean startsBeforeAddition() {
+            return false;
+        }
 
         /**
          * Returns the index of the newest snapshot in the files of a stopped node; 0 if it has none, or by default. A
@@ -114,9 +139,9 @@ public interface LockStep {
      *
      * @param kind names the message in schedules, such as {@code vote-response}; lowercase letters and dashes
      * @param raft the content that the rules of Raft concern, if any
-     * @param payload the bytes for {@link Driver#deliver}
+     * @param payload the content for {@link Driver#deliver}
      */
-    record Message(String kind, Node from, Node to, Optional<RaftMessage> raft, byte[] payload) {}
+    record Message(String kind, Node from, Node to, Optional<RaftMessage> raft, Object payload) {}
 
     /** A client request. The data under test is one list of numbers, which starts empty. */
     sealed interface Request {

@@ -76,6 +76,11 @@ final class SteppedEtcd implements LockStep.Servers {
     }
 
     @Override
+    public boolean skipsMissedTicks() {
+        return true;
+    }
+
+    @Override
     public Duration electionTimeout() {
         return system.electionTimeout();
     }

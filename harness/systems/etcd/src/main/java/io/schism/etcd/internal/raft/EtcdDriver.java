@@ -123,10 +123,10 @@ public final class EtcdDriver implements LockStep.Driver {
     }
 
     @Override
-    public Optional<LaunchSpec> launch(Node node, List<Node> running) throws IOException {
+    public boolean start(Node node, List<Node> running) throws IOException {
         boolean initial = voters.contains(node);
         if (!initial && !joined.containsKey(node) && !prepareJoin(node, running)) {
-            return Optional.empty();
+            return false;
         }
         // etcd 3.4 does not replace the socket of a killed process.
         Files.deleteIfExists(socket("client", node));
@@ -147,7 +147,8 @@ public final class EtcdDriver implements LockStep.Driver {
                 "--initial-election-tick-advance=false",
                 // The check asks how long peers have been connected, which says nothing here.
                 "--strict-reconfig-check=false"));
-        return Optional.of(new LaunchSpec(arguments, GO_RUNTIME));
+        host.launch(node, new LaunchSpec(arguments, GO_RUNTIME));
+        return true;
     }
 
     private boolean prepareJoin(Node node, List<Node> running) throws IOException {
@@ -281,7 +282,7 @@ public final class EtcdDriver implements LockStep.Driver {
     @Override
     public void deliver(Message message) throws IOException {
         Link link = new Link(message.from(), message.to());
-        byte[] payload = message.payload();
+        byte[] payload = (byte[]) message.payload();
         boolean snapshot = message.kind().equals("snapshot");
         Connection inbox = inboxes.get(link);
         if (!snapshot && inbox != null && inbox.isOpen()) {

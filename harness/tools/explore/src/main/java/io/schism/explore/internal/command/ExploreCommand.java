@@ -38,14 +38,17 @@ import picocli.CommandLine.Option;
         abbreviateSynopsis = true,
         description = {
             "Step real servers one message at a time, and shrink a failure to a schedule that replays exactly.",
-            "Clocks stand still, and a random search chooses every delivery, timeout, request and crash. Needs Linux."
+            "Clocks stand still, and a random search chooses every delivery, timeout, request and crash."
         },
         footer = {"", "Exit codes: 0 valid, 1 invalid, 2 unknown, 64 usage error, 70 harness error."})
 @HelpPosition(group = HelpPosition.Group.START, value = 15)
 public final class ExploreCommand extends LockStepCommand {
     private static final int SEED_BOUND = 1_000_000;
 
-    @Option(names = "--system", paramLabel = "NAME", description = "System under test; it must support lock-step.")
+    @Option(
+            names = "--system",
+            paramLabel = "NAME",
+            description = "System under test (default: as for test); it must support lock-step.")
     private @Nullable String system;
 
     @Option(
@@ -106,6 +109,10 @@ public final class ExploreCommand extends LockStepCommand {
                 ", seed " + outcome.record().info().seed(),
                 result.found().map(found -> found.reproducer().story()));
         result.found().ifPresent(this::printFailure);
+        result.others().forEach((bug, saved) -> {
+            row("also", bug + ": " + saved.story().violation());
+            command("", Formats.count(saved.steps(), "step") + " in " + saved.file());
+        });
         SearchTotals totals = result.totals();
         row(
                 "search",
@@ -199,7 +206,8 @@ public final class ExploreCommand extends LockStepCommand {
             @Nullable String reproducer,
             @Nullable Integer reproducerSteps,
             @Nullable Integer confirmedReplays,
-            @Nullable String harm) {
+            @Nullable String harm,
+            Map<String, String> otherReproducers) {
         static JsonOutput of(Exploration.Result result) {
             RunOutcome outcome = result.outcome();
             Optional<Saved> saved = result.found().map(Found::reproducer);
@@ -224,7 +232,11 @@ public final class ExploreCommand extends LockStepCommand {
                     result.found()
                             .flatMap(Found::harm)
                             .map(harm -> harm.file().toString())
-                            .orElse(null));
+                            .orElse(null),
+                    result.others().entrySet().stream()
+                            .collect(Collectors.toMap(
+                                    Map.Entry::getKey,
+                                    other -> other.getValue().file().toString())));
         }
     }
 }

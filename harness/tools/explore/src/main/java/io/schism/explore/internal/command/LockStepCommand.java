@@ -10,7 +10,6 @@ import io.schism.core.spi.verdict.Baseline;
 import io.schism.core.spi.verdict.RunOutcome;
 import io.schism.explore.internal.run.FailureStory;
 import io.schism.explore.internal.run.LockStepTarget;
-import io.schism.linux.spi.SteppedProcess;
 import io.schism.results.RunInfo;
 import io.schism.results.spi.report.CommandLine;
 import java.io.IOException;
@@ -57,10 +56,6 @@ abstract class LockStepCommand extends Subcommand {
 
     @Override
     public final Integer call() throws IOException {
-        Optional<String> unsupported = SteppedProcess.unsupportedReason();
-        if (unsupported.isPresent()) {
-            throw new UsageException(unsupported.get() + "; use schism test here");
-        }
         try {
             RunOutcome outcome = run();
             out().flush();

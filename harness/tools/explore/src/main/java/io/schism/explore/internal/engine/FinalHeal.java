@@ -50,9 +50,9 @@ final class FinalHeal {
         long budget = stepper.performed() + MAX_STEPS;
         int round = 0;
         for (; round < MAX_ROUNDS && stepper.performed() < budget && !stepper.ended(); round++) {
-            // A pause counts as one tick for elections, but shortens the wait for the servers' slow retries.
+            // A long tick shortens the wait for the servers' slow retries.
             for (SteppedNode node : stepper.running()) {
-                stepper.perform(ScheduleStep.of(StepKind.PAUSE, node.name()));
+                stepper.perform(ScheduleStep.of(stepper.longestTick(), node.name()));
                 stepper.drain();
             }
             if (round % ROUNDS_PER_ATTEMPT == 0) {

@@ -1,6 +1,7 @@
 package io.schism.explore.internal.engine;
 
 import io.schism.api.environment.LaunchSpec;
+import io.schism.api.system.EmbeddedServers;
 import io.schism.api.system.LockStep;
 import io.schism.api.system.LockStep.Message;
 import io.schism.api.system.LockStep.Request;
@@ -10,6 +11,8 @@ import io.schism.checkers.raft.RaftEvent;
 import io.schism.checkers.raft.RaftMessage.MessageType;
 import io.schism.core.spi.protocol.DiskEvents;
 import io.schism.explore.internal.engine.SteppedClients.Invocation;
+import io.schism.explore.internal.process.ControlledProcess;
+import io.schism.explore.internal.process.VirtualProcess;
 import io.schism.explore.internal.schedule.ClusterShape;
 import io.schism.linux.spi.SteppedProcess;
 import io.schism.nemesis.control.DiskControl.FileOperation;
@@ -92,12 +95,9 @@ final class SteppedCluster implements LockStep.Host, AutoCloseable {
         return Optional.ofNullable(nodes.get(node));
     }
 
-    SteppedNode add(Node name) throws IOException {
+    SteppedNode add(Node name) {
         SteppedNode node = new SteppedNode(name, nodes.size(), new SyncGate(decoder.files()));
         nodes.put(name, node);
-        if (onDisks) {
-            subscriptions.add(workspace.disks().listen(name, SYNCS, node.gate));
-        }
         return node;
     }
 
@@ -107,26 +107,57 @@ final class SteppedCluster implements LockStep.Host, AutoCloseable {
                 .filter(SteppedNode::running)
                 .map(SteppedNode::name)
                 .toList();
-        Optional<LaunchSpec> launch = driver.launch(node.name(), running);
-        if (launch.isEmpty()) {
+        if (!driver.start(node.name(), running)) {
             return false;
         }
-        log.trace.add(new RaftEvent.Started(log.now(), node.name().name(), driver.snapshotIndex(node.name())));
-        diskEvents.restarted(node.name());
-        Path output = workspace.log(node.name());
-        node.logOffset = output.toFile().length();
-        node.clock += RESTART_TIME.toNanos();
-        node.restarted();
-        node.process = SteppedProcess.start(launch.get(), directory(), output, node.clock);
         node.started = true;
+        node.rejoins = false;
         settle(node);
         node.gate.enable();
         return true;
     }
 
+    boolean startsBeforeAddition() {
+        return driver.startsBeforeAddition();
+    }
+
+    @Override
+    public void launch(Node name, LaunchSpec program) throws IOException {
+        SteppedNode node = starting(name);
+        if (onDisks && !node.started) {
+            subscriptions.add(workspace.disks().listen(name, SYNCS, node.gate));
+        }
+        node.process = new ControlledProcess.Native(
+                SteppedProcess.start(program, directory(), workspace.log(name), node.clock), node.gate::held);
+    }
+
+    /** Creates the process of an embedded node. See {@link VirtualProcess#VirtualProcess} for the slack. */
+    VirtualProcess launch(Node name, ClassLoader loader, Duration slack) throws IOException {
+        SteppedNode node = starting(name);
+        VirtualProcess process = new VirtualProcess(
+                loader, workspace.log(name), node.clock, slack, onDisks ? node.gate::enter : () -> () -> true);
+        node.process = process;
+        return process;
+    }
+
+    @Override
+    public LockStep.Driver embed(EmbeddedServers servers, List<Node> voters) {
+        return new EmbeddedDriver(servers, voters, this);
+    }
+
+    private SteppedNode starting(Node name) throws IOException {
+        SteppedNode node = find(name).orElseThrow();
+        log.trace.add(new RaftEvent.Started(log.now(), name.name(), driver.snapshotIndex(name)));
+        diskEvents.restarted(node.name());
+        node.logOffset = workspace.log(name).toFile().length();
+        node.clock += RESTART_TIME.toNanos();
+        node.restarted();
+        return node;
+    }
+
     void kill(SteppedNode node) throws IOException {
         if (node.process != null) {
-            node.process.close();
+            node.process.kill();
             node.process = null;
         }
         node.gate.disable();
@@ -196,7 +227,7 @@ final class SteppedCluster implements LockStep.Host, AutoCloseable {
     }
 
     void settle(SteppedNode node) throws IOException {
-        SteppedProcess process = node.process;
+        ControlledProcess process = node.process;
         if (process == null) {
             return;
         }
@@ -215,9 +246,9 @@ final class SteppedCluster implements LockStep.Host, AutoCloseable {
         }
     }
 
-    private static void awaitIdle(SteppedNode node, SteppedProcess process) throws IOException {
+    private static void awaitIdle(SteppedNode node, ControlledProcess process) throws IOException {
         try {
-            process.awaitIdle(node.gate::held);
+            process.awaitIdle();
         } catch (IOException e) {
             throw new IOException("cannot step " + node.name() + ": " + e.getMessage(), e);
         }
@@ -275,6 +306,12 @@ final class SteppedCluster implements LockStep.Host, AutoCloseable {
             log.milestone(node.name() + " left the cluster");
             return;
         }
+        if (status == 0 && driver.startsBeforeAddition()) {
+            // It believes that it is no member, which a new one may wrongly conclude. It can join again.
+            log.milestone(node.name() + " shut itself down");
+            node.rejoins = true;
+            return;
+        }
         failures.add(new Incident.Failed(
                 log.now(),
                 SystemFailure.CRASH,
@@ -298,7 +335,7 @@ final class SteppedCluster implements LockStep.Host, AutoCloseable {
         try (driver) {
             for (SteppedNode node : nodes()) {
                 if (node.process != null) {
-                    node.process.close();
+                    node.process.kill();
                 }
                 node.gate.disable();
             }

@@ -1,7 +1,7 @@
 package io.schism.explore.internal.engine;
 
 import io.schism.checkers.raft.RaftMessage;
-import io.schism.linux.spi.SteppedProcess;
+import io.schism.explore.internal.process.ControlledProcess;
 import io.schism.nemesis.control.Node;
 import io.schism.results.RoleChange.Role;
 import java.time.Instant;
@@ -17,7 +17,7 @@ public final class SteppedNode {
     private final Node name;
     final SyncGate gate;
 
-    @Nullable SteppedProcess process;
+    @Nullable ControlledProcess process;
 
     /** The reading of its clocks, in nanoseconds since the epoch. */
     long clock;
@@ -26,6 +26,10 @@ public final class SteppedNode {
     long logOffset;
 
     boolean started;
+
+    /** Whether it has shut itself down, and a {@code join} step starts it again. */
+    boolean rejoins;
+
     boolean holdsSyncs;
     boolean removalRequested;
     boolean followsLeader;
@@ -55,6 +59,10 @@ public final class SteppedNode {
     /** Returns the node's name. */
     public Node name() {
         return name;
+    }
+
+    boolean mayJoin() {
+        return !started || rejoins;
     }
 
     /** Returns whether its process is running. */

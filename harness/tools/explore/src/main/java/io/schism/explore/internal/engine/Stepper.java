@@ -37,6 +37,7 @@ public final class Stepper {
     private final ClusterShape shape;
     private final Duration tick;
     private final long electionTicks;
+    private final boolean skipsMissedTicks;
     private final Map<StepKind, Long> counts = new EnumMap<>(StepKind.class);
 
     /** Chooses the steps of an episode. */
@@ -58,6 +59,7 @@ public final class Stepper {
         this.cluster = cluster;
         this.shape = shape;
         tick = servers.tick();
+        skipsMissedTicks = servers.skipsMissedTicks();
         electionTicks = servers.electionTimeout().dividedBy(tick);
     }
 
@@ -95,6 +97,8 @@ public final class Stepper {
             throw new IOException(
                     "the cluster did not start: " + cluster.failures.get(0).message());
         }
+        // Some systems campaign as soon as they start.
+        cluster.messages.clear();
         Node first = ClusterShape.node(1);
         perform(ScheduleStep.of(StepKind.TIMEOUT, first));
         drain();
@@ -124,6 +128,11 @@ public final class Stepper {
         }
     }
 
+    /** Returns the longest step of time that counts as one tick for elections. */
+    StepKind longestTick() {
+        return skipsMissedTicks ? StepKind.PAUSE : StepKind.TICK;
+    }
+
     /** Returns the cluster that the episode started from. */
     public ClusterShape shape() {
         return shape;
@@ -139,10 +148,10 @@ public final class Stepper {
         return running().isEmpty() ? List.copyOf(cluster.nodes()) : running();
     }
 
-    /** Returns the nodes that have been named in an addition, and have not joined. */
+    /** Returns the nodes that have been named in an addition, and have not joined or have shut down. */
     public List<Node> joining() {
         return cluster.nodes().stream()
-                .filter(node -> !node.started)
+                .filter(SteppedNode::mayJoin)
                 .map(SteppedNode::name)
                 .toList();
     }
@@ -214,7 +223,7 @@ public final class Stepper {
         }
         SteppedNode node = named.get();
         if (step.kind() == StepKind.JOIN) {
-            return !node.started && join(node);
+            return node.mayJoin() && join(node);
         }
         return node.running() && actOn(node, step);
     }
@@ -310,7 +319,10 @@ public final class Stepper {
             return false;
         }
         if (newcomer.isPresent()) {
-            var unused = cluster.add(newcomer.get());
+            SteppedNode added = cluster.add(newcomer.get());
+            if (cluster.startsBeforeAddition()) {
+                var unused = cluster.start(added);
+            }
         }
         if (step.kind() == StepKind.REMOVE || step.kind() == StepKind.REPLACE) {
             cluster.find(members.get(1)).orElseThrow().removalRequested = true;

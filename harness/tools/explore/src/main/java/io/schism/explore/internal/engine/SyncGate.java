@@ -5,6 +5,7 @@ import io.schism.nemesis.control.DiskControl.FileOperation;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CountDownLatch;
+import java.util.function.BooleanSupplier;
 import java.util.regex.Pattern;
 
 /**
@@ -27,6 +28,12 @@ final class SyncGate implements FileListener {
             release.await();
         }
         return Decision.PROCEED;
+    }
+
+    /** Holds the sync of an embedded node, whose thread must not block here. Returns when the sync may proceed. */
+    BooleanSupplier enter() {
+        CountDownLatch release = new CountDownLatch(1);
+        return hold(release) ? () -> release.getCount() == 0 : () -> true;
     }
 
     private synchronized boolean hold(CountDownLatch release) {

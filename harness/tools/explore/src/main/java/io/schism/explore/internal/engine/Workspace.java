@@ -40,7 +40,9 @@ public final class Workspace implements AutoCloseable {
 
     /** Returns why episodes cannot run on disks here, or empty if they can. */
     public Optional<String> disksUnsupportedReason() {
-        return disks == null ? Optional.of("no disks were requested") : disks.lossUnsupportedReason();
+        return disks == null
+                ? Optional.of("the system has no decoder of its log files")
+                : disks.lossUnsupportedReason();
     }
 
     NodeDisks disks() throws IOException {

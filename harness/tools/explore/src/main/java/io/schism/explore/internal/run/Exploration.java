@@ -22,6 +22,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -46,8 +47,10 @@ public final class Exploration {
     private Optional<Episode> shown = Optional.empty();
     private Optional<Found> found = Optional.empty();
 
-    /** The first failure that a known bug explains, and the baseline does not accept. */
-    private Optional<Hit> known = Optional.empty();
+    /** The first failure of each known bug that the baseline does not accept, in the order in which they were found. */
+    private final Map<String, Hit> known = new LinkedHashMap<>();
+
+    private final Map<String, Saved> others = new LinkedHashMap<>();
 
     private Duration searchTime = Duration.ZERO;
     private volatile boolean stopped;
@@ -85,6 +88,7 @@ public final class Exploration {
     /**
      * The result of a search.
      *
+     * @param others the schedules of further known bugs that the baseline does not accept, by the bug's name
      * @param accepted in how many episodes the baseline accepted a failure, by its id
      * @param disksUnsupportedReason why no episode had disks, if none could
      */
@@ -93,6 +97,7 @@ public final class Exploration {
             SearchTotals totals,
             Duration searchTime,
             Optional<Found> found,
+            Map<String, Saved> others,
             Map<String, Long> accepted,
             Optional<String> disksUnsupportedReason) {}
 
@@ -131,16 +136,19 @@ public final class Exploration {
             LockStepRun run = new LockStepRun(target, "explore", options.seed(), pool, variants.get(0));
             Optional<String> problem = Optional.empty();
             try {
-                pool.open(Optional.of(servers.raftDecoder().files()));
+                pool.open(
+                        servers.usesDisks() ? Optional.of(servers.raftDecoder().files()) : Optional.empty());
                 RandomSearch search = new RandomSearch(pool, options.seed());
-                Optional<Hit> hit = search(search, variants, run).or(() -> known);
+                Optional<Hit> hit = search(search, variants, run).or(this::firstKnown);
                 if (hit.isPresent()) {
                     investigate(hit.get(), search, pool, run);
+                    known.remove(hit.get().failure().bug());
+                    saveOthers(pool, run);
                 }
             } catch (IOException e) {
                 problem = Optional.of(String.valueOf(e.getMessage()));
-                if (found.isEmpty() && known.isPresent()) {
-                    keepUnshrunk(known.get(), run);
+                if (found.isEmpty() && firstKnown().isPresent()) {
+                    keepUnshrunk(firstKnown().get(), run);
                 }
             }
             List<String> notes = new ArrayList<>(List.of(Replaying.TIME_NOTE));
@@ -157,6 +165,7 @@ public final class Exploration {
                     totals,
                     searchTime,
                     found,
+                    others,
                     accepted,
                     pool.disksUnsupportedReason());
         }
@@ -191,8 +200,26 @@ public final class Exploration {
                 .map(Decision::failure)
                 .sorted(Comparator.comparingInt(episode::stepOf))
                 .toList();
-        known = known.or(() -> rejected.stream().findFirst().map(failure -> new Hit(episode, failure)));
+        rejected.stream()
+                .filter(failure -> !failure.bug().isEmpty())
+                .forEach(failure -> known.putIfAbsent(failure.bug(), new Hit(episode, failure)));
         return rejected.stream().filter(failure -> failure.bug().isEmpty()).findFirst();
+    }
+
+    private Optional<Hit> firstKnown() {
+        return known.values().stream().findFirst();
+    }
+
+    /** Shrinks and saves the known bugs that are not the failure of the run. Together they get one more shrink limit. */
+    private void saveOthers(EpisodePool pool, LockStepRun run) throws IOException {
+        for (Hit hit : known.values()) {
+            phase = "shrinking " + hit.failure().bug();
+            Hit shrunk = ScheduleShrinker.shrink(
+                    pool, hit, within(options.shrinkLimit().dividedBy(known.size())));
+            others.put(
+                    hit.failure().bug(),
+                    save(run, hit.failure().bug(), shrunk, hit.episode().lines().size()));
+        }
     }
 
     private void investigate(Hit original, RandomSearch search, EpisodePool pool, LockStepRun run) throws IOException {

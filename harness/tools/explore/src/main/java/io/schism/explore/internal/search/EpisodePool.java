@@ -1,5 +1,6 @@
 package io.schism.explore.internal.search;
 
+import io.schism.api.system.EmbeddedServers;
 import io.schism.api.system.LockStep;
 import io.schism.api.system.SystemOptions;
 import io.schism.explore.internal.engine.Episode;
@@ -51,7 +52,14 @@ public final class EpisodePool implements AutoCloseable {
      * @throws IllegalArgumentException if the system rejects the settings
      */
     public LockStep.Servers servers(Map<String, String> settings) {
-        return servers.computeIfAbsent(settings, first -> system.lockStep(SystemOptions.local(settings, program)));
+        return servers.computeIfAbsent(settings, first -> {
+            LockStep.Servers selected = system.lockStep(SystemOptions.local(settings, program));
+            Optional<String> unsupported = SteppedProcess.unsupportedReason();
+            if (unsupported.isPresent() && !(selected instanceof EmbeddedServers)) {
+                throw new IllegalArgumentException(unsupported.get() + "; use schism test here");
+            }
+            return selected;
+        });
     }
 
     /**

@@ -1,0 +1,52 @@
+package io.schism.api.system;
+
+import io.schism.checkers.raft.Quorums;
+import io.schism.checkers.raft.RaftRule.Deviation;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * A system whose nodes use a Java Raft library, and also run in lock-step. With this interface and an {@link
+ * EmbeddedNode}, a {@link io.schism.api.process.StateMachineCluster} gets the rules of Raft, {@code schism explore} and
+ * {@code schism replay}.
+ *
+ * <p>The methods are called after {@link DatabaseProvider#create} with the settings of an episode, so they may depend on
+ * those settings.
+ */
+public interface EmbeddedLibrary extends DatabaseProvider, LockStep {
+    /** Returns the class of the nodes. */
+    Class<? extends EmbeddedNode> nodeClass();
+
+    /** Returns the time after which an idle leader has certainly sent a heartbeat. A {@code tick} step takes this long. */
+    Duration heartbeatInterval();
+
+    /** Returns the time after which a follower stops trusting a silent leader; at least one heartbeat interval. */
+    Duration electionTimeout();
+
+    /** Returns whether {@link EmbeddedNode#administer} accepts such a request. By default, it accepts none. */
+    default boolean supports(Request request) {
+        return false;
+    }
+
+    /** Returns how the library forms quorums. By default, they are majorities of the latest configuration in the log. */
+    default Quorums quorums() {
+        return Quorums.majorities(Quorums.Changes.ON_APPEND);
+    }
+
+    /** Returns the known ways in which the library breaks the rules. They are counted, and fail no run. */
+    default List<Deviation> raftDeviations() {
+        return List.of();
+    }
+
+    /** By default, every episode has the default settings. */
+    @Override
+    default List<Map<String, String>> lockStepSettings() {
+        return List.of(Map.of());
+    }
+
+    @Override
+    default Servers lockStep(SystemOptions options) {
+        return new LibraryServers(this, options);
+    }
+}

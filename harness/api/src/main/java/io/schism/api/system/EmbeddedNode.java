@@ -1,0 +1,98 @@
+package io.schism.api.system;
+
+import io.schism.api.system.LockStep.Request;
+import io.schism.checkers.raft.RaftMessage;
+import io.schism.statemachine.KeyValueStateMachine;
+import io.schism.statemachine.Replicator;
+import java.lang.annotation.ElementType;
+import java.lang.annotation.Retention;
+import java.lang.annotation.RetentionPolicy;
+import java.lang.annotation.Target;
+import java.nio.file.Path;
+import java.util.Collection;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * One run of a Raft member in lock-step, from its start to its crash. An implementation is public, has a public
+ * constructor without parameters, and connects the library's transport and storage to its {@link Context}.
+ *
+ * <p>The clock needs no wiring. Schism loads this class and the library with a class loader of its own, which redirects
+ * their use of time, threads, executors, locks, queues and random numbers. One thread runs at a time, until it blocks,
+ * and time passes only in steps. Every method is called on such a thread, and may block.
+ *
+ * <p>A crash stops all threads where they are, without running any {@code catch} or {@code finally} block, and closes
+ * the node's files without flushing them. Static fields are shared with other nodes, and survive. A node must open no
+ * socket. If it calls {@link System#exit} with 0, it has left the cluster and may be started again; any other status
+ * counts as a crash.
+ */
+public interface EmbeddedNode extends Replicator {
+    /** Starts the member, and recovers whatever is in its data directory. An exception counts as a crash. */
+    void start(Context context) throws Exception;
+
+    /** Hands the library a message that a peer passed to {@link Context#send}. An exception is logged. */
+    void receive(String from, Object message) throws Exception;
+
+    /** Returns the state machine that this member replicates. */
+    KeyValueStateMachine store();
+
+    /** Returns the names of all members, including learners, in this member's configuration. */
+    Collection<String> members() throws Exception;
+
+    /**
+     * Changes the membership, transfers the leadership or compacts the log. An exception leaves the outcome open.
+     *
+     * @param request a request that the system {@linkplain EmbeddedLibrary#supports supports}; never a read or a write
+     */
+    CompletableFuture<?> administer(Request request) throws Exception;
+
+    /** What Schism provides to a node. Use it only on the node's own threads. */
+    interface Context {
+        /** Returns the node's name, such as {@code n1}. */
+        String name();
+
+        /** Returns the names of the initial voters. Any other node waits until a leader adds it. */
+        List<String> voters();
+
+        /** Returns the directory that survives a crash. It exists, and is empty at the first start. */
+        Path data();
+
+        /**
+         * Returns the value of one of the system's settings in this episode.
+         *
+         * @throws IllegalArgumentException if there is no such setting
+         */
+        String setting(String name);
+
+        /**
+         * Sends a message, which Schism may deliver late, out of order or never.
+         *
+         * @param kind names the message in schedules, such as {@code vote-response}; lowercase letters and dashes
+         * @param message what the receiver gets; it is not copied, so it must not change afterwards
+         * @param raft what the message means for the rules of Raft, or empty if they do not concern it
+         */
+        void send(String to, String kind, Object message, Optional<RaftMessage> raft);
+
+        /**
+         * Reports the configuration that the node uses, to be compared with that of its peers. Optional. Call it only
+         * while the node has applied the entry of that configuration.
+         *
+         * @param applied an index that the node has applied
+         * @param oldVoters the outgoing voters of a joint configuration, otherwise empty
+         */
+        void configured(long applied, List<String> voters, List<String> oldVoters);
+
+        /** Closes a resource of native code, such as a database connection, at the crash. It must not flush. */
+        void closeOnCrash(AutoCloseable resource);
+    }
+
+    /**
+     * Marks a public static method of a node's class that replaces the library's calls of an instance method, for a
+     * library whose transport cannot be replaced otherwise. It has the name of that method. Its parameters are the
+     * receiver, the arguments of the call, and the node that makes it.
+     */
+    @Retention(RetentionPolicy.RUNTIME)
+    @Target(ElementType.METHOD)
+    @interface Intercepts {}
+}

@@ -1,0 +1,37 @@
+package io.schism.api.system;
+
+import io.schism.api.system.LockStep.Request;
+import io.schism.nemesis.control.Node;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * Servers that run as {@link EmbeddedNode}s, on any operating system. Most libraries need only {@link EmbeddedLibrary}.
+ * Thread-safe.
+ */
+public interface EmbeddedServers extends LockStep.Servers {
+    /** The approximate size of the command of a large {@link Request.Append}, in bytes. */
+    int LARGE_COMMAND_BYTES = 4_000;
+
+    /** Returns the class of the nodes. It is loaded anew, with all that it uses. */
+    Class<? extends EmbeddedNode> nodeClass();
+
+    /** Returns jars and directories that take precedence over the class path of {@link #nodeClass}. */
+    default List<Path> classPath() {
+        return List.of();
+    }
+
+    /** Returns the values of {@link EmbeddedNode.Context#setting}. */
+    default Map<String, String> nodeSettings() {
+        return description();
+    }
+
+    /** Returns whether {@link EmbeddedNode#administer} accepts such a request. */
+    boolean supports(Request request);
+
+    @Override
+    default LockStep.Driver drive(List<Node> voters, LockStep.Host host) {
+        return host.embed(this, voters);
+    }
+}

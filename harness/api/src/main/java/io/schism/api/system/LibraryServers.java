@@ -1,0 +1,101 @@
+package io.schism.api.system;
+
+import io.schism.api.system.LockStep.Request;
+import io.schism.checkers.raft.Quorums;
+import io.schism.checkers.raft.RaftMessage;
+import io.schism.checkers.raft.RaftRule.Deviation;
+import io.schism.nemesis.control.Node;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
+import java.util.regex.Pattern;
+
+/** An {@link EmbeddedLibrary} with one combination of settings. Its nodes describe their messages, so it decodes nothing. */
+final class LibraryServers implements EmbeddedServers, RaftProtocol.Decoder {
+    private static final Pattern NO_FILE = Pattern.compile("(?!)");
+
+    private final EmbeddedLibrary library;
+    private final Map<String, String> description;
+    private final Duration tick;
+    private final Duration electionTimeout;
+    private final Quorums quorums;
+    private final List<Deviation> deviations;
+
+    LibraryServers(EmbeddedLibrary library, SystemOptions options) {
+        this.library = library;
+        // A system may hold the settings of its latest creation, and episodes with other settings run in parallel.
+        synchronized (library) {
+            description = library.create(options).description();
+            tick = library.heartbeatInterval();
+            electionTimeout = library.electionTimeout();
+            quorums = library.quorums();
+            deviations = List.copyOf(library.raftDeviations());
+        }
+        if (tick.isNegative() || tick.isZero() || electionTimeout.compareTo(tick) < 0) {
+            throw new IllegalArgumentException("the heartbeat interval (" + tick.toMillis() + " ms) of "
+                    + library.name() + " must be positive, and at most its election timeout ("
+                    + electionTimeout.toMillis() + " ms)");
+        }
+    }
+
+    @Override
+    public Class<? extends EmbeddedNode> nodeClass() {
+        return library.nodeClass();
+    }
+
+    @Override
+    public boolean supports(Request request) {
+        return library.supports(request);
+    }
+
+    @Override
+    public Map<String, String> description() {
+        return description;
+    }
+
+    @Override
+    public Duration tick() {
+        return tick;
+    }
+
+    @Override
+    public Duration electionTimeout() {
+        return electionTimeout;
+    }
+
+    @Override
+    public List<Deviation> raftDeviations() {
+        return deviations;
+    }
+
+    @Override
+    public boolean usesDisks() {
+        return false;
+    }
+
+    @Override
+    public Decoder raftDecoder() {
+        return this;
+    }
+
+    @Override
+    public Quorums quorums() {
+        return quorums;
+    }
+
+    @Override
+    public Pattern files() {
+        return NO_FILE;
+    }
+
+    @Override
+    public ConnectionDecoder connection(Node client, Node server, Consumer<RaftMessage> messages) {
+        throw new UnsupportedOperationException("embedded nodes have no connections");
+    }
+
+    @Override
+    public FileDecoder file(Node node, String path, FileContent content) {
+        throw new UnsupportedOperationException("no file matches");
+    }
+}

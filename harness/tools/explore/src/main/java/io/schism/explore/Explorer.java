@@ -1,0 +1,166 @@
+package io.schism.explore;
+
+import io.schism.api.system.DatabaseProvider;
+import io.schism.api.system.LockStep;
+import io.schism.checkers.Verdict;
+import io.schism.core.spi.verdict.Baseline;
+import io.schism.core.spi.verdict.RunOutcome;
+import io.schism.explore.internal.run.Exploration;
+import io.schism.explore.internal.run.FailureStory;
+import io.schism.explore.internal.run.LockStepTarget;
+import io.schism.explore.internal.run.Replaying;
+import io.schism.explore.internal.schedule.ClusterShape;
+import io.schism.explore.internal.schedule.Reproducer;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.SecureRandom;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalInt;
+
+/**
+ * Runs {@code schism explore} and {@code schism replay} from a test, with JUnit or any other framework.
+ *
+ * <pre>{@code
+ * Explorer.of(new MyStore()).nodes(3).timeLimit(Duration.ofSeconds(30)).explore();
+ * Explorer.of(new MyStore()).replay(Path.of("src/test/resources/lost-write.schedule"));
+ * }</pre>
+ *
+ * <p>By default, it searches clusters of one to five voters for 60 s with a random seed, shrinks for up to 60 s, and
+ * writes its runs under {@code target/schism}. Not thread-safe.
+ */
+public final class Explorer {
+    private static final int SEED_BOUND = 1_000_000;
+
+    private final DatabaseProvider system;
+    private final Map<String, String> settings = new LinkedHashMap<>();
+    private OptionalInt nodes = OptionalInt.empty();
+    private Duration timeLimit = Duration.ofSeconds(60);
+    private Duration shrinkLimit = Duration.ofSeconds(60);
+    private long seed = new SecureRandom().nextInt(SEED_BOUND);
+    private Path runs = Path.of("target", "schism");
+
+    private Explorer(DatabaseProvider system) {
+        this.system = system;
+    }
+
+    /** Returns an explorer of a system, such as an {@link io.schism.api.system.EmbeddedLibrary}. */
+    public static <S extends DatabaseProvider & LockStep> Explorer of(S system) {
+        return new Explorer(system);
+    }
+
+    /**
+     * Sets the number of voters that each episode starts with.
+     *
+     * @throws IllegalArgumentException unless it is from 1 to 5
+     */
+    public Explorer nodes(int voters) {
+        if (voters < 1 || voters > ClusterShape.MAX_VOTERS) {
+            throw new IllegalArgumentException("nodes (" + voters + ") must be from 1 to " + ClusterShape.MAX_VOTERS);
+        }
+        nodes = OptionalInt.of(voters);
+        return this;
+    }
+
+    /** Fixes a setting of the system in every episode, as {@code --set} does. */
+    public Explorer set(String name, String value) {
+        settings.put(name, value);
+        return this;
+    }
+
+    /** Sets the duration of the search. At least one episode runs. */
+    public Explorer timeLimit(Duration limit) {
+        timeLimit = limit;
+        return this;
+    }
+
+    /** Sets the further time for shrinking a failure, and for extending it to harm. */
+    public Explorer shrinkLimit(Duration limit) {
+        shrinkLimit = limit;
+        return this;
+    }
+
+    /** Sets the seed, which determines every episode. */
+    public Explorer seed(long newSeed) {
+        seed = newSeed;
+        return this;
+    }
+
+    /** Sets the directory for runs. */
+    public Explorer runs(Path directory) {
+        runs = directory;
+        return this;
+    }
+
+    /**
+     * Searches for a failure, and returns the run directory if there is none.
+     *
+     * @throws AssertionError unless the verdict is valid; the message has the story and the path of the schedule
+     * @throws IllegalArgumentException if the system rejects the settings
+     * @throws UncheckedIOException if the run cannot be stored
+     */
+    public Path explore() {
+        try {
+            Exploration.Result result = new Exploration(
+                            target(), new Exploration.Options(nodes, timeLimit, shrinkLimit, seed), line -> {})
+                    .execute();
+            Optional<Exploration.Saved> saved = result.found().map(Exploration.Found::reproducer);
+            return requireValid(
+                    result.outcome(),
+                    ", seed " + seed,
+                    saved.map(Exploration.Saved::story),
+                    saved.map(Exploration.Saved::file));
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    /**
+     * Plays a schedule, and returns the run directory if every step applies as recorded, without a violation.
+     *
+     * @throws AssertionError unless the verdict is valid
+     * @throws IllegalArgumentException if the file is not a schedule of this system
+     * @throws UncheckedIOException if it cannot be read, or the run cannot be stored
+     */
+    public Path replay(Path schedule) {
+        try {
+            Reproducer steps = Reproducer.parse(Files.readString(schedule));
+            if (!steps.system().equals(system.name())) {
+                throw new IllegalArgumentException(
+                        schedule + " is a schedule of " + steps.system() + ", not of " + system.name());
+            }
+            Replaying.Result result = new Replaying(target(), steps).execute(1);
+            return requireValid(result.outcome(), "", result.story(), Optional.of(schedule));
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    private LockStepTarget target() {
+        return new LockStepTarget(system, Optional.empty(), Map.copyOf(settings), Baseline.EMPTY, runs, List.of());
+    }
+
+    private static Path requireValid(
+            RunOutcome outcome, String suffix, Optional<FailureStory> story, Optional<Path> schedule) {
+        if (outcome.verdict().verdict() == Verdict.VALID) {
+            return outcome.directory();
+        }
+        List<String> lines = new ArrayList<>();
+        lines.add(outcome.verdict().status().toUpperCase(Locale.ROOT) + "  "
+                + outcome.record().info().workload() + " on "
+                + outcome.record().info().software() + suffix);
+        lines.add(story.map(FailureStory::violation)
+                .orElseGet(() -> FailureStory.inSteps(outcome.verdict().reason())));
+        story.ifPresent(found -> lines.add("story: " + String.join(" ", found.events())));
+        schedule.ifPresent(file -> lines.add("schedule: " + file));
+        lines.add("report: " + outcome.directory().resolve("report.html"));
+        throw new AssertionError(String.join(System.lineSeparator(), lines));
+    }
+}

@@ -1,0 +1,283 @@
+package io.schism.explore.internal.engine;
+
+import io.schism.api.system.EmbeddedNode;
+import io.schism.api.system.EmbeddedServers;
+import io.schism.api.system.LockStep;
+import io.schism.api.system.LockStep.Message;
+import io.schism.api.system.LockStep.Request;
+import io.schism.api.system.LockStep.Response;
+import io.schism.api.system.RaftProtocol;
+import io.schism.checkers.raft.RaftEvent;
+import io.schism.checkers.raft.RaftMessage;
+import io.schism.checkers.replay.KeyRange;
+import io.schism.checkers.replay.StoreRequest;
+import io.schism.checkers.replay.StoreResponse;
+import io.schism.explore.internal.process.RewritingLoader;
+import io.schism.explore.internal.process.VirtualProcess;
+import io.schism.nemesis.control.Node;
+import io.schism.statemachine.Route;
+import io.schism.statemachine.StateMachineClient;
+import io.schism.workloads.client.RevisionedStore;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/** Runs each node as an {@link EmbeddedNode} in a {@link VirtualProcess}. Not thread-safe. */
+final class EmbeddedDriver implements LockStep.Driver {
+    private static final String KEY = "list";
+    private static final String PADDING = "x";
+    private static final Pattern KIND = Pattern.compile("[a-z]+(-[a-z]+)*");
+
+    private final EmbeddedServers servers;
+    private final List<String> voters;
+    private final SteppedCluster cluster;
+    private final ClassLoader loader;
+    private final Map<Node, Member> members = new HashMap<>();
+    private final List<VirtualProcess> processes = new ArrayList<>();
+
+    /** A mistake in the node's class, which must not count against the library. */
+    private Optional<String> mistake = Optional.empty();
+
+    EmbeddedDriver(EmbeddedServers servers, List<Node> voters, SteppedCluster cluster) {
+        this.servers = servers;
+        this.voters = voters.stream().map(Node::name).toList();
+        this.cluster = cluster;
+        loader = RewritingLoader.of(servers.nodeClass(), servers.classPath());
+    }
+
+    @Override
+    public RaftProtocol.Decoder decoder() {
+        return servers.raftDecoder();
+    }
+
+    @Override
+    public boolean start(Node node, List<Node> running) throws IOException {
+        Files.createDirectories(cluster.dataDirectory(node));
+        Member member =
+                new Member(node, cluster.launch(node, loader, servers.tick().dividedBy(4)));
+        members.put(node, member);
+        processes.add(member.process);
+        member.process.spawn("main", member::start);
+        return true;
+    }
+
+    @Override
+    public boolean startsBeforeAddition() {
+        return true;
+    }
+
+    @Override
+    public void stopped(Node node) {
+        members.remove(node);
+    }
+
+    @Override
+    public boolean exitedAfterRemoval(String log) {
+        return false;
+    }
+
+    @Override
+    public boolean poll() throws IOException {
+        if (mistake.isPresent()) {
+            throw new IOException(servers.nodeClass().getSimpleName() + " " + mistake.get());
+        }
+        return false;
+    }
+
+    private Member member(Node node) {
+        return Objects.requireNonNull(members.get(node));
+    }
+
+    @Override
+    public void deliver(Message message) {
+        Member member = member(message.to());
+        member.process.spawn(
+                "network", () -> member.started().receive(message.from().name(), message.payload()));
+    }
+
+    @Override
+    public boolean supports(Request request) {
+        return request instanceof Request.Append || request instanceof Request.Read || servers.supports(request);
+    }
+
+    @Override
+    public void invoke(Node node, Request request, Consumer<Response> response) {
+        Member member = member(node);
+        member.process.spawn("client", () -> {
+            Response result;
+            try {
+                result = new Response(Optional.empty(), member.execute(request));
+            } catch (Exception e) {
+                result = new Response(Optional.of(e.toString()), List.of());
+            }
+            response.accept(result);
+        });
+    }
+
+    @Override
+    public Set<Node> members(Node node) throws IOException {
+        Member member = member(node);
+        Set<Node> found = new TreeSet<>();
+        member.process.spawn("client", () -> member.started().members().forEach(name -> found.add(new Node(name))));
+        cluster.settle(node);
+        if (found.isEmpty()) {
+            throw new IOException(servers.nodeClass().getSimpleName() + ".members() returned no member on " + node
+                    + "; it must not wait for a message or a timer");
+        }
+        return found;
+    }
+
+    @Override
+    public void close() throws IOException {
+        for (VirtualProcess process : processes) {
+            process.dispose();
+        }
+    }
+
+    private static String rootCause(Throwable failure) {
+        return failure.getCause() != null
+                ? rootCause(failure.getCause())
+                : failure.toString().lines().findFirst().orElse("")
+                        + Arrays.stream(failure.getStackTrace())
+                                .findFirst()
+                                .map(frame -> " at " + frame)
+                                .orElse("");
+    }
+
+    /** One run of a node. Its methods run on the node's threads. */
+    private final class Member implements EmbeddedNode.Context {
+        private final Node node;
+        private final VirtualProcess process;
+        private @Nullable EmbeddedNode started;
+        private List<Object> lastReport = List.of();
+
+        Member(Node node, VirtualProcess process) {
+            this.node = node;
+            this.process = process;
+        }
+
+        void start() {
+            try {
+                EmbeddedNode instance = loader.loadClass(servers.nodeClass().getName())
+                        .asSubclass(EmbeddedNode.class)
+                        .getConstructor()
+                        .newInstance();
+                process.setNode(instance);
+                instance.start(this);
+                started = instance;
+            } catch (NoSuchMethodException | IllegalAccessException | LinkageError e) {
+                mistake = Optional.of("cannot be loaded (" + rootCause(e)
+                        + "); it needs a public constructor without parameters, and compatible jars");
+            } catch (Exception e) {
+                process.log().print("Exception in thread \"main\" ");
+                e.printStackTrace(process.log());
+                process.exit(1);
+            }
+        }
+
+        EmbeddedNode started() {
+            process.await(() -> started != null);
+            return Objects.requireNonNull(started);
+        }
+
+        /** Returns the list that a read returns, and otherwise an empty one. */
+        List<Long> execute(Request request) throws Exception {
+            if (request instanceof Request.Append append) {
+                int padding = append.large() ? EmbeddedServers.LARGE_COMMAND_BYTES : 0;
+                var unused = execute(new StoreRequest.Append(KEY, append.element() + PADDING.repeat(padding)));
+            } else if (request instanceof Request.Read read) {
+                var get = new StoreRequest.Get(KeyRange.one(KEY), 0, 0, null, StoreRequest.Part.ENTRIES, read.local());
+                return ((StoreResponse.GetResult) execute(get))
+                        .entries().stream()
+                                .flatMap(list -> Arrays.stream(
+                                        Objects.requireNonNull(list.value()).split(" ")))
+                                .map(element -> Long.valueOf(element.replace(PADDING, "")))
+                                .toList();
+            } else {
+                var unused = join(started().administer(request));
+            }
+            return List.of();
+        }
+
+        private StoreResponse execute(StoreRequest request) {
+            EmbeddedNode server = started();
+            try (StateMachineClient client = new StateMachineClient(name(), bytes -> switch (Route.of(bytes)) {
+                case WRITE -> join(server.write(bytes));
+                case READ -> join(server.read(bytes));
+                case LOCAL -> server.store().read(bytes);
+            })) {
+                return client.require(RevisionedStore.class).execute(request);
+            }
+        }
+
+        private <T> T join(CompletableFuture<T> result) {
+            process.await(result::isDone);
+            return result.join();
+        }
+
+        @Override
+        public String name() {
+            return node.name();
+        }
+
+        @Override
+        public List<String> voters() {
+            return voters;
+        }
+
+        @Override
+        public Path data() {
+            return cluster.dataDirectory(node);
+        }
+
+        @Override
+        public String setting(String name) {
+            String value = servers.nodeSettings().get(name);
+            if (value == null) {
+                throw new IllegalArgumentException("unknown setting " + name + "; declare it in the system");
+            }
+            return value;
+        }
+
+        @Override
+        public void send(String to, String kind, Object message, Optional<RaftMessage> raft) {
+            if (!KIND.matcher(kind).matches()) {
+                mistake = Optional.of("sent a message of kind " + kind + "; use lowercase letters and dashes");
+            } else if (cluster.nodes().stream()
+                            .noneMatch(known -> known.name().name().equals(to))
+                    && !voters.contains(to)) {
+                mistake = Optional.of("sent a message to " + to + "; use the name of a node, such as n1");
+            } else {
+                cluster.sent(new Message(kind, node, new Node(to), raft, message));
+            }
+        }
+
+        @Override
+        public void configured(long applied, List<String> newVoters, List<String> oldVoters) {
+            List<Object> report = List.of(applied, newVoters, oldVoters);
+            if (!report.equals(lastReport)) {
+                lastReport = report;
+                cluster.log.trace.add(
+                        new RaftEvent.Configured(cluster.log.now(), name(), applied, newVoters, oldVoters));
+            }
+        }
+
+        @Override
+        public void closeOnCrash(AutoCloseable resource) {
+            process.own(resource);
+        }
+    }
+}

@@ -1,0 +1,349 @@
+package io.schism.explore.internal.process;
+
+import io.schism.api.system.EmbeddedNode;
+import java.lang.reflect.Method;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+import org.objectweb.asm.ClassReader;
+import org.objectweb.asm.ClassVisitor;
+import org.objectweb.asm.ClassWriter;
+import org.objectweb.asm.Handle;
+import org.objectweb.asm.Label;
+import org.objectweb.asm.MethodVisitor;
+import org.objectweb.asm.Opcodes;
+import org.objectweb.asm.Type;
+
+/**
+ * Rewrites a class so that it runs in a {@link VirtualProcess}. It redirects the calls that a method {@link Replaces}
+ * or that the node {@linkplain EmbeddedNode.Intercepts intercepts}, the monitors, the thread pools and the standard
+ * output. No branch changes, so the stack map frames stay valid. Thread-safe.
+ */
+final class CallRewriter {
+    private static final String THREAD = "java/lang/Thread";
+    private static final String THREAD_CALLS = Type.getInternalName(ThreadCalls.class);
+    private static final String SYSTEM_CALLS = Type.getInternalName(SystemCalls.class);
+    private static final String EXECUTOR = "Ljava/util/concurrent/Executor;";
+    private static final Set<String> POOLS =
+            Set.of("java/util/concurrent/ThreadPoolExecutor", "java/util/concurrent/ScheduledThreadPoolExecutor");
+    private static final Set<String> STAGES =
+            Set.of("java/util/concurrent/CompletableFuture", "java/util/concurrent/CompletionStage");
+    private static final Set<String> FILES = Set.of("java/io/FileOutputStream", "java/io/RandomAccessFile");
+    private static final Set<String> FILE_FACTORIES = Set.of(
+            "java/nio/channels/FileChannel.open",
+            "java/nio/file/Files.newByteChannel",
+            "java/nio/file/Files.newOutputStream");
+    private static final int MAJOR_VERSION_OFFSET = 6;
+
+    private final String nodeClass;
+    private final Function<String, Optional<byte[]>> classFiles;
+
+    /** The replacements, by the name and the parameters of the method that they replace. */
+    private final Map<String, List<Replacement>> replacements = new HashMap<>();
+
+    private final Map<String, Set<String>> supertypes = new ConcurrentHashMap<>();
+
+    /** A static method that is called instead of a method of {@code owner} or of a subtype. */
+    private record Replacement(String owner, boolean isStatic, boolean takesNode, Handle method) {}
+
+    /** Creates a rewriter. {@code classFiles} finds a class by its internal name. */
+    CallRewriter(Class<?> node, Function<String, Optional<byte[]>> classFiles) {
+        nodeClass = Type.getInternalName(node);
+        this.classFiles = classFiles;
+        for (Class<?> type :
+                List.of(ThreadCalls.class, BlockingCalls.class, ExecutorCalls.class, SystemCalls.class, node)) {
+            for (Method method : type.getMethods()) {
+                Replaces replaces = method.getAnnotation(Replaces.class);
+                if (replaces != null || method.isAnnotationPresent(EmbeddedNode.Intercepts.class)) {
+                    register(method, replaces == null ? void.class : replaces.value(), replaces == null);
+                }
+            }
+        }
+    }
+
+    private void register(Method method, Class<?> staticOwner, boolean takesNode) {
+        boolean isStatic = staticOwner != void.class;
+        Type[] all = Type.getArgumentTypes(method);
+        Type[] parameters = Arrays.copyOfRange(all, isStatic ? 0 : 1, all.length - (takesNode ? 1 : 0));
+        Handle handle = new Handle(
+                Opcodes.H_INVOKESTATIC,
+                Type.getInternalName(method.getDeclaringClass()),
+                method.getName(),
+                Type.getMethodDescriptor(method),
+                false);
+        replacements
+                .computeIfAbsent(
+                        signature(method.getName(), Type.getMethodDescriptor(Type.VOID_TYPE, parameters)),
+                        first -> new ArrayList<>())
+                .add(new Replacement(
+                        isStatic ? Type.getInternalName(staticOwner) : all[0].getInternalName(),
+                        isStatic,
+                        takesNode,
+                        handle));
+    }
+
+    private static String signature(String name, String descriptor) {
+        return name + descriptor.substring(0, descriptor.indexOf(')'));
+    }
+
+    byte[] rewrite(byte[] classFile) {
+        short version = ByteBuffer.wrap(classFile).getShort(MAJOR_VERSION_OFFSET);
+        ClassReader reader = read(classFile);
+        ClassWriter writer = new ClassWriter(reader, 0);
+        reader.accept(new ClassRewrite(writer), 0);
+        return ByteBuffer.wrap(writer.toByteArray())
+                .putShort(MAJOR_VERSION_OFFSET, version)
+                .array();
+    }
+
+    /** ASM rejects versions that are newer than itself, although their instructions are the same. */
+    private static ClassReader read(byte[] classFile) {
+        ByteBuffer bytes = ByteBuffer.wrap(classFile);
+        bytes.putShort(MAJOR_VERSION_OFFSET, (short) Math.min(Opcodes.V17, bytes.getShort(MAJOR_VERSION_OFFSET)));
+        return new ClassReader(classFile);
+    }
+
+    /** Returns a type and all that it extends or implements. */
+    private Set<String> supertypes(String type) {
+        Set<String> known = supertypes.get(type);
+        if (known != null) {
+            return known;
+        }
+        Set<String> all = new HashSet<>(List.of(type));
+        classFiles.apply(type).map(CallRewriter::read).ifPresent(reader -> {
+            Optional.ofNullable(reader.getSuperName()).ifPresent(parent -> all.addAll(supertypes(parent)));
+            Arrays.stream(reader.getInterfaces()).forEach(parent -> all.addAll(supertypes(parent)));
+        });
+        supertypes.put(type, all);
+        return all;
+    }
+
+    private Optional<Replacement> find(boolean isStatic, String owner, String name, String descriptor) {
+        return replacements.getOrDefault(signature(name, descriptor), List.of()).stream()
+                .filter(candidate ->
+                        candidate.isStatic() == isStatic && supertypes(owner).contains(candidate.owner()))
+                .findFirst();
+    }
+
+    private static String pool(String type) {
+        return POOLS.contains(type) ? Type.getInternalName(VirtualExecutor.class) : type;
+    }
+
+    private final class ClassRewrite extends ClassVisitor {
+        private String className = "";
+        private int version;
+
+        ClassRewrite(ClassVisitor next) {
+            super(Opcodes.ASM9, next);
+        }
+
+        @Override
+        public void visit(
+                int version, int access, String name, String signature, @Nullable String parent, String[] interfaces) {
+            className = name;
+            this.version = version & 0xFFFF;
+            super.visit(version, access, name, signature, parent == null ? null : pool(parent), interfaces);
+        }
+
+        @Override
+        public MethodVisitor visitMethod(
+                int access, String name, String descriptor, String signature, String[] exceptions) {
+            boolean locks = (access & Opcodes.ACC_SYNCHRONIZED) != 0 && (access & Opcodes.ACC_NATIVE) == 0;
+            MethodVisitor next = new Calls(
+                    super.visitMethod(
+                            locks ? access & ~Opcodes.ACC_SYNCHRONIZED : access,
+                            name,
+                            descriptor,
+                            signature,
+                            exceptions),
+                    className);
+            return locks ? new SynchronizedBody(next, className, (access & Opcodes.ACC_STATIC) != 0, version) : next;
+        }
+    }
+
+    /** Turns a synchronized method into one that enters and exits its monitor itself. */
+    private static final class SynchronizedBody extends MethodVisitor {
+        private final String className;
+        private final boolean isStatic;
+        private final int version;
+        private final Label start = new Label();
+
+        SynchronizedBody(MethodVisitor next, String className, boolean isStatic, int version) {
+            super(Opcodes.ASM9, next);
+            this.className = className;
+            this.isStatic = isStatic;
+            this.version = version;
+        }
+
+        @Override
+        public void visitCode() {
+            super.visitCode();
+            if (isStatic) {
+                super.visitLdcInsn(version >= Opcodes.V1_5 ? Type.getObjectType(className) : className);
+            } else {
+                super.visitVarInsn(Opcodes.ALOAD, 0);
+            }
+            super.visitInsn(Opcodes.MONITORENTER);
+            super.visitLabel(start);
+        }
+
+        @Override
+        public void visitInsn(int opcode) {
+            if (opcode >= Opcodes.IRETURN && opcode <= Opcodes.RETURN) {
+                exit();
+            }
+            super.visitInsn(opcode);
+        }
+
+        private void exit() {
+            super.visitMethodInsn(Opcodes.INVOKESTATIC, THREAD_CALLS, "exitMonitor", "()V", false);
+        }
+
+        /** Adds the handler last, so that the method's own handlers take precedence. */
+        @Override
+        public void visitMaxs(int maxStack, int maxLocals) {
+            Label handler = new Label();
+            super.visitTryCatchBlock(start, handler, handler, null);
+            super.visitLabel(handler);
+            if (version >= Opcodes.V1_6) {
+                super.visitFrame(Opcodes.F_FULL, 0, new Object[0], 1, new Object[] {"java/lang/Throwable"});
+            }
+            exit();
+            super.visitInsn(Opcodes.ATHROW);
+            super.visitMaxs(maxStack, maxLocals);
+        }
+    }
+
+    private final class Calls extends MethodVisitor {
+        private final String className;
+
+        /** The files that have been allocated and not initialized. Any other initialization is that of a subclass. */
+        private int newFiles;
+
+        Calls(MethodVisitor next, String className) {
+            super(Opcodes.ASM9, next);
+            this.className = className;
+        }
+
+        private void call(String owner, String name, String descriptor) {
+            super.visitMethodInsn(Opcodes.INVOKESTATIC, owner, name, descriptor, false);
+        }
+
+        @Override
+        public void visitInsn(int opcode) {
+            if (opcode == Opcodes.MONITORENTER) {
+                call(THREAD_CALLS, "enterMonitor", "(Ljava/lang/Object;)V");
+            } else if (opcode == Opcodes.MONITOREXIT) {
+                super.visitInsn(Opcodes.POP);
+                call(THREAD_CALLS, "exitMonitor", "()V");
+            } else {
+                super.visitInsn(opcode);
+            }
+        }
+
+        @Override
+        public void visitFieldInsn(int opcode, String owner, String name, String descriptor) {
+            if (owner.equals("java/lang/System") && descriptor.equals("Ljava/io/PrintStream;")) {
+                call(SYSTEM_CALLS, "output", "()" + descriptor);
+            } else {
+                super.visitFieldInsn(opcode, owner, name, descriptor);
+            }
+        }
+
+        @Override
+        public void visitTypeInsn(int opcode, String type) {
+            newFiles += opcode == Opcodes.NEW && FILES.contains(type) ? 1 : 0;
+            super.visitTypeInsn(opcode, opcode == Opcodes.NEW ? pool(type) : type);
+        }
+
+        @Override
+        public void visitMethodInsn(int opcode, String owner, String name, String descriptor, boolean isInterface) {
+            if (name.equals("<init>")) {
+                initialize(owner, descriptor);
+                return;
+            }
+            // An interceptor may call the method that it replaces, and so may an override unless it is a thread's.
+            Optional<Replacement> replacement = find(opcode == Opcodes.INVOKESTATIC, owner, name, descriptor)
+                    .filter(found -> !(found.takesNode() && className.equals(nodeClass)))
+                    .filter(found ->
+                            opcode != Opcodes.INVOKESPECIAL || found.owner().equals(THREAD));
+            if (replacement.isPresent()) {
+                replace(replacement.get(), Type.getReturnType(descriptor));
+            } else if (STAGES.contains(owner) && name.endsWith("Async") && !descriptor.contains(EXECUTOR + ")")) {
+                call(Type.getInternalName(ExecutorCalls.class), "commonPool", "()" + EXECUTOR);
+                super.visitMethodInsn(opcode, owner, name, descriptor.replace(")", EXECUTOR + ")"), isInterface);
+            } else {
+                super.visitMethodInsn(
+                        opcode, opcode == Opcodes.INVOKESPECIAL ? pool(owner) : owner, name, descriptor, isInterface);
+                if (opcode == Opcodes.INVOKESTATIC && FILE_FACTORIES.contains(owner + "." + name)) {
+                    opened();
+                }
+            }
+        }
+
+        private void initialize(String owner, String descriptor) {
+            boolean unseeded = owner.equals("java/util/Random") && descriptor.equals("()V");
+            if (unseeded) {
+                call(SYSTEM_CALLS, "seed", "()J");
+            }
+            super.visitMethodInsn(Opcodes.INVOKESPECIAL, pool(owner), "<init>", unseeded ? "(J)V" : descriptor, false);
+            if (newFiles > 0 && FILES.contains(owner)) {
+                newFiles--;
+                opened();
+            }
+        }
+
+        private void opened() {
+            super.visitInsn(Opcodes.DUP);
+            call(SYSTEM_CALLS, "opened", "(Ljava/lang/AutoCloseable;)V");
+        }
+
+        private void replace(Replacement replacement, Type expected) {
+            if (replacement.takesNode()) {
+                call(SYSTEM_CALLS, "node", "()Ljava/lang/Object;");
+                super.visitTypeInsn(Opcodes.CHECKCAST, nodeClass);
+            }
+            Handle method = replacement.method();
+            call(method.getOwner(), method.getName(), method.getDesc());
+            if (!expected.equals(Type.getReturnType(method.getDesc()))) {
+                super.visitTypeInsn(Opcodes.CHECKCAST, expected.getInternalName());
+            }
+        }
+
+        /** Redirects a method reference, such as {@code thread::start}. */
+        @Override
+        public void visitInvokeDynamicInsn(String name, String descriptor, Handle bootstrap, Object... arguments) {
+            Object[] rewritten = arguments.clone();
+            Type[] captured = Type.getArgumentTypes(descriptor);
+            if (bootstrap.getOwner().equals("java/lang/invoke/LambdaMetafactory")
+                    && arguments[1] instanceof Handle target
+                    && target.getTag() != Opcodes.H_INVOKESPECIAL) {
+                find(target.getTag() == Opcodes.H_INVOKESTATIC, target.getOwner(), target.getName(), target.getDesc())
+                        .filter(found -> !found.takesNode())
+                        .ifPresent(found -> {
+                            rewritten[1] = found.method();
+                            if (captured.length > 0 && !found.isStatic()) {
+                                // The type of a captured argument must be exactly that of its parameter.
+                                captured[0] = Type.getObjectType(found.owner());
+                            }
+                        });
+            }
+            super.visitInvokeDynamicInsn(
+                    name, Type.getMethodDescriptor(Type.getReturnType(descriptor), captured), bootstrap, rewritten);
+        }
+
+        @Override
+        public void visitMaxs(int maxStack, int maxLocals) {
+            super.visitMaxs(maxStack + 2, maxLocals);
+        }
+    }
+}

@@ -1,0 +1,114 @@
+package io.schism.explore.internal.process;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.net.MalformedURLException;
+import java.net.URL;
+import java.net.URLClassLoader;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Enumeration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Loads a node's class and all that it uses anew, through a {@link CallRewriter}. The jars stay as they are. The JDK and
+ * the types that a node exchanges with Schism are shared.
+ */
+public final class RewritingLoader extends ClassLoader {
+    private static final List<String> SHARED = Stream.of(
+                    "api", "checkers", "nemesis", "workloads", "results", "statemachine", "explore.internal.process")
+            .map(name -> "io.schism." + name + ".")
+            .toList();
+
+    /** Monitors exclude only the strands of one process, so episodes that run in parallel must share no static field. */
+    private static final ThreadLocal<Map<Source, RewritingLoader>> OF_THREAD = ThreadLocal.withInitial(HashMap::new);
+
+    private static final Map<Source, Library> LIBRARIES = new ConcurrentHashMap<>();
+
+    private final Library library;
+
+    private record Source(Class<?> nodeClass, List<Path> classPath) {}
+
+    /** The class files of a source, each of which is rewritten once for all threads. Thread-safe. */
+    private static final class Library {
+        final ClassLoader fallback;
+        final URLClassLoader preferred;
+        final CallRewriter rewriter;
+        final Map<String, Optional<byte[]>> rewritten = new ConcurrentHashMap<>();
+
+        Library(Source source) {
+            fallback = source.nodeClass().getClassLoader();
+            List<URL> urls = new ArrayList<>();
+            for (Path entry : source.classPath()) {
+                try {
+                    urls.add(entry.toUri().toURL());
+                } catch (MalformedURLException e) {
+                    throw new UncheckedIOException(e);
+                }
+            }
+            preferred = new URLClassLoader(urls.toArray(URL[]::new), null);
+            rewriter = new CallRewriter(source.nodeClass(), this::classFile);
+        }
+
+        @Nullable URL resource(String name) {
+            URL url = preferred.findResource(name);
+            return url == null ? fallback.getResource(name) : url;
+        }
+
+        Optional<byte[]> classFile(String internalName) {
+            URL url = resource(internalName + ".class");
+            if (url == null) {
+                return Optional.empty();
+            }
+            try (InputStream in = url.openStream()) {
+                return Optional.of(in.readAllBytes());
+            } catch (IOException e) {
+                throw new UncheckedIOException(e);
+            }
+        }
+    }
+
+    private RewritingLoader(Source source) {
+        super("lock-step", getPlatformClassLoader());
+        library = LIBRARIES.computeIfAbsent(source, Library::new);
+    }
+
+    /**
+     * Returns the calling thread's loader, which stays warm from one episode to the next.
+     *
+     * @param classPath takes precedence over the class path of the node's class
+     */
+    public static ClassLoader of(Class<?> nodeClass, List<Path> classPath) {
+        return OF_THREAD.get().computeIfAbsent(new Source(nodeClass, classPath), RewritingLoader::new);
+    }
+
+    @Override
+    protected Class<?> findClass(String name) throws ClassNotFoundException {
+        if (SHARED.stream().anyMatch(name::startsWith)) {
+            return RewritingLoader.class.getClassLoader().loadClass(name);
+        }
+        byte[] bytes = library.rewritten
+                .computeIfAbsent(
+                        name.replace('.', '/'), path -> library.classFile(path).map(library.rewriter::rewrite))
+                .orElseThrow(() -> new ClassNotFoundException(name));
+        return defineClass(name, bytes, 0, bytes.length);
+    }
+
+    @Override
+    protected @Nullable URL findResource(String name) {
+        return library.resource(name);
+    }
+
+    @Override
+    protected Enumeration<URL> findResources(String name) throws IOException {
+        Enumeration<URL> preferred = library.preferred.findResources(name);
+        return preferred.hasMoreElements() ? preferred : library.fallback.getResources(name);
+    }
+}

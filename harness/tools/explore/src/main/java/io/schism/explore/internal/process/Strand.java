@@ -1,0 +1,178 @@
+package io.schism.explore.internal.process;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A thread of a {@link VirtualProcess}. The node knows it by a {@link Thread} that is never started, and a pooled {@link
+ * Carrier} runs it. Used only by whoever has the turn.
+ */
+final class Strand {
+    /** A strand that reads the frozen clock this often without blocking is waiting for it to move. */
+    private static final int MAX_CLOCK_READS = 20_000;
+
+    /** A strand that catches this many of the errors that unwind it is left blocked. */
+    private static final int MAX_UNWINDINGS = 100;
+
+    final VirtualProcess process;
+    final Thread identity;
+
+    /** The monitors that it has entered, innermost last. */
+    final List<Object> monitors = new ArrayList<>();
+
+    /** The monitor that it has released to wait for a notification. */
+    @Nullable Object released;
+
+    boolean notified;
+    boolean interrupted;
+    boolean permit;
+
+    /** How many random numbers it has drawn in this turn. */
+    int draws;
+
+    private final VirtualProcess.Task task;
+    private @Nullable Carrier carrier;
+    private BooleanSupplier condition = () -> true;
+    private long deadline = VirtualProcess.NEVER;
+    private int clockReads;
+    private int unwindings;
+
+    /** Ends a strand whose episode is over. */
+    private static final class Unwinding extends Error {
+        private static final long serialVersionUID = 1;
+
+        Unwinding() {
+            super("the node has been killed", null, false, false);
+        }
+    }
+
+    Strand(VirtualProcess process, Thread identity, VirtualProcess.Task task) {
+        this.process = process;
+        this.identity = identity;
+        this.task = task;
+    }
+
+    /** Returns the calling strand, or null on any other thread, such as a cleaner. */
+    static @Nullable Strand current() {
+        return Thread.currentThread() instanceof Carrier carrier ? carrier.strand : null;
+    }
+
+    static Strand require() {
+        Strand strand = current();
+        if (strand == null) {
+            throw new IllegalStateException(
+                    "a node's code runs on " + Thread.currentThread().getName() + ", which lock-step does not control");
+        }
+        return strand;
+    }
+
+    boolean begun() {
+        return carrier != null;
+    }
+
+    long deadline() {
+        return deadline;
+    }
+
+    boolean canContinue() {
+        return deadline <= process.now || condition.getAsBoolean();
+    }
+
+    @SuppressWarnings("ReferenceEquality") // monitors belong to instances
+    boolean holds(Object monitor) {
+        for (Object held : monitors) {
+            if (held == monitor) {
+                return monitor != released;
+            }
+        }
+        return false;
+    }
+
+    void resume() {
+        if (carrier == null) {
+            carrier = Carrier.idleIn(process.carriers);
+        }
+        carrier.resume(this);
+    }
+
+    /** Runs the task to its end, and returns the strand whose turn it is then. */
+    @Nullable Strand run(Carrier on) {
+        carrier = on;
+        try {
+            task.run();
+        } catch (Throwable e) {
+            report(e);
+        }
+        process.threads.remove(identity, this);
+        return process.next();
+    }
+
+    /** Logs an uncaught exception, as the JVM does. */
+    void report(Throwable uncaught) {
+        if (!process.unwinding()) {
+            process.log().print("Exception in thread \"" + identity.getName() + "\" ");
+            uncaught.printStackTrace(process.log());
+        }
+    }
+
+    long readClock() {
+        if (++clockReads > MAX_CLOCK_READS) {
+            awaitInput();
+        }
+        return process.now;
+    }
+
+    /** Blocks a strand that spins until the next step. */
+    void awaitInput() {
+        long seen = process.inputs;
+        awaitUninterruptibly(() -> process.inputs != seen);
+    }
+
+    /**
+     * Blocks until a condition holds, and returns false if the timeout passes first. Other threads evaluate the
+     * condition, so it must have no effect.
+     */
+    boolean await(BooleanSupplier until, long timeoutNanos) throws InterruptedException {
+        if (!interrupted && !until.getAsBoolean() && timeoutNanos > 0) {
+            block(() -> interrupted || until.getAsBoolean(), process.after(timeoutNanos));
+        }
+        if (interrupted) {
+            interrupted = false;
+            throw new InterruptedException();
+        }
+        return until.getAsBoolean();
+    }
+
+    void awaitUninterruptibly(BooleanSupplier until) {
+        if (!until.getAsBoolean()) {
+            block(until, VirtualProcess.NEVER);
+        }
+    }
+
+    /** Passes the turn, and returns when the condition holds or the clock has reached a time. */
+    void block(BooleanSupplier until, long time) {
+        if (process.unwinding() && ++unwindings < MAX_UNWINDINGS) {
+            throw new Unwinding();
+        }
+        condition = until;
+        deadline = time;
+        clockReads = 0;
+        draws = 0;
+        int holder = monitors.isEmpty() ? 0 : 1;
+        process.monitorHolders += holder;
+        if (unwindings < MAX_UNWINDINGS) {
+            process.waiting.add(this);
+        }
+        Strand next = process.next();
+        if (!equals(next)) {
+            process.passTurn(next);
+            ((Carrier) Thread.currentThread()).awaitTurn();
+        }
+        process.monitorHolders -= holder;
+        if (process.unwinding()) {
+            throw new Unwinding();
+        }
+    }
+}

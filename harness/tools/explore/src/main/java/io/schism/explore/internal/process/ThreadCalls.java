@@ -1,0 +1,202 @@
+package io.schism.explore.internal.process;
+
+import static io.schism.explore.internal.process.VirtualProcess.NEVER;
+import static java.util.concurrent.TimeUnit.MILLISECONDS;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import org.jspecify.annotations.Nullable;
+
+/** The threads and monitors of a {@link VirtualProcess}. Public only because rewritten classes call it. */
+public final class ThreadCalls {
+    private ThreadCalls() {}
+
+    private static Optional<Strand> strandOf(@Nullable Thread thread) {
+        return Optional.ofNullable(Strand.require().process.threads.get(thread));
+    }
+
+    @Replaces
+    @SuppressWarnings("DoNotCall") // a carrier runs the thread's body
+    public static void start(Thread thread) {
+        Strand.require().process.start(thread, thread::run);
+    }
+
+    @Replaces(Thread.class)
+    public static Thread currentThread() {
+        Strand strand = Strand.current();
+        return strand == null ? Thread.currentThread() : strand.identity;
+    }
+
+    @Replaces
+    public static boolean isAlive(Thread thread) {
+        return strandOf(thread).isPresent();
+    }
+
+    @Replaces
+    public static void join(Thread thread) throws InterruptedException {
+        join(thread, 0);
+    }
+
+    @Replaces
+    public static void join(Thread thread, long millis) throws InterruptedException {
+        Strand strand = Strand.require();
+        strand.await(() -> !strand.process.threads.containsKey(thread), timeoutOrNever(millis));
+    }
+
+    private static long timeoutOrNever(long millis) {
+        return millis == 0 ? NEVER : MILLISECONDS.toNanos(millis);
+    }
+
+    @Replaces
+    public static void interrupt(Thread thread) {
+        strandOf(thread).ifPresent(strand -> strand.interrupted = true);
+    }
+
+    @Replaces
+    public static boolean isInterrupted(Thread thread) {
+        return strandOf(thread).filter(strand -> strand.interrupted).isPresent();
+    }
+
+    @Replaces(Thread.class)
+    public static boolean interrupted() {
+        Strand strand = Strand.require();
+        boolean interrupted = strand.interrupted;
+        strand.interrupted = false;
+        return interrupted;
+    }
+
+    @Replaces(Thread.class)
+    public static void sleep(long millis) throws InterruptedException {
+        sleep(MILLISECONDS, millis);
+    }
+
+    @Replaces(Thread.class)
+    public static void sleep(long millis, int nanos) throws InterruptedException {
+        sleep(TimeUnit.NANOSECONDS, MILLISECONDS.toNanos(millis) + nanos);
+    }
+
+    @Replaces
+    public static void sleep(TimeUnit unit, long time) throws InterruptedException {
+        Strand.require().await(() -> false, unit.toNanos(time));
+    }
+
+    @Replaces(Thread.class)
+    public static void yield() {
+        onSpinWait();
+    }
+
+    /** Lets the other strands run. A strand that spins after that waits for the clock, which only a step moves. */
+    @Replaces(Thread.class)
+    public static void onSpinWait() {
+        Strand strand = Strand.require();
+        strand.block(() -> false, strand.process.after(MILLISECONDS.toNanos(1)));
+    }
+
+    @Replaces(LockSupport.class)
+    public static void park() {
+        parkNanos(NEVER);
+    }
+
+    @Replaces(LockSupport.class)
+    public static void park(Object blocker) {
+        parkNanos(NEVER);
+    }
+
+    @Replaces(LockSupport.class)
+    public static void parkNanos(Object blocker, long nanos) {
+        parkNanos(nanos);
+    }
+
+    @Replaces(LockSupport.class)
+    public static void parkNanos(long nanos) {
+        Strand strand = Strand.require();
+        strand.block(() -> strand.permit || strand.interrupted, strand.process.after(nanos));
+        strand.permit = false;
+    }
+
+    @Replaces(LockSupport.class)
+    public static void unpark(@Nullable Thread thread) {
+        strandOf(thread).ifPresent(strand -> strand.permit = true);
+    }
+
+    /** Begins a synchronized block or method. A real monitor would block its carrier without passing the turn. */
+    public static void enterMonitor(Object monitor) {
+        Strand strand = Strand.current();
+        if (strand != null) {
+            if (strand.process.monitorHolders > 0 && !strand.process.unwinding()) {
+                strand.awaitUninterruptibly(() -> isFree(strand.process, monitor));
+            }
+            strand.monitors.add(monitor);
+        }
+    }
+
+    /** Ends the innermost synchronized block or method. */
+    public static void exitMonitor() {
+        Strand strand = Strand.current();
+        if (strand != null) {
+            strand.monitors.remove(strand.monitors.size() - 1);
+        }
+    }
+
+    private static boolean isFree(VirtualProcess process, Object monitor) {
+        for (Strand other : process.waiting) {
+            if (other.holds(monitor)) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    @Replaces(Thread.class)
+    public static boolean holdsLock(Object monitor) {
+        return Strand.require().holds(monitor);
+    }
+
+    @Replaces
+    public static void wait(Object monitor) throws InterruptedException {
+        wait(monitor, 0);
+    }
+
+    @Replaces
+    public static void wait(Object monitor, long millis) throws InterruptedException {
+        timedWait(TimeUnit.NANOSECONDS, monitor, timeoutOrNever(millis));
+    }
+
+    @Replaces
+    public static void wait(Object monitor, long millis, int nanos) throws InterruptedException {
+        wait(monitor, millis + (nanos > 0 ? 1 : 0));
+    }
+
+    @Replaces
+    public static void timedWait(TimeUnit unit, Object monitor, long time) throws InterruptedException {
+        Strand strand = Strand.require();
+        strand.released = monitor;
+        strand.notified = false;
+        try {
+            strand.await(() -> strand.notified, unit.toNanos(time));
+        } finally {
+            strand.notified = true;
+            strand.awaitUninterruptibly(() -> isFree(strand.process, monitor));
+            strand.released = null;
+        }
+    }
+
+    @Replaces
+    public static void notify(Object monitor) {
+        waitSet(monitor).stream().findFirst().ifPresent(strand -> strand.notified = true);
+    }
+
+    @Replaces
+    public static void notifyAll(Object monitor) {
+        waitSet(monitor).forEach(strand -> strand.notified = true);
+    }
+
+    @SuppressWarnings("ReferenceEquality") // monitors belong to instances
+    private static List<Strand> waitSet(Object monitor) {
+        return Strand.require().process.waiting.stream()
+                .filter(strand -> strand.released == monitor && !strand.notified)
+                .toList();
+    }
+}

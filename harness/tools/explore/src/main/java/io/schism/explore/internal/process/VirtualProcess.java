@@ -1,0 +1,266 @@
+package io.schism.explore.internal.process;
+
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.PrintStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.IdentityHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.OptionalInt;
+import java.util.PriorityQueue;
+import java.util.Queue;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A node's threads, clock and files inside this JVM. Its classes come from a {@link RewritingLoader}, so each of its
+ * threads is a {@link Strand}.
+ *
+ * <p>Either one strand runs, or the engine does. A strand runs until it blocks, and then passes the turn to the strand
+ * that has waited longest among those that can continue. The same input therefore has the same effect, and the process
+ * is idle exactly when no strand can continue. Passing the turn orders all accesses, so the fields need no locks.
+ */
+public final class VirtualProcess implements ControlledProcess {
+    static final long NEVER = Long.MAX_VALUE;
+
+    /** Generous, because the first step also loads the library. */
+    private static final Duration IDLE_TIMEOUT = Duration.ofSeconds(60);
+
+    final ClassLoader loader;
+    final Deque<Carrier> carriers = Carrier.POOL.get();
+    final Supplier<BooleanSupplier> syncGate;
+    final Map<String, String> properties = new HashMap<>();
+    final IdentityHashMap<Thread, Strand> threads = new IdentityHashMap<>();
+
+    /** The strands that have not ended, except the running one, in the order in which they began to wait. */
+    final List<Strand> waiting = new ArrayList<>();
+
+    /** How many of the waiting strands hold a monitor. */
+    int monitorHolders;
+
+    /** Counts the calls of {@link #awaitIdle}. */
+    long inputs;
+
+    long now;
+
+    private final Path logFile;
+    private final ByteArrayOutputStream logged = new ByteArrayOutputStream();
+    private final PrintStream log = new PrintStream(logged, false, StandardCharsets.UTF_8);
+    private final long slack;
+    private final Queue<Alarm> alarms =
+            new PriorityQueue<>(Comparator.comparingLong(Alarm::time).thenComparingLong(Alarm::number));
+    private final IdentityHashMap<Object, Object> attachments = new IdentityHashMap<>();
+    private final List<AutoCloseable> resources = new ArrayList<>();
+    private final Thread engine = Thread.currentThread();
+    private @Nullable Object node;
+    private long horizon;
+    private long alarmCount;
+    private OptionalInt exitStatus = OptionalInt.empty();
+    private volatile State state = State.RUNNING;
+    private volatile boolean busy;
+
+    private enum State {
+        RUNNING,
+        STOPPED,
+        UNWINDING
+    }
+
+    private record Alarm(long time, long number, Runnable action) {}
+
+    /** The body of a thread. */
+    public interface Task {
+        /** Runs the thread. An exception is logged. */
+        void run() throws Exception;
+    }
+
+    /**
+     * Creates a process without threads.
+     *
+     * @param nanos the first reading of its clock, which also seeds its random numbers
+     * @param slack how far the clock may run ahead of the last {@link #advanceTo}, so that a short sleep needs no step
+     * @param syncGate is called before each sync, and returns the condition under which the sync may proceed
+     */
+    public VirtualProcess(
+            ClassLoader loader, Path logFile, long nanos, Duration slack, Supplier<BooleanSupplier> syncGate) {
+        this.loader = loader;
+        this.logFile = logFile;
+        this.slack = slack.toNanos();
+        this.syncGate = syncGate;
+        advanceTo(nanos);
+    }
+
+    /** Adds a thread, which runs in the next {@link #awaitIdle}. */
+    public void spawn(String name, Task task) {
+        Thread identity = new Thread(name);
+        identity.setContextClassLoader(loader);
+        start(identity, task);
+    }
+
+    void start(Thread identity, Task task) {
+        Strand strand = new Strand(this, identity, task);
+        threads.put(identity, strand);
+        waiting.add(strand);
+    }
+
+    /** Blocks the calling thread, which is one of this process, until a condition holds. */
+    public void await(BooleanSupplier condition) {
+        Strand.require().awaitUninterruptibly(condition);
+    }
+
+    /** Ends the process. The calling thread, which is one of its own, does not continue. */
+    public void exit(int status) {
+        if (state == State.RUNNING) {
+            exitStatus = OptionalInt.of(status);
+            state = State.STOPPED;
+        }
+        await(() -> false);
+    }
+
+    /** Sets the object that the node's interceptors receive. */
+    public void setNode(Object node) {
+        this.node = node;
+    }
+
+    @Nullable Object node() {
+        return node;
+    }
+
+    /** Returns the standard output and error of the process. */
+    public PrintStream log() {
+        return log;
+    }
+
+    /** Closes a resource when the process is killed. */
+    public void own(AutoCloseable resource) {
+        resources.add(resource);
+    }
+
+    /** Returns this process's state for an object that a static field may share with other processes. */
+    <T> T attachment(Object owner, Class<T> type, Supplier<T> initial) {
+        return type.cast(attachments.computeIfAbsent(owner, first -> initial.get()));
+    }
+
+    /** Returns the time after a delay in nanoseconds, without overflow. */
+    long after(long delay) {
+        return delay >= NEVER - now ? NEVER : now + Math.max(0, delay);
+    }
+
+    /** Runs an action between two turns, once the clock has reached a time. It must not block. */
+    void setAlarm(long time, Runnable action) {
+        alarms.add(new Alarm(time, alarmCount++, action));
+    }
+
+    boolean unwinding() {
+        return state == State.UNWINDING;
+    }
+
+    /** Removes and returns the strand whose turn it is, or returns null if it is the engine's. */
+    @Nullable Strand next() {
+        if (unwinding()) {
+            waiting.removeIf(strand -> !strand.begun());
+            return waiting.isEmpty() ? null : waiting.remove(0);
+        }
+        while (state == State.RUNNING) {
+            while (!alarms.isEmpty() && alarms.element().time() <= now) {
+                alarms.remove().action().run();
+            }
+            long earliest = alarms.isEmpty() ? NEVER : alarms.element().time();
+            for (int i = 0; i < waiting.size(); i++) {
+                Strand strand = waiting.get(i);
+                if (strand.canContinue()) {
+                    return waiting.remove(i);
+                }
+                earliest = Math.min(earliest, strand.deadline());
+            }
+            if (earliest > horizon) {
+                break;
+            }
+            now = earliest;
+        }
+        return null;
+    }
+
+    /** Gives the turn to a strand, or to the engine. The caller must not touch the process afterwards. */
+    void passTurn(@Nullable Strand strand) {
+        if (strand == null) {
+            busy = false;
+            LockSupport.unpark(engine);
+        } else {
+            strand.resume();
+        }
+    }
+
+    @Override
+    public void awaitIdle() throws IOException {
+        inputs++;
+        runStrands();
+        if (logged.size() > 0 || inputs == 1) {
+            Files.write(logFile, logged.toByteArray(), StandardOpenOption.CREATE, StandardOpenOption.APPEND);
+            logged.reset();
+        }
+    }
+
+    private void runStrands() throws IOException {
+        Strand first = next();
+        if (first == null) {
+            return;
+        }
+        busy = true;
+        first.resume();
+        long start = System.nanoTime();
+        while (busy) {
+            if (System.nanoTime() - start > IDLE_TIMEOUT.toNanos()) {
+                state = State.STOPPED;
+                throw new IOException("it was not idle after " + IDLE_TIMEOUT.toSeconds() + " s"
+                        + Carrier.locate(this).map(frame -> ", in " + frame).orElse("")
+                        + "; lock-step needs a node that neither spins nor blocks in native code");
+            }
+            LockSupport.parkNanos(IDLE_TIMEOUT.toNanos() / 10);
+        }
+    }
+
+    @Override
+    public void advanceTo(long nanos) {
+        now = Math.max(now, nanos);
+        horizon = nanos + slack;
+    }
+
+    @Override
+    public OptionalInt exitStatus() {
+        return exitStatus;
+    }
+
+    /** Leaves the threads blocked, because the code that unwinding them runs could still write to the node's files. */
+    @Override
+    public void kill() {
+        state = State.STOPPED;
+        while (!busy && !resources.isEmpty()) {
+            try {
+                resources.remove(resources.size() - 1).close();
+            } catch (Exception e) {
+                // The node may have closed it already.
+            }
+        }
+    }
+
+    /** Kills the process and ends its threads. Call this only when its files no longer matter. */
+    public void dispose() throws IOException {
+        kill();
+        if (!busy) {
+            state = State.UNWINDING;
+            runStrands();
+            kill();
+        }
+    }
+}

@@ -1,0 +1,164 @@
+package io.schism.explore;
+
+import io.schism.api.system.EmbeddedNode;
+import java.io.BufferedOutputStream;
+import java.io.FileOutputStream;
+import java.io.OutputStream;
+import java.nio.channels.FileChannel;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.time.Duration;
+import java.util.Random;
+import java.util.Timer;
+import java.util.TimerTask;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.Executors;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.Condition;
+import java.util.concurrent.locks.Lock;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.stream.Stream;
+
+/** Ordinary Java code that tests run in a virtual process. It is outside the packages that the loader shares. */
+@SuppressWarnings("all")
+public final class Programs {
+    private static final Object MONITOR = new Object();
+
+    private Programs() {}
+
+    private static void say(Object text) {
+        System.out.print(text + " ");
+    }
+
+    private static void sleep(long millis) {
+        try {
+            Thread.sleep(millis);
+        } catch (InterruptedException e) {
+            say("interrupted");
+        }
+    }
+
+    public static void timers(Path data) {
+        long start = System.nanoTime();
+        Executors.newScheduledThreadPool(1)
+                .scheduleAtFixedRate(
+                        () -> say(TimeUnit.NANOSECONDS.toSeconds(System.nanoTime() - start)), 1, 1, TimeUnit.SECONDS);
+        new Timer(true)
+                .schedule(
+                        new TimerTask() {
+                            @Override
+                            public void run() {
+                                say("timer");
+                            }
+                        },
+                        1_500);
+        new CompletableFuture<String>()
+                .orTimeout(2_500, TimeUnit.MILLISECONDS)
+                .whenCompleteAsync((value, failure) -> say("timeout"));
+    }
+
+    private static synchronized void exclusive(String name) {
+        say(name + "-in");
+        sleep(1_000);
+        say(name + "-out");
+        throw new IllegalStateException();
+    }
+
+    public static void monitors(Path data) {
+        Stream.of("a", "b")
+                .map(name -> new Thread(() -> {
+                    try {
+                        exclusive(name);
+                    } catch (IllegalStateException expected) {
+                        synchronized (MONITOR) {
+                            MONITOR.notifyAll();
+                        }
+                    }
+                }))
+                .forEach(Thread::start);
+        synchronized (MONITOR) {
+            try {
+                MONITOR.wait();
+                say("notified");
+            } catch (InterruptedException e) {
+                say("interrupted");
+            }
+        }
+    }
+
+    public static void conditions(Path data) throws InterruptedException {
+        Lock lock = new ReentrantLock();
+        Condition condition = lock.newCondition();
+        CountDownLatch done = new CountDownLatch(1);
+        var pool = new ThreadPoolExecutor(1, 1, 1, TimeUnit.DAYS, new LinkedBlockingQueue<>());
+        lock.lock();
+        pool.execute(() -> {
+            lock.lock();
+            condition.signal();
+            say("signaled");
+            lock.unlock();
+            sleep(60_000);
+            done.countDown();
+        });
+        condition.await();
+        say("woke");
+        lock.unlock();
+        pool.shutdownNow();
+        done.await();
+        say("done");
+    }
+
+    public static void spins(Path data) {
+        long end = System.currentTimeMillis() + 1_000;
+        while (System.currentTimeMillis() < end) {
+            // Only a step moves the clock.
+        }
+        say("done");
+    }
+
+    public static void random(Path data) {
+        say(new Random().nextLong() + " " + ThreadLocalRandom.current().nextInt() + " " + Math.random());
+    }
+
+    public static void writes(Path data) throws Exception {
+        FileChannel.open(data.resolve("lock"), StandardOpenOption.CREATE, StandardOpenOption.WRITE)
+                .lock();
+        FileOutputStream file = new FileOutputStream(data.resolve("file").toFile(), true);
+        try (OutputStream buffered = new BufferedOutputStream(file)) {
+            file.write('w');
+            buffered.write('b');
+            say("syncing");
+            file.getFD().sync();
+            say("synced");
+            sleep(1_000);
+        }
+    }
+
+    public static void exits(Path data) {
+        try {
+            Runtime.getRuntime().halt(74);
+        } finally {
+            say("finally");
+        }
+    }
+
+    public static void intercepted(Path data) {
+        say(Caller.call());
+    }
+
+    /** Replaces a call in any other class. */
+    @EmbeddedNode.Intercepts
+    public static long toDays(Duration duration, Programs node) {
+        return duration.toDays() + 1;
+    }
+
+    private static final class Caller {
+        static long call() {
+            return Duration.ZERO.toDays();
+        }
+    }
+}

@@ -1,0 +1,140 @@
+package io.schism.explore.internal.process;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.schism.explore.Programs;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class VirtualProcessTest {
+    private final List<VirtualProcess> processes = new ArrayList<>();
+    private long clock;
+    private boolean syncsProceed = true;
+
+    @TempDir
+    Path data;
+
+    @AfterEach
+    void endThreads() throws IOException {
+        for (VirtualProcess process : processes) {
+            process.dispose();
+        }
+    }
+
+    private VirtualProcess start(String program) throws IOException {
+        ClassLoader loader = RewritingLoader.of(Programs.class, List.of());
+        VirtualProcess process =
+                new VirtualProcess(loader, data.resolve("log"), clock, Duration.ZERO, () -> () -> syncsProceed);
+        processes.add(process);
+        process.spawn(
+                "main",
+                () -> loader.loadClass(Programs.class.getName())
+                        .getMethod(program, Path.class)
+                        .invoke(null, data));
+        process.awaitIdle();
+        return process;
+    }
+
+    /** Returns what the processes have printed since the last call. */
+    private String output() throws IOException {
+        String output = Files.readString(data.resolve("log")).strip();
+        Files.writeString(data.resolve("log"), "");
+        return output;
+    }
+
+    private String afterOneSecond(VirtualProcess process) throws IOException {
+        clock += Duration.ofSeconds(1).toNanos();
+        process.advanceTo(clock);
+        process.awaitIdle();
+        return output();
+    }
+
+    @Test
+    void timersFireOnlyWhenTheClockIsAdvanced() throws IOException {
+        VirtualProcess process = start("timers");
+
+        assertThat(output()).isEmpty();
+        assertThat(afterOneSecond(process)).isEqualTo("1");
+        assertThat(afterOneSecond(process)).isEqualTo("timer 2");
+        assertThat(afterOneSecond(process).split(" ")).containsExactlyInAnyOrder("timeout", "3");
+    }
+
+    @Test
+    void aMonitorExcludesOthersUntilItsHolderThrows() throws IOException {
+        VirtualProcess process = start("monitors");
+
+        assertThat(output()).isEqualTo("a-in");
+        assertThat(afterOneSecond(process)).isEqualTo("a-out notified b-in");
+        assertThat(afterOneSecond(process)).isEqualTo("b-out");
+    }
+
+    @Test
+    void locksConditionsAndInterruptsNeedNoTime() throws IOException {
+        start("conditions");
+
+        assertThat(output()).isEqualTo("signaled woke interrupted done");
+    }
+
+    @Test
+    void aThreadThatSpinsOnTheClockIsIdle() throws IOException {
+        VirtualProcess process = start("spins");
+
+        assertThat(output()).isEmpty();
+        assertThat(afterOneSecond(process)).isEqualTo("done");
+    }
+
+    @Test
+    void randomNumbersDependOnlyOnTheClock() throws IOException {
+        start("random");
+        String first = output();
+        start("random");
+        assertThat(output()).isEqualTo(first);
+
+        clock++;
+        start("random");
+        assertThat(output().split(" ")).doesNotContain(first.split(" "));
+    }
+
+    @Test
+    void aKillLosesBuffersRunsNoCleanupAndReleasesFileLocks() throws IOException {
+        VirtualProcess killed = start("writes");
+        killed.kill();
+        assertThat(afterOneSecond(killed)).isEqualTo("syncing synced");
+        assertThat(data.resolve("file")).hasContent("w");
+
+        VirtualProcess control = start("writes");
+        assertThat(afterOneSecond(control)).isEqualTo("syncing synced");
+        assertThat(data.resolve("file")).hasContent("wwb");
+    }
+
+    @Test
+    void aSyncWaitsForItsGate() throws IOException {
+        syncsProceed = false;
+        VirtualProcess process = start("writes");
+        assertThat(output()).isEqualTo("syncing");
+
+        syncsProceed = true;
+        process.awaitIdle();
+        assertThat(output()).isEqualTo("synced");
+    }
+
+    @Test
+    void anExitEndsOnlyTheProcess() throws IOException {
+        assertThat(start("exits").exitStatus()).hasValue(74);
+        assertThat(output()).isEmpty();
+    }
+
+    @Test
+    void anInterceptorReplacesTheCallsOfOtherClasses() throws IOException {
+        start("intercepted");
+
+        assertThat(output()).isEqualTo("1");
+    }
+}
