@@ -6,6 +6,7 @@ import io.schism.api.system.Binaries;
 import io.schism.api.system.Database;
 import io.schism.api.system.DatabaseProvider;
 import io.schism.api.system.Documented;
+import io.schism.api.system.LockStep;
 import io.schism.api.system.Packaging;
 import io.schism.api.system.SystemOptions;
 import io.schism.api.system.TestDefaults;
@@ -28,7 +29,7 @@ import java.util.stream.Stream;
 
 /** The {@code ratis} system: the built-in key-value store based on Apache Ratis. */
 public final class RatisProvider
-        implements DatabaseProvider, Tunable, Documented, TestDefaults, Binaries, KnownBugs, LogFormat {
+        implements DatabaseProvider, Tunable, Documented, TestDefaults, Binaries, KnownBugs, LogFormat, LockStep {
     static final String SNAPSHOT_INSTALLED = "successfully install the entire snapshot";
 
     /** The thread and the logger, which precede each message and are often longer than it. */
@@ -104,6 +105,16 @@ public final class RatisProvider
     public Database create(SystemOptions options) {
         return new RatisSystem(
                 RatisSettings.of(options.settings()), RatisBuild.select(options.program(), options.progress()));
+    }
+
+    @Override
+    public List<Map<String, String>> lockStepSettings() {
+        return SteppedRatis.variants();
+    }
+
+    @Override
+    public Servers lockStep(SystemOptions options) {
+        return new SteppedRatis((RatisSystem) create(options), RatisSettings.of(options.settings()));
     }
 
     @Override

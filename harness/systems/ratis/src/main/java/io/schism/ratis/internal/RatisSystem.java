@@ -162,9 +162,16 @@ final class RatisSystem
 
     @Override
     public LaunchSpec launch(NodeConfig site, List<NodeConfig> all) {
+        List<String> command = new ArrayList<>(JAVA_COMMAND);
+        command.addAll(options(site, all).arguments());
+        // Pass the class path in the environment; it would make the command line too long for the process table.
+        return new LaunchSpec(command, Map.of("CLASSPATH", build.classPath()));
+    }
+
+    NodeOptions options(NodeConfig site, List<NodeConfig> all) {
         Map<String, String> peers = new LinkedHashMap<>();
         all.forEach(peer -> peers.put(peer.node().name(), peer.advertisedPeerAddress()));
-        NodeOptions options = new NodeOptions(
+        return new NodeOptions(
                 site.node().name(),
                 site.listenHost(),
                 site.peerPort(),
@@ -184,10 +191,6 @@ final class RatisSystem
                 settings.get(RatisSettings.APPEND) == Append.COMPOSED,
                 RatisSettings.clients(settings),
                 RatisSettings.log(settings));
-        List<String> command = new ArrayList<>(JAVA_COMMAND);
-        command.addAll(options.arguments());
-        // Pass the class path in the environment; it would make the command line too long for the process table.
-        return new LaunchSpec(command, Map.of("CLASSPATH", build.classPath()));
     }
 
     @Override

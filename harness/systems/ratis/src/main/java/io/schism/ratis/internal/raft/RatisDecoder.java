@@ -15,6 +15,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Properties;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 import java.util.regex.Pattern;
 
 /** Decodes the Raft messages and files of one Ratis cluster. Every log index is one higher than in Ratis' own logs. */
@@ -41,10 +42,20 @@ public final class RatisDecoder implements RaftProtocol.Decoder {
 
     @Override
     public RaftProtocol.ConnectionDecoder connection(Node client, Node server, Consumer<RaftMessage> messages) {
-        return new GrpcConnection(path -> Optional.ofNullable(METHODS.get(path))
-                .map(type -> RaftMessage.of(type, client.name(), server.name(), 0)
-                        .withRequest(type == MessageType.READ_INDEX ? ++reads : 0))
-                .map(template -> new ServerCall(template, initialIndex, messages)));
+        return new GrpcConnection(path -> call(path, client.name(), server.name(), () -> ++reads, messages));
+    }
+
+    /**
+     * Returns the decoder of one gRPC call, or empty if no rule concerns its method.
+     *
+     * @param readId supplies a number for a ReadIndex request that is unique for the client
+     */
+    public Optional<ServerCall> call(
+            String path, String client, String server, LongSupplier readId, Consumer<RaftMessage> messages) {
+        return Optional.ofNullable(METHODS.get(path))
+                .map(type -> RaftMessage.of(type, client, server, 0)
+                        .withRequest(type == MessageType.READ_INDEX ? readId.getAsLong() : 0))
+                .map(template -> new ServerCall(template, initialIndex, messages));
     }
 
     /** Converts a node's configuration, unless it has not applied it, or is still waiting for its first. */

@@ -20,7 +20,7 @@ import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
 import org.apache.ratis.proto.RaftProtos.TermIndexProto;
 
 /** Decodes one call of {@code RaftServerProtocolService}. A response can only be understood with its request. */
-final class ServerCall {
+public final class ServerCall {
     private static final int MAX_PENDING_APPENDS = 1 << 16;
 
     private final long initialIndex;
@@ -44,7 +44,8 @@ final class ServerCall {
         this.messages = messages;
     }
 
-    void request(ByteBuffer bytes) throws IOException {
+    /** Decodes the next request. */
+    public void request(ByteBuffer bytes) throws IOException {
         request = switch (template.type()) {
             case VOTE -> vote(RequestVoteRequestProto.parseFrom(bytes));
             case APPEND -> append(AppendEntriesRequestProto.parseFrom(bytes));
@@ -59,7 +60,8 @@ final class ServerCall {
         messages.accept(request);
     }
 
-    void response(ByteBuffer bytes) throws IOException {
+    /** Decodes the next response. */
+    public void response(ByteBuffer bytes) throws IOException {
         messages.accept(
                 switch (template.type()) {
                     case VOTE -> {

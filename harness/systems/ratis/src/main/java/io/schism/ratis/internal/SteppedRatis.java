@@ -1,0 +1,116 @@
+package io.schism.ratis.internal;
+
+import io.schism.api.environment.NodeConfig;
+import io.schism.api.system.EmbeddedNode;
+import io.schism.api.system.EmbeddedServers;
+import io.schism.api.system.LockStep.Request;
+import io.schism.api.system.Settings;
+import io.schism.checkers.raft.RaftRule.Deviation;
+import io.schism.nemesis.control.Node;
+import io.schism.ratis.internal.node.EmbeddedRatis;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.OptionalInt;
+import java.util.Set;
+
+/** A Ratis build and its settings, for lock-step. Thread-safe. */
+final class SteppedRatis implements EmbeddedServers {
+    private static final Set<String> SPLIT_BRAINS =
+            Set.of("ratis-ignored-configuration", "ratis-skipped-joint-consensus");
+
+    private final RatisSystem system;
+    private final Settings settings;
+    private final Map<String, String> nodeSettings;
+
+    SteppedRatis(RatisSystem system, Settings settings) {
+        if (settings.get(RatisSettings.CLIENT) != RatisSettings.ClientMode.PINNED) {
+            throw new IllegalArgumentException("--set client is not supported in lock-step, which has its own client;"
+                    + " remove it, or use schism test");
+        }
+        if (settings.text(RatisSettings.READ).equals("lease")) {
+            throw new IllegalArgumentException("--set read=lease is not supported in lock-step, whose clocks drift"
+                    + " without bound; remove it, or use schism test");
+        }
+        this.system = system;
+        this.settings = settings;
+        // Each node replaces the name and the directory, and opens no port.
+        NodeConfig any = new NodeConfig(
+                new Node("n1"), "127.0.0.1", 1, 2, "127.0.0.1", "data", "logs", OptionalInt.empty(), List.of());
+        nodeSettings = Map.of(
+                EmbeddedRatis.ARGUMENTS,
+                String.join("\n", system.options(any, List.of()).arguments()));
+    }
+
+    /** Returns a narrow range of election timeouts, with and without pre-vote and frequent snapshots. */
+    static List<Map<String, String>> variants() {
+        List<Map<String, String>> variants = new ArrayList<>();
+        for (String preVote : List.of("on", "off")) {
+            for (String snapshotThreshold : List.of("10", "10000")) {
+                variants.add(Map.of(
+                        RatisSettings.ELECTION_TIMEOUT.name(),
+                        "300ms",
+                        RatisSettings.STEP_DOWN_WAIT.name(),
+                        "0s",
+                        RatisSettings.PRE_VOTE.name(),
+                        preVote,
+                        RatisSettings.SNAPSHOT_THRESHOLD.name(),
+                        snapshotThreshold));
+            }
+        }
+        return variants;
+    }
+
+    @Override
+    public Class<? extends EmbeddedNode> nodeClass() {
+        return EmbeddedRatis.class;
+    }
+
+    @Override
+    public List<Path> classPath() {
+        return system.build().jars();
+    }
+
+    @Override
+    public Map<String, String> nodeSettings() {
+        return nodeSettings;
+    }
+
+    @Override
+    public boolean supports(Request request) {
+        return true;
+    }
+
+    @Override
+    public Map<String, String> description() {
+        return system.description();
+    }
+
+    @Override
+    public Duration tick() {
+        return settings.get(RatisSettings.HEARTBEAT);
+    }
+
+    /** Returns Ratis' minimum timeout, unless a {@code timeout} step would then end before the maximum has. */
+    @Override
+    public Duration electionTimeout() {
+        return Collections.max(List.of(
+                tick().multipliedBy(2), system.electionTimeout().multipliedBy(2).dividedBy(3)));
+    }
+
+    /** Does not excuse the bugs that split the cluster, so that a search reports them with a schedule. */
+    @Override
+    public List<Deviation> raftDeviations() {
+        return system.raftDeviations().stream()
+                .map(deviation -> SPLIT_BRAINS.contains(deviation.name()) ? deviation.suspected() : deviation)
+                .toList();
+    }
+
+    @Override
+    public Decoder raftDecoder() {
+        return system.raftDecoder();
+    }
+}

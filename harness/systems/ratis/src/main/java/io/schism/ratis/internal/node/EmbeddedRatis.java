@@ -1,0 +1,225 @@
+package io.schism.ratis.internal.node;
+
+import io.schism.api.system.EmbeddedNode;
+import io.schism.api.system.EmbeddedServers;
+import io.schism.api.system.LockStep.Request;
+import io.schism.ratis.internal.raft.RatisDecoder;
+import io.schism.ratis.internal.store.Reply;
+import io.schism.statemachine.KeyValueStateMachine;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+import org.apache.ratis.conf.RaftProperties;
+import org.apache.ratis.grpc.GrpcConfigKeys;
+import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
+import org.apache.ratis.proto.RaftProtos.RoleInfoProto;
+import org.apache.ratis.protocol.ClientId;
+import org.apache.ratis.protocol.RaftClientReply;
+import org.apache.ratis.protocol.RaftPeer;
+import org.apache.ratis.protocol.RaftPeerId;
+import org.apache.ratis.protocol.SetConfigurationRequest;
+import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.RaftServerConfigKeys;
+import org.apache.ratis.server.storage.RaftStorage;
+import org.apache.ratis.statemachine.StateMachine;
+import org.apache.ratis.thirdparty.io.grpc.ManagedChannel;
+import org.apache.ratis.thirdparty.io.grpc.ManagedChannelBuilder;
+import org.apache.ratis.thirdparty.io.grpc.Server;
+import org.apache.ratis.thirdparty.io.grpc.ServerBuilder;
+import org.apache.ratis.thirdparty.io.grpc.ServerServiceDefinition;
+import org.apache.ratis.util.SizeInBytes;
+import org.apache.ratis.util.TimeDuration;
+
+/** A Ratis node in lock-step. It has the state machine and the configuration of a {@link RatisNode}. */
+@SuppressWarnings("NullAway.Init") // start sets the fields, and Schism calls nothing else before
+public final class EmbeddedRatis implements EmbeddedNode {
+    /** The setting that holds the {@link NodeOptions#arguments} of any node, one per line. */
+    public static final String ARGUMENTS = "arguments";
+
+    /** Room for the rest of an entry with a large command, but not for another entry. */
+    private static final int ENTRY_OVERHEAD_BYTES = 140;
+
+    private static final Map<String, String> SYSTEM_PROPERTIES = Map.of(
+            "org.apache.ratis.thirdparty.io.netty.transport.noNative", "true",
+            "org.slf4j.simpleLogger.defaultLogLevel", "info",
+            "org.slf4j.simpleLogger.log.org.apache.ratis.server.RaftServerConfigKeys", "warn",
+            "org.slf4j.simpleLogger.log.org.apache.ratis.grpc.GrpcConfigKeys", "warn");
+
+    private Context context;
+    private SteppedGrpc grpc;
+    private ReplicatedStore stateMachine;
+    private RaftServer server;
+    private RaftServer.Division division;
+    private LocalServer local;
+
+    /** Keeps a service of the node's gRPC server. */
+    @Intercepts
+    public static ServerBuilder<?> addService(
+            ServerBuilder<?> builder, ServerServiceDefinition service, EmbeddedRatis node) {
+        node.grpc.addService(service);
+        return builder;
+    }
+
+    /** Returns a server that opens no port. */
+    @Intercepts
+    public static Server build(ServerBuilder<?> builder, EmbeddedRatis node) {
+        return node.grpc.new PeerServer();
+    }
+
+    /** Returns a channel that opens no connection. */
+    @Intercepts
+    public static ManagedChannel build(ManagedChannelBuilder<?> builder, EmbeddedRatis node) {
+        return node.grpc.new PeerChannel();
+    }
+
+    /** Ends a server that has closed its group, because it is not in its own configuration or in that of the leader. */
+    @Intercepts
+    public static void notifyServerShutdown(
+            StateMachine.EventApi events, RoleInfoProto role, boolean allGroups, EmbeddedRatis node) {
+        Runtime.getRuntime().halt(allGroups ? 1 : 0);
+    }
+
+    @Override
+    public void start(Context newContext) throws IOException {
+        context = newContext;
+        SYSTEM_PROPERTIES.forEach(System::setProperty);
+        List<String> arguments =
+                new ArrayList<>(context.setting(ARGUMENTS).lines().toList());
+        arguments.addAll(List.of(
+                "name=" + context.name(),
+                "data=" + context.data(),
+                "joining=" + !context.voters().contains(context.name())));
+        context.voters().forEach(voter -> arguments.add("peer." + voter + "=" + address(voter)));
+        NodeOptions options = NodeOptions.parse(arguments);
+        grpc = new SteppedGrpc(context, new RatisDecoder(options.commonBootstrap()));
+        stateMachine = new ReplicatedStore(options);
+        server = RaftServer.newBuilder()
+                .setServerId(RaftPeerId.valueOf(options.name()))
+                .setGroup(RatisConfiguration.group(options))
+                .setOption(RaftStorage.StartupOption.RECOVER)
+                .setProperties(properties(options))
+                .setStateMachine(stateMachine)
+                .build();
+        local = new LocalServer(server, stateMachine, options.read());
+        server.start();
+        division = server.getDivision(RatisConfiguration.GROUP);
+    }
+
+    private static String address(String node) {
+        return node + ":1";
+    }
+
+    /** Scales sizes and waits to an episode, which has dozens of entries and lasts seconds. */
+    private static RaftProperties properties(NodeOptions options) {
+        RaftProperties properties = RatisConfiguration.properties(options);
+        int batch = EmbeddedServers.LARGE_COMMAND_BYTES + ENTRY_OVERHEAD_BYTES;
+        RaftServerConfigKeys.Log.Appender.setBufferByteLimit(properties, SizeInBytes.valueOf(batch));
+        RaftServerConfigKeys.Log.setWriteBufferSize(properties, SizeInBytes.valueOf(2L * batch));
+        RaftServerConfigKeys.Log.setSegmentSizeMax(
+                properties, SizeInBytes.valueOf(Math.min(2L * batch, 16 * options.snapshotThreshold())));
+        RaftServerConfigKeys.Log.setPreallocatedSize(properties, SizeInBytes.valueOf(2L * batch));
+        RaftServerConfigKeys.Log.Appender.setSnapshotChunkSizeMax(properties, SizeInBytes.ONE_MB);
+        RaftServerConfigKeys.Log.Appender.setWaitTimeMin(properties, TimeDuration.ZERO);
+        RaftServerConfigKeys.Log.Appender.setRetryPolicy(properties, "1ms,1000000");
+        GrpcConfigKeys.Server.setInstallSnapshotRequestElementLimit(properties, 1);
+        GrpcConfigKeys.Server.setInstallSnapshotRequestTimeout(
+                properties, TimeDuration.valueOf(options.heartbeat().toNanos(), TimeUnit.NANOSECONDS));
+        return properties;
+    }
+
+    @Override
+    public void receive(String from, Object message) throws IOException {
+        RatisDecoder.configured(0, context.name(), local.members())
+                .ifPresent(report -> context.configured(report.applied(), report.voters(), report.oldVoters()));
+        grpc.receive(from, message);
+    }
+
+    private static List<String> names(Collection<RaftPeer> peers) {
+        return peers.stream().map(peer -> peer.getId().toString()).sorted().toList();
+    }
+
+    @Override
+    public KeyValueStateMachine store() {
+        return stateMachine.store();
+    }
+
+    @Override
+    public Collection<String> members() {
+        Collection<String> members = new TreeSet<>(names(peers(RaftPeerRole.FOLLOWER)));
+        members.addAll(names(peers(RaftPeerRole.LISTENER)));
+        return members;
+    }
+
+    private List<RaftPeer> peers(RaftPeerRole role) {
+        return new ArrayList<>(division.getRaftConf().getCurrentPeers(role));
+    }
+
+    @Override
+    public CompletableFuture<byte[]> write(byte[] command) {
+        return local.write(ReplicatedStore.message(command)).thenApply(EmbeddedRatis::response);
+    }
+
+    @Override
+    public CompletableFuture<byte[]> read(byte[] query) {
+        return local.read(ReplicatedStore.message(query)).thenApply(EmbeddedRatis::response);
+    }
+
+    private static byte[] response(Reply reply) {
+        if (reply instanceof Reply.Failure failure) {
+            throw new IllegalStateException(failure.message());
+        }
+        return reply instanceof Reply.Result result ? result.response() : new byte[0];
+    }
+
+    @Override
+    public CompletableFuture<?> administer(Request request) throws IOException {
+        if (request instanceof Request.Transfer transfer) {
+            return local.transferLeadership(transfer.member().name()).thenApply(EmbeddedRatis::response);
+        } else if (request instanceof Request.Compact) {
+            return local.takeSnapshot().thenApply(EmbeddedRatis::response);
+        }
+        List<RaftPeer> voters = peers(RaftPeerRole.FOLLOWER);
+        List<RaftPeer> listeners = peers(RaftPeerRole.LISTENER);
+        if (request instanceof Request.Add add) {
+            (add.learner() ? listeners : voters).add(peer(add.member().name(), add.learner()));
+        } else if (request instanceof Request.Promote promote) {
+            if (!remove(promote.member().name(), listeners)) {
+                throw new IllegalArgumentException(promote.member() + " is no listener");
+            }
+            voters.add(peer(promote.member().name(), false));
+        } else if (request instanceof Request.Remove remove) {
+            Stream.of(voters, listeners).forEach(peers -> remove(remove.member().name(), peers));
+        } else if (request instanceof Request.Replace replace) {
+            Stream.of(voters, listeners)
+                    .forEach(peers -> remove(replace.member().name(), peers));
+            voters.add(peer(replace.replacement().name(), false));
+        }
+        return server.setConfigurationAsync(new SetConfigurationRequest(
+                        ClientId.randomId(), server.getId(), RatisConfiguration.GROUP, 1, voters, listeners))
+                .thenAccept(EmbeddedRatis::requireSuccess);
+    }
+
+    private static RaftPeer peer(String name, boolean listener) {
+        return RaftPeer.newBuilder()
+                .setId(name)
+                .setAddress(address(name))
+                .setStartupRole(listener ? RaftPeerRole.LISTENER : RaftPeerRole.FOLLOWER)
+                .build();
+    }
+
+    private static boolean remove(String name, List<RaftPeer> peers) {
+        return peers.removeIf(peer -> peer.getId().toString().equals(name));
+    }
+
+    private static void requireSuccess(RaftClientReply reply) {
+        if (!reply.isSuccess()) {
+            throw new IllegalStateException(reply.getException());
+        }
+    }
+}

@@ -1,0 +1,338 @@
+package io.schism.ratis.internal.node;
+
+import io.schism.api.system.EmbeddedNode;
+import io.schism.checkers.raft.RaftMessage;
+import io.schism.ratis.internal.raft.RatisDecoder;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.ArrayDeque;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.Executors;
+import java.util.concurrent.TimeUnit;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
+import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
+import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
+import org.apache.ratis.thirdparty.com.google.protobuf.Message;
+import org.apache.ratis.thirdparty.io.grpc.CallOptions;
+import org.apache.ratis.thirdparty.io.grpc.ClientCall;
+import org.apache.ratis.thirdparty.io.grpc.ManagedChannel;
+import org.apache.ratis.thirdparty.io.grpc.Metadata;
+import org.apache.ratis.thirdparty.io.grpc.MethodDescriptor;
+import org.apache.ratis.thirdparty.io.grpc.Server;
+import org.apache.ratis.thirdparty.io.grpc.ServerCall;
+import org.apache.ratis.thirdparty.io.grpc.ServerMethodDefinition;
+import org.apache.ratis.thirdparty.io.grpc.ServerServiceDefinition;
+import org.apache.ratis.thirdparty.io.grpc.Status;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Carries one node's gRPC calls as lock-step messages, in place of Netty. Ratis' own gRPC services and log appender run
+ * above it. A stream can lose and reorder its messages, as if each had been sent again on a new stream. Only one
+ * thread of a node runs at a time.
+ */
+final class SteppedGrpc {
+    private final EmbeddedNode.Context context;
+    private final RatisDecoder decoder;
+    private final Map<String, ServerMethodDefinition<?, ?>> methods = new HashMap<>();
+    private final Map<Long, Outgoing<?, ?>> outgoing = new HashMap<>();
+    private final Map<CallKey, Incoming<?, ?>> incoming = new HashMap<>();
+
+    /** Starts at the time, so that a response to an earlier run of this node matches no call. */
+    private long lastCall = TimeUnit.MILLISECONDS.toMicros(System.currentTimeMillis());
+
+    private boolean serving = true;
+
+    private record CallKey(String client, long call) {}
+
+    /** A request. It is {@code established} if the receiver has responded in this call, and should know it. */
+    private record CallRequest(long call, String method, String kind, Message body, boolean established) {
+        /** Returns whether the call ends with this request and its response. */
+        boolean last() {
+            return body instanceof InstallSnapshotRequestProto snapshot
+                    ? snapshot.getSnapshotChunk().getDone()
+                    : !(body instanceof AppendEntriesRequestProto);
+        }
+    }
+
+    private record CallResponse(long call, Message body, boolean last) {}
+
+    private record CallError(long call, Status status, Metadata trailers) {}
+
+    SteppedGrpc(EmbeddedNode.Context context, RatisDecoder decoder) {
+        this.context = context;
+        this.decoder = decoder;
+    }
+
+    void addService(ServerServiceDefinition service) {
+        service.getMethods()
+                .forEach(method -> methods.put(method.getMethodDescriptor().getFullMethodName(), method));
+    }
+
+    void receive(String from, Object message) throws IOException {
+        if (message instanceof CallRequest request) {
+            serve(new CallKey(from, request.call()), request);
+        } else if (message instanceof CallResponse response && outgoing.containsKey(response.call())) {
+            Objects.requireNonNull(outgoing.get(response.call())).received(response);
+        } else if (message instanceof CallError error && outgoing.containsKey(error.call())) {
+            Objects.requireNonNull(outgoing.get(error.call())).close(error.status(), error.trailers());
+        }
+    }
+
+    private void serve(CallKey key, CallRequest request) throws IOException {
+        Incoming<?, ?> call = incoming.get(key);
+        if (!serving || (call == null && request.established())) {
+            fail(key, Status.UNAVAILABLE.withDescription("connection reset"), new Metadata());
+            return;
+        }
+        if (call == null) {
+            call = new Incoming<>(key, Objects.requireNonNull(methods.get(request.method())));
+            incoming.put(key, call);
+        }
+        call.received(request);
+    }
+
+    private void fail(CallKey key, Status status, Metadata trailers) {
+        incoming.remove(key);
+        context.send(key.client(), "error", new CallError(key.call(), status, trailers), Optional.empty());
+    }
+
+    /** Decodes the messages of a call, if the rules of Raft concern them. */
+    private final class Meaning {
+        private final Queue<RaftMessage> decoded = new ArrayDeque<>();
+        private final Optional<io.schism.ratis.internal.raft.ServerCall> call;
+
+        Meaning(MethodDescriptor<?, ?> method, String client, String server, long id) {
+            call = decoder.call("/" + method.getFullMethodName(), client, server, () -> id, decoded::add);
+        }
+
+        Optional<RaftMessage> of(Message body, boolean request) {
+            try {
+                if (call.isPresent() && request) {
+                    call.get().request(body.toByteString().asReadOnlyByteBuffer());
+                } else if (call.isPresent()) {
+                    call.get().response(body.toByteString().asReadOnlyByteBuffer());
+                }
+            } catch (IOException e) {
+                throw new UncheckedIOException(e);
+            }
+            return Optional.ofNullable(decoded.poll());
+        }
+    }
+
+    private final class Outgoing<Q, R> extends ClientCall<Q, R> {
+        private final long id = ++lastCall;
+        private final MethodDescriptor<Q, R> method;
+        private final CallOptions options;
+        private final Executor callbacks;
+        private ClientCall.Listener<R> listener = new ClientCall.Listener<>() {};
+        private boolean established;
+
+        Outgoing(MethodDescriptor<Q, R> method, CallOptions options) {
+            this.method = method;
+            this.options = options;
+            callbacks = Objects.requireNonNullElseGet(options.getExecutor(), Executors::newSingleThreadExecutor);
+        }
+
+        @Override
+        public void start(ClientCall.Listener<R> responses, Metadata headers) {
+            listener = responses;
+            outgoing.put(id, this);
+            if (options.getDeadline() != null) {
+                var unused = new CompletableFuture<Status>()
+                        .completeOnTimeout(
+                                Status.DEADLINE_EXCEEDED,
+                                options.getDeadline().timeRemaining(TimeUnit.NANOSECONDS),
+                                TimeUnit.NANOSECONDS)
+                        .thenAccept(status -> close(status, new Metadata()));
+            }
+        }
+
+        @Override
+        public void sendMessage(Q request) {
+            if (!outgoing.containsKey(id)) {
+                return;
+            }
+            Message body = (Message) request;
+            var header = (RaftRpcRequestProto)
+                    body.getField(body.getDescriptorForType().findFieldByName("serverRequest"));
+            String to = header.getReplyId().toStringUtf8();
+            Optional<RaftMessage> raft = new Meaning(method, context.name(), to, id).of(body, true);
+            String kind = body instanceof AppendEntriesRequestProto append && append.getEntriesCount() == 0
+                    ? "heartbeat"
+                    : raft.map(message -> message.type().id()).orElse("timeout-now");
+            context.send(to, kind, new CallRequest(id, method.getFullMethodName(), kind, body, established), raft);
+        }
+
+        @SuppressWarnings("unchecked") // the peer serves the same method
+        void received(CallResponse response) {
+            established = true;
+            callbacks.execute(() -> listener.onMessage((R) response.body()));
+            if (response.last()) {
+                close(Status.OK, new Metadata());
+            }
+        }
+
+        void close(Status status, Metadata trailers) {
+            if (outgoing.remove(id) != null) {
+                callbacks.execute(() -> listener.onClose(status, trailers));
+            }
+        }
+
+        @Override
+        public void cancel(@Nullable String message, @Nullable Throwable cause) {
+            close(Status.CANCELLED.withDescription(message).withCause(cause), new Metadata());
+        }
+
+        @Override
+        public void request(int count) {}
+
+        /** The receiver infers the end of a call from its {@linkplain CallRequest#last last request}. */
+        @Override
+        public void halfClose() {}
+    }
+
+    private final class Incoming<Q, R> extends ServerCall<Q, R> {
+        private final CallKey key;
+        private final MethodDescriptor<Q, R> method;
+        private final Meaning meaning;
+        private final ServerCall.Listener<Q> listener;
+        private String kind = "";
+        private boolean last;
+
+        Incoming(CallKey key, ServerMethodDefinition<Q, R> definition) {
+            this.key = key;
+            method = definition.getMethodDescriptor();
+            meaning = new Meaning(method, key.client(), context.name(), key.call());
+            listener = definition.getServerCallHandler().startCall(this, new Metadata());
+        }
+
+        /** Synchronized, because gRPC passes on the messages of a call one after the other. */
+        @SuppressWarnings("unchecked") // the peer calls the same method
+        synchronized void received(CallRequest request) {
+            var unused = meaning.of(request.body(), true);
+            kind = request.kind();
+            last = request.last();
+            listener.onMessage((Q) request.body());
+            if (last) {
+                listener.onHalfClose();
+            }
+        }
+
+        @Override
+        public void sendMessage(R response) {
+            Message body = (Message) response;
+            context.send(
+                    key.client(),
+                    kind + "-response",
+                    new CallResponse(key.call(), body, last),
+                    meaning.of(body, false));
+        }
+
+        @Override
+        public void close(Status status, Metadata trailers) {
+            if (!status.isOk()) {
+                fail(key, status.withCause(null), trailers);
+            }
+        }
+
+        @Override
+        public MethodDescriptor<Q, R> getMethodDescriptor() {
+            return method;
+        }
+
+        @Override
+        public void request(int count) {}
+
+        @Override
+        public void sendHeaders(Metadata headers) {}
+
+        @Override
+        public boolean isCancelled() {
+            return false;
+        }
+    }
+
+    /** A channel to any peer, because each request names its receiver. */
+    final class PeerChannel extends ManagedChannel {
+        private boolean shutDown;
+
+        @Override
+        public <Q, R> ClientCall<Q, R> newCall(MethodDescriptor<Q, R> method, CallOptions options) {
+            return new Outgoing<>(method, options);
+        }
+
+        @Override
+        public String authority() {
+            return "peer";
+        }
+
+        @Override
+        public ManagedChannel shutdown() {
+            shutDown = true;
+            return this;
+        }
+
+        @Override
+        public ManagedChannel shutdownNow() {
+            return shutdown();
+        }
+
+        @Override
+        public boolean isShutdown() {
+            return shutDown;
+        }
+
+        @Override
+        public boolean isTerminated() {
+            return shutDown;
+        }
+
+        @Override
+        public boolean awaitTermination(long time, TimeUnit unit) {
+            return shutDown;
+        }
+    }
+
+    /** The server of the added services. */
+    final class PeerServer extends Server {
+        @Override
+        public Server start() {
+            return this;
+        }
+
+        @Override
+        public Server shutdown() {
+            serving = false;
+            return this;
+        }
+
+        @Override
+        public Server shutdownNow() {
+            return shutdown();
+        }
+
+        @Override
+        public boolean isShutdown() {
+            return !serving;
+        }
+
+        @Override
+        public boolean isTerminated() {
+            return !serving;
+        }
+
+        @Override
+        public boolean awaitTermination(long time, TimeUnit unit) {
+            return !serving;
+        }
+
+        @Override
+        public void awaitTermination() {}
+    }
+}
