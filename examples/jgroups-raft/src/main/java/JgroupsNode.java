@@ -1,3 +1,5 @@
+import java.util.function.BooleanSupplier;
+import org.jgroups.raft.Settable;
 import io.schism.statemachine.KeyValueStateMachine;
 import io.schism.statemachine.Replicator;
 import io.schism.statemachine.TcpServer;
@@ -17,7 +19,7 @@ import org.jgroups.raft.RaftHandle;
 import org.jgroups.raft.StateMachine;
 
 /** A node: replicates Schism's state machine with jgroups-raft. {@link JgroupsStore} sets its system properties. */
-public record JgroupsNode(RaftHandle raft, boolean loggedReads) implements Replicator {
+public record JgroupsNode(Settable raft, boolean loggedReads) implements Replicator {
     /** The first byte of a request. jgroups-raft passes log entries and read-only requests to the same method. */
     private static final byte LOGGED = 'L', READ_ONLY = 'R';
 
@@ -36,7 +38,7 @@ public record JgroupsNode(RaftHandle raft, boolean loggedReads) implements Repli
     private static boolean join() throws Exception {
         KeyValueStateMachine store = new KeyValueStateMachine();
         JChannel channel = new JChannel("stack.xml").name(System.getProperty("id"));
-        RaftHandle raft = new RaftHandle(channel, new Adapter(store, channel));
+        RaftHandle raft = new RaftHandle(channel, new Adapter(store, channel::isConnected));
         raft.addRoleListener(role -> System.out.println(role + " in term " + raft.currentTerm()));
         try {
             channel.connect("store");
@@ -77,7 +79,7 @@ public record JgroupsNode(RaftHandle raft, boolean loggedReads) implements Repli
         return bytes;
     }
 
-    private record Adapter(KeyValueStateMachine store, JChannel channel) implements StateMachine {
+    record Adapter(KeyValueStateMachine store, BooleanSupplier connected) implements StateMachine {
         /** Numbers the entries itself, because jgroups-raft passes no log index. Snapshots include the number. */
         @Override
         public byte[] apply(byte[] data, int offset, int length, boolean responseWanted) {
@@ -98,7 +100,7 @@ public record JgroupsNode(RaftHandle raft, boolean loggedReads) implements Repli
             byte[] snapshot = new byte[in.readInt()];
             in.readFully(snapshot);
             store.load(new ByteArrayInputStream(snapshot));
-            System.out.println(channel.isConnected() ? "installed the leader's snapshot" : "loaded its own snapshot");
+            System.out.println(connected.getAsBoolean() ? "installed the leader's snapshot" : "loaded its own snapshot");
         }
     }
 }

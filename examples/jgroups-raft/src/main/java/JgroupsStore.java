@@ -1,3 +1,5 @@
+import io.schism.checkers.raft.Quorums;
+import io.schism.api.system.EmbeddedLibrary;
 import io.schism.api.bugs.KnownBug;
 import io.schism.api.bugs.KnownBugs;
 import io.schism.api.bugs.Signature;
@@ -14,7 +16,10 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /** Tells Schism how to start a {@link JgroupsNode}. The base class supplies the client. */
-public class JgroupsStore extends StateMachineCluster implements ElectionTimeout, KnownBugs {
+public class JgroupsStore extends StateMachineCluster implements ElectionTimeout, KnownBugs, EmbeddedLibrary {
+    /** In lock-step, the interval of heartbeats and resends, and how many of them a follower waits for its leader. */
+    static final int TICK_MS = 1000, SUSPECT_TICKS = 2;
+
     private static final String SHORT_RUN = "--system jgroups-store --workload store --concurrency 8n --rate 100"
             + " --time-limit 12s --plan builtin:isolate-jgroups-leader";
 
@@ -63,6 +68,34 @@ public class JgroupsStore extends StateMachineCluster implements ElectionTimeout
     @Override
     public Duration electionTimeout() {
         return Duration.ofMillis(Long.parseLong(setting("suspect-ms")) + 500);
+    }
+
+    @Override
+    public Class<EmbeddedJgroups> nodeClass() {
+        return EmbeddedJgroups.class;
+    }
+
+    @Override
+    public Duration heartbeatInterval() {
+        return Duration.ofMillis(TICK_MS);
+    }
+
+    /** Sends reads through the log in lock-step, because the known bug of {@code get} would hide all others. */
+    @Override
+    public List<Map<String, String>> lockStepSettings() {
+        return List.of(Map.of("read", "logged"));
+    }
+
+    @Override
+    public boolean supports(Request request) {
+        return request instanceof Request.Add add
+                ? !add.learner()
+                : request instanceof Request.Remove || request instanceof Request.Compact;
+    }
+
+    @Override
+    public Quorums quorums() {
+        return Quorums.majorities(Quorums.Changes.ON_APPLY);
     }
 
     // Everything below is optional. It adds coverage, and lets Schism recognize and reproduce a known bug.

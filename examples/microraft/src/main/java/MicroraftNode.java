@@ -1,3 +1,7 @@
+import io.microraft.transport.Transport;
+import java.util.function.UnaryOperator;
+import java.nio.file.Path;
+import io.schism.statemachine.SharedRaftTrace;
 import io.microraft.Ordered;
 import io.microraft.QueryPolicy;
 import io.microraft.RaftConfig;
@@ -27,15 +31,34 @@ import java.util.stream.Stream;
 public record MicroraftNode(RaftNode raft, QueryPolicy readPolicy) implements Replicator {
     public static void main(String[] args) throws IOException {
         KeyValueStateMachine store = new KeyValueStateMachine();
-        String[] members = System.getProperty("members").split(",");
-        PeerNetwork network = new PeerNetwork(new ProtocolTrace(System.getProperty("id"), members));
-        RaftSqliteStore disk = RaftSqliteStore.create(
-                new File(System.getProperty("data"), "raft.db"), new DefaultRaftModelFactory(), new JavaSerializer());
+        String id = System.getProperty("id");
+        List<String> members = List.of(System.getProperty("members").split(","));
+        PeerNetwork network = new PeerNetwork(SharedRaftTrace.open(id, members, Messages.QUORUMS));
+        RaftNode raft =
+                start(id, members, System::getProperty, network, openDisk(Path.of(System.getProperty("data"))), store);
+        network.listen(PeerNetwork.address(System.getProperty("peers")), raft);
+        new TcpServer(store, new MicroraftNode(raft, QueryPolicy.valueOf(System.getProperty("read"))))
+                .listen(PeerNetwork.address(System.getProperty("clients")));
+    }
+
+    static RaftSqliteStore openDisk(Path data) {
+        return RaftSqliteStore.create(
+                data.resolve("raft.db").toFile(), new DefaultRaftModelFactory(), new JavaSerializer());
+    }
+
+    /** Starts MicroRaft from its disk. A new node that is not among the initial members waits until it is added. */
+    static RaftNode start(
+            String id,
+            List<String> members,
+            UnaryOperator<String> settings,
+            Transport network,
+            RaftSqliteStore disk,
+            KeyValueStateMachine store) {
         RaftNode.RaftNodeBuilder builder = RaftNode.newBuilder()
                 .setGroupId("store")
                 .setConfig(RaftConfig.newBuilder()
                         .setLeaderHeartbeatPeriodSecs(1)
-                        .setLeaderHeartbeatTimeoutSecs(Long.getLong("heartbeat-timeout-s"))
+                        .setLeaderHeartbeatTimeoutSecs(Long.parseLong(settings.apply("heartbeat-timeout-s")))
                         .build())
                 .setTransport(network)
                 .setStore(disk)
@@ -45,15 +68,13 @@ public record MicroraftNode(RaftNode raft, QueryPolicy readPolicy) implements Re
         disk.getRestoredRaftState(true)
                 .ifPresentOrElse(
                         builder::setRestoredState,
-                        () -> builder.setLocalEndpoint(new PeerNetwork.Peer(System.getProperty("id")))
-                                .setInitialGroupMembers(Stream.of(members)
+                        () -> builder.setLocalEndpoint(new PeerNetwork.Peer(id))
+                                .setInitialGroupMembers(members.stream()
                                         .<RaftEndpoint>map(PeerNetwork.Peer::new)
                                         .toList()));
         RaftNode raft = builder.build();
         raft.start().join();
-        network.listen(PeerNetwork.address(System.getProperty("peers")), raft);
-        new TcpServer(store, new MicroraftNode(raft, QueryPolicy.valueOf(System.getProperty("read"))))
-                .listen(PeerNetwork.address(System.getProperty("clients")));
+        return raft;
     }
 
     @Override

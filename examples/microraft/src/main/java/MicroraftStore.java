@@ -1,3 +1,5 @@
+import io.schism.checkers.raft.Quorums;
+import io.schism.api.system.EmbeddedLibrary;
 import io.schism.api.process.ProcessNode;
 import io.schism.api.process.StateMachineCluster;
 import io.schism.api.system.ElectionTimeout;
@@ -7,7 +9,7 @@ import java.util.Map;
 import java.util.stream.Collectors;
 
 /** Tells Schism how to start a {@link MicroraftNode}. The base class supplies the client. */
-public class MicroraftStore extends StateMachineCluster implements ElectionTimeout {
+public class MicroraftStore extends StateMachineCluster implements ElectionTimeout, EmbeddedLibrary {
     @Override
     protected List<String> command(ProcessNode node, List<ProcessNode> all) {
         return List.of(
@@ -49,5 +51,27 @@ public class MicroraftStore extends StateMachineCluster implements ElectionTimeo
     @Override
     public Duration electionTimeout() {
         return Duration.ofSeconds(Long.parseLong(setting("heartbeat-timeout-s")));
+    }
+
+    // Everything below is for lock-step.
+
+    @Override
+    public Class<EmbeddedMicroraft> nodeClass() {
+        return EmbeddedMicroraft.class;
+    }
+
+    @Override
+    public Duration heartbeatInterval() {
+        return Duration.ofSeconds(1);
+    }
+
+    @Override
+    public boolean supports(Request request) {
+        return !(request instanceof Request.Replace);
+    }
+
+    @Override
+    public Quorums quorums() {
+        return Messages.QUORUMS;
     }
 }

@@ -1,3 +1,4 @@
+import io.schism.statemachine.SharedRaftTrace;
 import io.microraft.RaftEndpoint;
 import io.microraft.RaftNode;
 import io.microraft.model.message.RaftMessage;
@@ -23,9 +24,9 @@ import java.util.concurrent.ConcurrentHashMap;
  */
 class PeerNetwork implements Transport {
     private final Map<RaftEndpoint, BlockingQueue<RaftMessage>> outboxes = new ConcurrentHashMap<>();
-    private final ProtocolTrace trace;
+    private final SharedRaftTrace trace;
 
-    PeerNetwork(ProtocolTrace trace) {
+    PeerNetwork(SharedRaftTrace trace) {
         this.trace = trace;
     }
 
@@ -46,7 +47,7 @@ class PeerNetwork implements Transport {
     /** Queues a message without blocking, and drops it if the peer is far behind. Raft resends what matters. */
     @Override
     public void send(RaftEndpoint target, RaftMessage message) {
-        trace.sending(target, message);
+        Messages.describe(message, target.getId()).ifPresent(trace::sending);
         outboxes.computeIfAbsent(target, PeerNetwork::newOutbox).offer(message);
     }
 
@@ -102,7 +103,7 @@ class PeerNetwork implements Transport {
             ObjectInputStream in = JavaSerializer.input(new BufferedInputStream(socket.getInputStream()));
             while (true) {
                 RaftMessage message = (RaftMessage) in.readObject();
-                trace.delivering(message);
+                Messages.describe(message, raft.getLocalEndpoint().getId()).ifPresent(trace::delivering);
                 raft.handle(message);
             }
         } catch (IOException | ClassNotFoundException e) {

@@ -1,3 +1,6 @@
+import java.util.List;
+import io.schism.statemachine.SharedRaftTrace;
+import io.schism.checkers.raft.Quorums;
 import com.alipay.sofa.jraft.Closure;
 import com.alipay.sofa.jraft.JRaftUtils;
 import com.alipay.sofa.jraft.Node;
@@ -35,6 +38,10 @@ public record JraftNode(Node raft, KeyValueStateMachine store) implements Replic
 
     public static void main(String[] args) throws IOException {
         KeyValueStateMachine store = new KeyValueStateMachine();
+        TracingRpc.trace = SharedRaftTrace.open(
+                System.getProperty("id"),
+                List.of(System.getProperty("members").split(",")),
+                Quorums.majorities(Quorums.Changes.ON_APPEND));
         // SOFAJRaft identifies a node by address, so bind the local port but use the advertised address as the ID.
         RpcServer peers = RaftRpcServerFactory.createRaftRpcServer(JRaftUtils.getEndPoint(System.getProperty("peers")));
         Node raft = new RaftGroupService("store", PeerId.parsePeer(System.getProperty("id")), options(store), peers)
