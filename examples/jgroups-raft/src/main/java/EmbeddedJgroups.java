@@ -56,7 +56,9 @@ public class EmbeddedJgroups extends Protocol implements EmbeddedNode {
         } else if (++silentTicks > JgroupsStore.SUSPECT_TICKS && raft.members().contains(context.name())) {
             silentTicks = 0;
             install(context.name(), raft.leader() == null ? null : Utils.extractRaftId(raft.leader()));
-            election.runVotingThread();
+            if (view.size() >= raft.majority()) {
+                election.runVotingThread();
+            }
         }
     }
 

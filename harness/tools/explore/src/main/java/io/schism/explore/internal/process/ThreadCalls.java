@@ -83,6 +83,7 @@ public final class ThreadCalls {
     }
 
     @Replaces(Thread.class)
+    @SuppressWarnings("NamedLikeContextualKeyword") // it must have the name of what it replaces
     public static void yield() {
         onSpinWait();
     }

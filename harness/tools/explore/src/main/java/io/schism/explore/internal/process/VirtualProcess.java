@@ -37,6 +37,9 @@ public final class VirtualProcess implements ControlledProcess {
     /** Generous, because the first step also loads the library. */
     private static final Duration IDLE_TIMEOUT = Duration.ofSeconds(60);
 
+    /** Far more than any reaction needs, so the strands are waking each other without end. */
+    private static final int MAX_TURNS = 50_000;
+
     final ClassLoader loader;
     final Deque<Carrier> carriers = Carrier.POOL.get();
     final Supplier<BooleanSupplier> syncGate;
@@ -64,6 +67,7 @@ public final class VirtualProcess implements ControlledProcess {
     private final List<AutoCloseable> resources = new ArrayList<>();
     private final Thread engine = Thread.currentThread();
     private @Nullable Object node;
+    private int turns;
     private long horizon;
     private long alarmCount;
     private OptionalInt exitStatus = OptionalInt.empty();
@@ -171,7 +175,7 @@ public final class VirtualProcess implements ControlledProcess {
             waiting.removeIf(strand -> !strand.begun());
             return waiting.isEmpty() ? null : waiting.remove(0);
         }
-        while (state == State.RUNNING) {
+        while (state == State.RUNNING && ++turns < MAX_TURNS) {
             while (!alarms.isEmpty() && alarms.element().time() <= now) {
                 alarms.remove().action().run();
             }
@@ -204,7 +208,11 @@ public final class VirtualProcess implements ControlledProcess {
     @Override
     public void awaitIdle() throws IOException {
         inputs++;
+        turns = 0;
         runStrands();
+        if (turns >= MAX_TURNS) {
+            throw new IOException("its threads kept waking each other; lock-step needs a node that waits for input");
+        }
         if (logged.size() > 0 || inputs == 1) {
             Files.write(logFile, logged.toByteArray(), StandardOpenOption.CREATE, StandardOpenOption.APPEND);
             logged.reset();
