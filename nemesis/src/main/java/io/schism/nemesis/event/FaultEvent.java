@@ -145,13 +145,15 @@ public record FaultEvent(
      * @param before the state just before the injection
      * @param down the nodes that are out of service
      * @param cut the links that drop all traffic
+     * @param chosen the value of {@link PlannedFault#NODES} that selects the same nodes; empty if the fault takes none
      */
     public record Begun(
             Duration latency,
             Duration late,
             Before before,
             @JsonInclude(JsonInclude.Include.NON_EMPTY) List<Node> down,
-            @JsonInclude(JsonInclude.Include.NON_EMPTY) List<Link> cut)
+            @JsonInclude(JsonInclude.Include.NON_EMPTY) List<Link> cut,
+            @JsonInclude(JsonInclude.Include.NON_EMPTY) List<Node> chosen)
             implements Details {
         @Override
         public String event() {
@@ -159,12 +161,17 @@ public record FaultEvent(
         }
 
         public Begun(Duration latency, Duration late, Before before, Impact impact) {
+            this(latency, late, before, impact, List.of());
+        }
+
+        public Begun(Duration latency, Duration late, Before before, Impact impact, List<Node> chosen) {
             this(
                     latency,
                     late,
                     before,
                     impact.down().stream().sorted().toList(),
-                    impact.cut().stream().sorted().toList());
+                    impact.cut().stream().sorted().toList(),
+                    chosen);
         }
 
         /** Returns the latency in milliseconds, to make the file easier to read. */

@@ -17,6 +17,7 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
@@ -44,6 +45,9 @@ public final class Controls {
     private final Set<Integer> renamedFor = ConcurrentHashMap.newKeySet();
     /** The leader by which a fault has chosen its targets, by fault ID, until the fault is injected. */
     private final Map<Integer, Node> assumedLeaders = new ConcurrentHashMap<>();
+
+    /** The nodes that a fault has chosen, by fault ID, until the fault is injected. */
+    private final Map<Integer, List<Node>> choices = new ConcurrentHashMap<>();
 
     private Controls(Builder builder) {
         cluster = builder.cluster;
@@ -140,14 +144,34 @@ public final class Controls {
         if (names.isEmpty()) {
             return List.of();
         }
-        String plannedLeader = planned.get(PlannedFault.LEADER);
-        if (!plannedLeader.isEmpty() && renamedFor.add(planned.id())) {
-            leader().ifPresent(leader -> renaming.assign(member(plannedLeader), leader));
-        }
+        followLeader(planned);
         return Stream.of(names.split(","))
                 .map(this::member)
                 .map(renaming::actual)
                 .toList();
+    }
+
+    /** Applies {@link PlannedFault#LEADER}, if the fault has it. Idempotent. */
+    public void followLeader(PlannedFault planned) {
+        String plannedLeader = planned.get(PlannedFault.LEADER);
+        if (!plannedLeader.isEmpty() && renamedFor.add(planned.id())) {
+            leader().ifPresent(leader -> renaming.assign(member(plannedLeader), leader));
+        }
+    }
+
+    /** Returns the name that the plan has for a node. It differs from the node's own after {@link #followLeader}. */
+    public String plannedName(Node node) {
+        return renaming.planned(node).name();
+    }
+
+    /** Records the value of {@link PlannedFault#NODES} with which a replay would choose the same nodes for a fault. */
+    public void recordChoice(PlannedFault planned, List<Node> nodes) {
+        choices.put(planned.id(), List.copyOf(nodes));
+    }
+
+    /** Returns and forgets what {@link #recordChoice} has last received for a fault; empty if it has chosen no nodes. */
+    public List<Node> takeChoice(PlannedFault planned) {
+        return Objects.requireNonNullElse(choices.remove(planned.id()), List.of());
     }
 
     private Node member(String name) {

@@ -199,6 +199,9 @@ public final class FaultVariant {
                 : selectedTarget
                         .map(drawn -> controls.draw(drawn, planned, random))
                         .orElseGet(controls::nodes);
+        if (selectedTarget.isPresent()) {
+            controls.recordChoice(planned, nodes);
+        }
         return factory.create(planned, nodes, controls, random);
     }
 

@@ -16,13 +16,18 @@ final class NodeRenaming {
         return actual.getOrDefault(planned, planned);
     }
 
-    /** Gives the part of {@code planned} to {@code node}, whose former part goes to the node that it replaces. */
-    synchronized void assign(Node planned, Node node) {
-        Node formerPart = actual.entrySet().stream()
+    /** Returns the node of the plan whose part a node plays. */
+    synchronized Node planned(Node node) {
+        return actual.entrySet().stream()
                 .filter(entry -> entry.getValue().equals(node))
                 .map(Map.Entry::getKey)
                 .findFirst()
                 .orElse(node);
+    }
+
+    /** Gives the part of {@code planned} to {@code node}, whose former part goes to the node that it replaces. */
+    synchronized void assign(Node planned, Node node) {
+        Node formerPart = planned(node);
         actual.put(formerPart, actual(planned));
         actual.put(planned, node);
     }

@@ -71,6 +71,7 @@ record Partition(Cut cut, NetworkControl network) implements Fault {
         }
         nodes.removeAll(named);
         nodes.addAll(0, named);
+        controls.recordChoice(planned, nodes);
         return nodes;
     }
 

@@ -66,7 +66,7 @@ final class ArmedTrigger implements AutoCloseable {
             case "other" -> Predicate.not(targets::contains);
             case "leader" -> controls.leader().stream().toList()::contains;
             case "follower" -> Predicate.not(controls.leader().stream().toList()::contains);
-            default -> node -> node.name().equals(selector);
+            default -> node -> controls.plannedName(node).equals(selector);
         };
     }
 

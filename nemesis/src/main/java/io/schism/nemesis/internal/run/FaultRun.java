@@ -120,6 +120,7 @@ public final class FaultRun implements Runnable {
             problem(Problem.Kind.NOT_INJECTED, e.getMessage());
         } finally {
             var unused = controls.takeAssumedLeader(planned);
+            var unusedChoice = controls.takeChoice(planned);
             settled.countDown();
             awaitInjection();
             // An unhealed fault stays registered, so that later faults account for its impact.
@@ -173,11 +174,10 @@ public final class FaultRun implements Runnable {
         due = Duration.ofNanos(events.now() - (System.nanoTime() - armed.dueNanos()));
         String nodes = Stream.of(planned.get(PlannedFault.NODES).split(","))
                 .map(node -> switch (node.strip()) {
-                    case Trigger.EVENT_NODE -> event.node().name();
+                    case Trigger.EVENT_NODE -> controls.plannedName(event.node());
                     case Trigger.PEER_NODE ->
-                        event.peer()
-                                .orElseThrow(() -> new FaultSkippedException("its event has no peer: " + trigger))
-                                .name();
+                        controls.plannedName(event.peer()
+                                .orElseThrow(() -> new FaultSkippedException("its event has no peer: " + trigger)));
                     default -> node;
                 })
                 .collect(Collectors.joining(","));
@@ -187,6 +187,9 @@ public final class FaultRun implements Runnable {
     /** Arms the trigger that starts the fault. Idempotent; may be called before the thread of this fault starts. */
     public void arm(Trigger trigger) {
         if (starting == null) {
+            if (controls.nodes().stream().map(Node::name).anyMatch(trigger.get(Trigger.NODE)::equals)) {
+                controls.followLeader(planned); // the trigger must watch the node that the fault will hit
+            }
             starting = ArmedTrigger.starting(trigger, catalog.source(trigger), controls);
         }
     }
@@ -318,7 +321,8 @@ public final class FaultRun implements Runnable {
     private void begun(Fault fault, long startNanos, Before before) {
         long effect = events.now();
         Duration late = Duration.ofNanos(startNanos).minus(due);
-        Begun begun = new Begun(Duration.ofNanos(effect - startNanos), late, before, fault.impact());
+        Begun begun = new Begun(
+                Duration.ofNanos(effect - startNanos), late, before, fault.impact(), controls.takeChoice(planned));
         events.begun(planned, effect, name, targets, begun);
     }
 

@@ -25,9 +25,11 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Random;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -56,6 +58,29 @@ class RoleTargetTest {
                 .filteredOn(event -> event.event().equals("begun"))
                 .flatMap(FaultEvent::targets)
                 .containsExactly(cluster.node(2));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"kill, follower", "pause, minority", "partition, one-link", "partition, bridge", "flap, leader"})
+    void recordsTheNodesWithWhichAnotherSeedHitsTheSameOnes(String fault, String variant) {
+        run(FaultCatalog.standard(), () -> Optional.of(cluster.node(2)), fault, variant);
+        FaultEvent begun = events.stream()
+                .filter(event -> event.event().equals("begun"))
+                .findFirst()
+                .orElseThrow();
+        Map<String, String> parameters = Map.of(
+                "nodes",
+                ((FaultEvent.Begun) begun.what())
+                        .chosen().stream().map(Node::name).collect(Collectors.joining(",")));
+
+        for (int seed = 2; seed < 20; seed++) {
+            PlannedFault replayed = new PlannedFault(1, Duration.ZERO, Duration.ZERO, fault, variant, seed, parameters);
+            assertThat(FaultCatalog.standard()
+                            .variant(fault, variant)
+                            .create(replayed, cluster.controls(), new Random(seed * 7919L))
+                            .name())
+                    .isEqualTo(begun.name());
+        }
     }
 
     @ParameterizedTest

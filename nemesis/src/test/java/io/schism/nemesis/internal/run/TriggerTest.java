@@ -84,6 +84,18 @@ class TriggerTest {
     }
 
     @Test
+    void watchesTheNodeThatPlaysTheRecordedLeader() throws InterruptedException {
+        cluster.lead(cluster.node(3));
+        start(startingOn(KILL.with(PlannedFault.LEADER, "n1"), file(Map.of("node", "n1"))));
+
+        report(1, Kind.WRITE, "a");
+        report(3, Kind.WRITE, "b");
+
+        assertThat(triggers()).containsExactly("starts because n3 was just before the write of b");
+        assertThat(cluster.processes().state(cluster.node(3))).isEqualTo(State.DEAD);
+    }
+
+    @Test
     void healsOnAnEventOfAnotherNode() throws InterruptedException {
         start(endingOn(KILL, file(Map.of("node", "other"))));
 
