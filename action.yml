@@ -10,6 +10,12 @@ inputs:
   etcd:
     description: The etcd versions to install, separated by spaces, such as "3.6 3.7".
     default: ""
+  system:
+    description: The only system to test, as for --system.
+    default: ""
+  binary:
+    description: The path of your build of that system, as for --binary.
+    default: ""
   matrix:
     description: The path of a nightly.yaml. By default, everything that is installed is tested.
     default: ""
@@ -87,6 +93,8 @@ runs:
       shell: bash
       env:
         ID: ${{ inputs.id }}
+        SYSTEM: ${{ inputs.system }}
+        BINARY: ${{ inputs.binary }}
         MATRIX: ${{ inputs.matrix }}
         BASELINE: ${{ inputs.baseline }}
         PLUGIN: ${{ inputs.plugin }}
@@ -103,7 +111,7 @@ runs:
 
         name=$(date -u +%F).$GITHUB_RUN_NUMBER.$GITHUB_RUN_ATTEMPT
         command=(schism ${PLUGIN:+--plugin "$PLUGIN"} nightly --name "$name" --runs "$runs" --budget "$BUDGET")
-        command+=(${MATRIX:+--matrix "$MATRIX"})
+        command+=(${SYSTEM:+--system "$SYSTEM"} ${BINARY:+--binary "$BINARY"} ${MATRIX:+--matrix "$MATRIX"})
         while read -r baseline; do
           command+=(${baseline:+--baseline "$baseline"})
         done <<<"$BASELINE"

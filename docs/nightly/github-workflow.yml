@@ -1,5 +1,5 @@
-# Copy to .github/workflows/nightly.yml in your repository, and replace OWNER with the owner of Schism's repository.
-# The job fails unless the campaign is valid. See docs/how-to/gate-ci-on-a-campaign.md.
+# Copy to .github/workflows/nightly.yml in your fork of etcd, and replace OWNER with the owner of Schism's repository.
+# The job fails unless the campaign is valid. See docs/how-to/test-your-build.md.
 name: nightly
 on:
   schedule: [{cron: "0 20 * * *"}]
@@ -12,13 +12,16 @@ jobs:
     runs-on: ubuntu-latest
     timeout-minutes: 350
     steps:
-      - uses: actions/checkout@v5 # for nightly.yaml and schism-baseline.yaml
+      - uses: actions/checkout@v5 # the source, schism-baseline.yaml and schism-regressions/
         with: {persist-credentials: false}
+      - uses: actions/setup-go@v6
+        with: {go-version-file: go.mod}
+      - run: make build
       - uses: actions/setup-java@v5
         with: {distribution: temurin, java-version: "17"}
       - uses: OWNER/schism@v0.1.0
         with:
-          etcd: "3.7"
-          matrix: nightly.yaml
+          system: etcd
+          binary: bin/etcd
           baseline: builtin:known-bugs
           budget: 5h

@@ -3,13 +3,16 @@ package io.schism.results;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import io.schism.checkers.CheckResult;
+import io.schism.checkers.Evidence;
 import io.schism.checkers.SystemFailure;
 import io.schism.checkers.Verdict;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.BiConsumer;
 import java.util.stream.Stream;
 
 /**
@@ -91,7 +94,7 @@ public record Failure(String checker, String anomaly, String bug, long count, St
                 .orElseGet(() -> failures.get(0));
     }
 
-    /** Returns the checker and the anomaly, such as {@code replay: lost-write}. Fingerprints depend on this format. */
+    /** Returns the checker and the anomaly, such as {@code replay: lost-write}.  Some fingerprints depend on this format. */
     public String name() {
         return checker + (anomaly.isEmpty() ? "" : ": " + anomaly);
     }
@@ -112,6 +115,42 @@ public record Failure(String checker, String anomaly, String bug, long count, St
         return systemFailure().map(SystemFailure::id).orElse("");
     }
 
+    /** Returns the evidence of the first of these violations in the result of their run; empty if there is none. */
+    public Optional<Evidence> evidenceIn(CheckResult run) {
+        String withoutCause = anomaly.replaceFirst("^([\\w-]+)/.*", "$1");
+        return invalidParts(run).stream()
+                .filter(part -> part.checker().equals(checker))
+                .flatMap(CheckResult::allEvidence)
+                .filter(found -> found.anomaly().equals(withoutCause))
+                .min(Comparator.comparing(found -> !found.message().equals(message)));
+    }
+
+    /**
+     * Returns when the first of these violations was observed, in nanoseconds since the start of their run, or
+     * {@link Long#MAX_VALUE} if that is unknown.
+     */
+    public long timeIn(CheckResult run) {
+        return evidenceIn(run)
+                .flatMap(found -> found.completedAt().stream()
+                        .boxed()
+                        .findFirst()
+                        .or(() -> found.details(Incident.Details.class).map(Incident.Details::timeNanos))
+                        .or(() -> found.details(CheckResult.FirstViolation.class)
+                                .map(CheckResult.FirstViolation::firstViolationNanos)))
+                .orElseGet(() -> invalidParts(run).stream()
+                        .filter(part -> part.checker().equals(checker))
+                        .flatMapToLong(part -> part.firstViolationTime().stream())
+                        .min()
+                        .orElse(Long.MAX_VALUE));
+    }
+
+    /** Returns the failures of a run in the order in which they were observed. */
+    public static List<Failure> chronological(List<Failure> failures, CheckResult run) {
+        return failures.stream()
+                .sorted(Comparator.comparingLong(failure -> failure.timeIn(run)))
+                .toList();
+    }
+
     /** Returns a copy that is attributed to a known bug. */
     public Failure causedBy(String knownBug) {
         return new Failure(checker, anomaly, knownBug, count, message);
@@ -120,5 +159,46 @@ public record Failure(String checker, String anomaly, String bug, long count, St
     /** Returns a copy that also counts the violations of another failure of the same kind. */
     public Failure plus(Failure other) {
         return new Failure(checker, anomaly, bug, count + other.count, message);
+    }
+
+    /**
+     * What every output shows of one bug. A run stores its cards in {@code cards.json}. Immutable.
+     *
+     * @param id the id of the failure, as baselines have it
+     * @param violation a description of the first violation
+     * @param events sentences about what led to it
+     * @param consequences counts the other anomalies that have this id; may be empty
+     * @param build the build that was tested
+     * @param report the path of the run's report; may be empty
+     * @param command the command that reproduces the failure; may be empty
+     */
+    public record Card(
+            String id,
+            String violation,
+            List<String> events,
+            String consequences,
+            String build,
+            String report,
+            String command) {
+        public Card {
+            events = List.copyOf(events);
+        }
+
+        /** Returns the card as lines of plain text, most of them with a label in the first eight columns. */
+        public List<String> lines() {
+            List<String> lines = new ArrayList<>();
+            BiConsumer<String, String> row = (label, text) -> {
+                if (!text.isEmpty()) {
+                    lines.add("%-7s %s".formatted(label, text.replaceAll("[\\p{Cc}\\p{Cf}]", " ")));
+                }
+            };
+            row.accept("", violation);
+            events.forEach(event -> row.accept("", event));
+            row.accept("also", consequences);
+            row.accept("build", build);
+            row.accept("report", report);
+            row.accept("replay", command);
+            return lines;
+        }
     }
 }

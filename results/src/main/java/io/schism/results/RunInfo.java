@@ -90,6 +90,13 @@ public record RunInfo(
         return (versions.getOrDefault("software", system) + " " + versions.getOrDefault("version", "")).strip();
     }
 
+    /** Returns the {@link #software} with the start of its digest, if that is known: {@code etcd 3.7.5 (sha256 1f0c93ab77d2)}. */
+    public String build() {
+        String digest = versions.getOrDefault("sha256", "");
+        return software()
+                + (digest.isEmpty() ? "" : " (sha256 " + digest.substring(0, Math.min(12, digest.length())) + ")");
+    }
+
     /** Returns the settings passed with {@code --set} as sorted {@code NAME=VALUE} pairs, separated by commas. */
     public String describeSettings() {
         return settings().entrySet().stream().map(String::valueOf).sorted().collect(Collectors.joining(", "));

@@ -48,6 +48,16 @@ public interface Workload {
         return 400;
     }
 
+    /**
+     * Returns the name of a workload with the same checker and fewer kinds of request, which include these; empty by
+     * default. {@code schism shrink} tries it first.
+     *
+     * @param functions the {@linkplain Operation#f functions} of the operations in a counterexample
+     */
+    default Optional<String> narrowedTo(Set<String> functions) {
+        return Optional.empty();
+    }
+
     /** Returns the default number of processes per node. */
     default int defaultProcessesPerNode() {
         return 4;

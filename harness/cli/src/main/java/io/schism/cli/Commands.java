@@ -19,6 +19,7 @@ final class Commands {
     private static final List<Class<? extends Subcommand>> BUILT_IN = List.of(
             TestCommand.class,
             CheckCommand.class,
+            ReplayCommand.class,
             DoctorCommand.class,
             ContractCommand.class,
             FetchCommand.class,

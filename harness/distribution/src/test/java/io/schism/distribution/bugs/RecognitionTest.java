@@ -385,7 +385,6 @@ class RecognitionTest extends RecognitionFixture {
             assertThat(page).contains((bug.documented() ? "### " : "## ") + bug.id());
             assertThat(bug.workaround())
                     .matches("(run with|leave out) --.+|(read|write|filter|build|revoke|close|give) .+");
-            assertThat(BUGS.requireKnown(bug.id())).isEqualTo(bug.id());
         });
     }
 

@@ -139,7 +139,7 @@ class TestCommandTest {
                                 "help", "help-all", "version", "json", "live", "baseline", "arg", "client", "repeat")
                         .contains(name))
                 // These are recorded only if they are given.
-                .filteredOn(name -> !Set.of("compose", "compose-nodes", "helper-image", "scenarios")
+                .filteredOn(name -> !Set.of("compose", "compose-nodes", "helper-image", "scenarios", "target-name")
                         .contains(name))
                 // Their effects are recorded: the timeouts as settings, and the crash points in the plan.
                 .filteredOn(name -> !Set.of("keep-timeouts", "crash-points").contains(name))

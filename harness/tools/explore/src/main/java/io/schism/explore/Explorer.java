@@ -144,7 +144,8 @@ public final class Explorer {
     }
 
     private LockStepTarget target() {
-        return new LockStepTarget(system, Optional.empty(), Map.copyOf(settings), Baseline.EMPTY, runs, List.of());
+        return new LockStepTarget(
+                system, Optional.empty(), Map.copyOf(settings), Optional.empty(), Baseline.EMPTY, runs, List.of());
     }
 
     private static Path requireValid(

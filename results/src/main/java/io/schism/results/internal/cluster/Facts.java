@@ -1,11 +1,9 @@
 package io.schism.results.internal.cluster;
 
-import io.schism.checkers.CheckResult;
 import io.schism.checkers.Evidence;
 import io.schism.checkers.history.FaultPeriod;
 import io.schism.checkers.spi.Formats;
 import io.schism.results.Cause;
-import io.schism.results.Incident;
 import io.schism.results.NodeEvent;
 import io.schism.results.RoleChange;
 import io.schism.results.RoleChange.Role;
@@ -63,12 +61,7 @@ final class Facts {
     }
 
     /** Returns one sentence per node, for a violation without client calls, such as a crash or diverged replicas. */
-    static List<String> of(RunRecord run, Evidence evidence, long end) {
-        long time = evidence.details(Incident.Details.class)
-                .map(Incident.Details::timeNanos)
-                .or(() -> evidence.details(CheckResult.FirstViolation.class)
-                        .map(CheckResult.FirstViolation::firstViolationNanos))
-                .orElse(end);
+    static List<String> of(RunRecord run, Evidence evidence, long time) {
         Facts facts = new Facts(run, time);
         return facts.describe(facts.namedIn(evidence)).toList();
     }
@@ -96,6 +89,7 @@ final class Facts {
                 roles(node, change -> change.role() != null),
                 faults(fault -> fault.down().contains(node) && !fault.pauses()),
                 faults(fault -> fault.down().contains(node)),
+                faults(fault -> fault.targets().contains(node) && fault.cutsLinkOf(node)),
                 faults(fault -> fault.targets().contains(node) || fault.cutsLinkOf(node))));
         for (NodeEvent.Kind kind : NodeEvent.Kind.values()) {
             kinds.add(run.events().stream()

@@ -1,7 +1,7 @@
 package io.schism.results.internal.cluster;
 
 import io.schism.checkers.CheckResult;
-import io.schism.checkers.Verdict;
+import io.schism.checkers.Evidence;
 import io.schism.checkers.history.FaultPeriod;
 import io.schism.checkers.history.FaultPeriod.Family;
 import io.schism.checkers.history.Operation;
@@ -9,6 +9,7 @@ import io.schism.checkers.history.OperationKind;
 import io.schism.checkers.replay.StoreRequest;
 import io.schism.checkers.spi.Formats;
 import io.schism.results.Cause;
+import io.schism.results.Failure;
 import io.schism.results.RecordedCall;
 import io.schism.results.RunRecord;
 import io.schism.results.Traffic;
@@ -127,11 +128,27 @@ public final class RunDiagram {
             return Facts.of(new CauseContext(run, roles, violation), cause);
         }
         return Stream.ofNullable(run.result())
-                .filter(result -> result.verdict() == Verdict.INVALID)
-                .flatMap(CheckResult::allEvidence)
+                .flatMap(result -> Failure.in(result).stream())
+                .map(this::eventsBefore)
+                .filter(events -> !events.isEmpty())
                 .findFirst()
-                .map(evidence -> Facts.of(run, evidence, diagram.end()))
                 .orElse(List.of());
+    }
+
+    /** Returns the {@link #facts} about any failure of the run, after the {@link #cause} if it is the one that is drawn. */
+    public List<String> eventsBefore(Failure failure) {
+        CheckResult result = Objects.requireNonNull(run.result());
+        Optional<Evidence> evidence = failure.evidenceIn(result);
+        if (evidence.isEmpty()) {
+            return List.of();
+        }
+        if (violation != null && violation.evidence().equals(evidence.get())) {
+            return Stream.concat(Stream.ofNullable(cause).map(Cause::description), facts().stream())
+                    .toList();
+        }
+        return CauseContext.of(run, evidence.get())
+                .map(context -> Facts.of(context, null))
+                .orElseGet(() -> Facts.of(run, evidence.get(), Math.min(failure.timeIn(result), diagram.end())));
     }
 
     /** Returns the lines of a console table of the first violation's calls; empty if there is no violation. */

@@ -22,6 +22,7 @@ import io.schism.results.spi.Thoroughness;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -44,7 +45,10 @@ public final class ConsoleSummary {
     private final SummaryLayout layout = new SummaryLayout();
     private final boolean colours;
 
-    private ConsoleSummary(boolean colours) {
+    private final List<Failure.Card> cards;
+
+    private ConsoleSummary(List<Failure.Card> cards, boolean colours) {
+        this.cards = cards;
         this.colours = colours;
     }
 
@@ -55,12 +59,16 @@ public final class ConsoleSummary {
      * @param colours whether to use ANSI colours
      */
     public static String of(RunRecord run, String directory, boolean colours) {
-        return of(run, Headline.of(run.result()).verdict(), directory, colours);
+        return of(run, Headline.of(run.result()).verdict(), List.of(), directory, colours);
     }
 
-    /** Returns the summary with a status, such as {@code accepted}, in place of the verdict. */
-    public static String of(RunRecord run, String status, String directory, boolean colours) {
-        ConsoleSummary summary = new ConsoleSummary(colours);
+    /**
+     * Returns the summary with a status, such as {@code accepted}, in place of the verdict.
+     *
+     * @param cards the cards of the run's failures; the summary leads with the first
+     */
+    public static String of(RunRecord run, String status, List<Failure.Card> cards, String directory, boolean colours) {
+        ConsoleSummary summary = new ConsoleSummary(cards, colours);
         summary.verdict(run, status);
         summary.events(run, status);
         summary.nextSteps(run.info(), directory);
@@ -80,7 +88,7 @@ public final class ConsoleSummary {
         if (run.result() == null || run.result().verdict() != Verdict.INVALID) {
             return of(run, directory, false);
         }
-        ConsoleSummary summary = new ConsoleSummary(false);
+        ConsoleSummary summary = new ConsoleSummary(List.of(), false);
         summary.verdict(run, Verdict.INVALID.id());
         summary.nextSteps(run.info(), directory);
         return summary.layout.text();
@@ -94,11 +102,20 @@ public final class ConsoleSummary {
                 List.of(styled(colour(status), status.toUpperCase(Locale.ROOT)) + "  " + info.workload() + " on "
                         + info.system() + ", " + info.environment() + ", seed " + info.seed()));
         blankLine();
-        paragraph("", headline.reason(), BOLD);
+        Optional<Failure.Card> earlier =
+                cards.stream().findFirst().filter(card -> !headline.reason().contains(card.violation()));
+        earlier.ifPresent(card -> {
+            paragraph("", card.violation(), BOLD);
+            card.events().forEach(event -> paragraph("", event, ""));
+            blankLine();
+        });
+        paragraph(earlier.isPresent() ? "also" : "", headline.reason(), earlier.isPresent() ? "" : BOLD);
         for (CheckResult checker : Headline.checkers(run.result())) {
             String content = checker.checker() + ": " + checker.reason();
             boolean inHeadline = headline.reason().equals(content)
                     || headline.reason().equals(checker.reason())
+                    || earlier.filter(card -> checker.reason().startsWith(card.violation()))
+                            .isPresent()
                     || headline.results().stream().anyMatch(row -> row.reason().endsWith(checker.reason()));
             if (checker.verdict() != Verdict.VALID && !inHeadline) {
                 paragraph("", "also " + checker.verdict().id() + ", " + content, "");
@@ -142,8 +159,10 @@ public final class ConsoleSummary {
                             .map(failure -> failure.anomaly() + " × " + Formats.count(failure.count()))
                             .collect(Collectors.joining(", ")),
                     "");
-            failures.stream()
-                    .map(Failure::message)
+            // The count suffices for the consequences of another violation.
+            (cards.isEmpty()
+                            ? failures.stream().map(Failure::message)
+                            : cards.stream().skip(1).map(Failure.Card::violation))
                     .filter(message -> !headline.contains(message))
                     .limit(MAX_FURTHER_ANOMALIES)
                     .forEach(message -> paragraph("also", message.replaceAll("[\\p{Cc}\\p{Cf}]", "\uFFFD"), ""));
@@ -268,12 +287,19 @@ public final class ConsoleSummary {
     }
 
     private void nextSteps(RunInfo info, String directory) {
+        Optional<Failure.Card> lead = cards.stream().findFirst();
+        lead.ifPresent(card -> {
+            line("id", printable(card.id()), "");
+            line("build", printable(card.build()), "");
+        });
         command("report", directory + "/report.html");
-        if (!info.commandLine().isEmpty()) {
+        if (info.commandLine().isEmpty()) {
+            command("repeat", "the same test with seed = " + info.seed());
+        } else if (lead.isPresent()) {
+            command("replay", lead.get().command());
+        } else {
             command("repeat", CommandLine.of(info.commandLine()));
-            return;
         }
-        command("repeat", "the same test with seed = " + info.seed());
     }
 
     /** Prints a label, followed by text that is wrapped in its own column. */

@@ -9,6 +9,7 @@ import io.schism.checkers.spi.Formats;
 import io.schism.nemesis.spi.crash.CrashPointEntry;
 import io.schism.nemesis.spi.crash.CrashPointTable;
 import io.schism.results.BugLabel;
+import io.schism.results.Failure;
 import io.schism.results.RunInfo;
 import io.schism.results.RunRecord;
 import io.schism.results.internal.cluster.DetailWindow;
@@ -252,6 +253,29 @@ public final class Report {
      */
     public static String ofHistory(String name, History history, CheckResult result, List<String> command) {
         return EvidencePage.html(name, history, result, command);
+    }
+
+    /**
+     * Returns the card of one id.
+     *
+     * @param failures the failures of the run that have this id, starting with the one that the others follow from
+     * @param directory the run directory
+     */
+    public static Failure.Card card(RunRecord run, String id, List<Failure> failures, String directory) {
+        List<Failure> others = failures.subList(1, failures.size());
+        String consequences = others.stream()
+                .map(other -> other.anomaly() + " × " + Formats.count(other.count()))
+                .collect(Collectors.joining(", "));
+        boolean replayable = !run.info().commandLine().isEmpty()
+                && (!RunDescription.inLockStep(run.info()) || RunDescription.hasReproducer(run));
+        return new Failure.Card(
+                id,
+                failures.get(0).message(),
+                RunDiagram.of(run, end(run)).eventsBefore(failures.get(0)),
+                consequences,
+                run.info().build(),
+                directory + "/report.html",
+                replayable ? CommandLine.replay(run.info(), directory) : "");
     }
 
     /** Returns the violation as a standalone SVG; empty if the run has none. */

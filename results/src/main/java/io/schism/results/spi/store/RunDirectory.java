@@ -46,6 +46,7 @@ public final class RunDirectory {
     public static final int FORMAT_VERSION = 1;
 
     private static final int MAX_NAME_LENGTH = 80;
+    private static final String CARDS = "cards.json";
 
     private final Path path;
 
@@ -241,6 +242,18 @@ public final class RunDirectory {
                 .orElse(List.of());
     }
 
+    /** Writes or replaces {@code cards.json}. The first card is that of the failure that most needs investigating. */
+    public void writeCards(List<Failure.Card> cards) {
+        AtomicFile.write(path.resolve(CARDS), Json.indented(new CardsFile(cards)) + "\n");
+    }
+
+    /** Returns one card for each id among the run's failures; none if they have not been written. */
+    public List<Failure.Card> readCards() {
+        return Json.readFile(path.resolve(CARDS), CardsFile.class)
+                .map(CardsFile::cards)
+                .orElse(List.of());
+    }
+
     /** Writes or replaces {@code report.html}. */
     public void writeReport(String html) {
         AtomicFile.write(reportFile(), html);
@@ -314,6 +327,8 @@ public final class RunDirectory {
 
     private record InfoFile(
             int formatVersion, @JsonUnwrapped RunInfo run) {}
+
+    private record CardsFile(List<Failure.Card> cards) {}
 
     private record Header(long formatVersion) {}
 

@@ -16,6 +16,8 @@ import io.schism.checkers.spi.raft.ProtocolReport;
 import io.schism.checkers.spi.raft.ProtocolReport.Finding;
 import io.schism.checkers.stats.Statistics;
 import io.schism.nemesis.Coverage;
+import io.schism.results.Failure;
+import io.schism.results.RoleChange;
 import io.schism.results.RunRecord;
 import io.schism.results.SampleRuns;
 import io.schism.results.spi.CoverageSummary;
@@ -101,6 +103,32 @@ class ConsoleSummaryTest {
                 .contains("found   lost × 2, stale × 1")
                 .contains("also    a stale value")
                 .doesNotContain("also    a lost value");
+    }
+
+    @Test
+    void leadsWithTheEarliestViolationAndOnlyTheEventsBeforeIt() {
+        RunRecord stale = SampleRuns.invalid(900);
+        ViolationCollector hashes = new ViolationCollector("hashes");
+        hashes.add("replicas-diverged", "Replicas diverged on n1", List.of(), Map.of());
+        hashes.observedAt(1_000_000);
+        CheckResult result =
+                CheckResult.compose("run", List.of(stale.result().parts().get(0), hashes.result(Map.of(), null, "")));
+        RunRecord run = new RunRecord(
+                stale.info(),
+                stale.history(),
+                stale.faults(),
+                result,
+                List.of(),
+                List.of(
+                        new RoleChange("n1", 0, 0, RoleChange.Role.LEADER, 1),
+                        new RoleChange("n1", 9_000_000, 9_000_000, RoleChange.Role.FOLLOWER, 2)));
+        Failure.Card card = Report.card(run, "3fa9c2d1", Failure.chronological(Failure.in(result), result), "r");
+
+        assertThat(card.events()).containsExactly("Last events on n1 before 0.001 s: elected in term 1.");
+        assertThat(ConsoleSummary.of(run, "invalid", List.of(card), "r", false))
+                .containsSubsequence(
+                        "Replicas diverged on n1", card.events().get(0), "also    Stale read", "id      3fa9c2d1")
+                .endsWith("replay  ./schism replay r --set read=default\n");
     }
 
     @Test

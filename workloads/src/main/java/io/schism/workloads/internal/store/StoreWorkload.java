@@ -17,6 +17,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * Sends every kind of request that applications send, and checks all responses against the store's replayed event log
@@ -62,6 +63,20 @@ public final class StoreWorkload implements SessionWorkload {
     @Override
     public Client client(Session session) {
         return new StoreClient(session, RequestMix.EVERYTHING);
+    }
+
+    @Override
+    public Optional<String> narrowedTo(Set<String> functions) {
+        if (!functions.contains("changes") && !functions.contains("grant")) {
+            return Optional.empty(); // the narrower mixes hardly read
+        }
+        if (Set.of("put", "delete", "changes").containsAll(functions)) {
+            return Optional.of(MixWorkload.watch().name());
+        }
+        return Optional.of(MixWorkload.lease().name())
+                .filter(name -> functions.contains("grant")
+                        && Set.of("grant", "renew", "revoke", "put", "get", "changes")
+                                .containsAll(functions));
     }
 
     /** Runs without a rate limit, because more contention exposes bugs sooner. */

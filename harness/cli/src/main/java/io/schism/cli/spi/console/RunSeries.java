@@ -175,6 +175,7 @@ public record RunSeries(
                         + ConsoleSummary.of(
                                 outcome.record(),
                                 outcome.verdict().status(),
+                                outcome.cards(),
                                 outcome.directory().toString(),
                                 Terminal.OUT.supportsColor()));
         out.print(suggestion(outcome.record().info()));

@@ -24,15 +24,16 @@ public final class ReplicaCheck implements ResultSource {
     /** The age at which a status is checked. A fault that explains it is recorded only when its injection has ended. */
     private static final long DELAY = TimeUnit.SECONDS.toNanos(30);
 
-    private static final long PERIOD = TimeUnit.SECONDS.toNanos(5);
+    private static final long PERIOD = TimeUnit.SECONDS.toNanos(1);
     private static final long WINDOW = TimeUnit.MINUTES.toNanos(2);
 
     private final Supplier<History> faults;
     private final Deque<Observation> recent = new ArrayDeque<>();
     private final Supplier<List<Observation>> all;
     private final Budget budget;
+    private final boolean mayRestore;
     private boolean settled;
-    private long nextCheck = DELAY;
+    private long nextCheck;
     private volatile Optional<CheckResult> violation = Optional.empty();
 
     /**
@@ -40,8 +41,10 @@ public final class ReplicaCheck implements ResultSource {
      *
      * @param faults supplies the history of the faults so far
      * @param all supplies every status so far
+     * @param mayRestore whether a fault may restore a snapshot, which alone can explain different state hashes
      */
-    public ReplicaCheck(Supplier<History> faults, Supplier<List<Observation>> all, Budget budget) {
+    public ReplicaCheck(Supplier<History> faults, Supplier<List<Observation>> all, Budget budget, boolean mayRestore) {
+        this.mayRestore = mayRestore;
         this.faults = faults;
         this.all = all;
         this.budget = budget;
@@ -55,8 +58,9 @@ public final class ReplicaCheck implements ResultSource {
         }
         if (violation.isEmpty() && now >= nextCheck) {
             nextCheck = now + PERIOD;
-            ReplicaConsistency checker = new ReplicaConsistency(
-                    recent.stream().filter(each -> time(each) <= now - DELAY).toList());
+            ReplicaConsistency checker = new ReplicaConsistency(recent.stream()
+                    .filter(each -> time(each) <= now - DELAY || (!mayRestore && each instanceof Observation.StateHash))
+                    .toList());
             violation = Optional.of(CombinedChecker.checkSafely(checker, faults.get(), Budget.ofDefaults()))
                     .filter(result -> result.verdict() == Verdict.INVALID);
         }

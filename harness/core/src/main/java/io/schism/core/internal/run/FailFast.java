@@ -25,8 +25,8 @@ import org.jspecify.annotations.Nullable;
  * that it does not accept ends the workload. Thread-safe.
  */
 public final class FailFast {
-    /** The shortest pause between two reviews. */
-    private static final Duration REVIEW_PAUSE = Duration.ofSeconds(5);
+    /** The shortest pause between two reviews. A new failure ends the workload after two of them. */
+    private static final Duration REVIEW_PAUSE = Duration.ofSeconds(2);
 
     /** The pause after a review that accepts everything, relative to its duration. Leaves the CPU to the run. */
     private static final int PAUSE_FACTOR = 4;

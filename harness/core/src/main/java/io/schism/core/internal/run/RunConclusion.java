@@ -18,6 +18,7 @@ import io.schism.core.spi.run.RunProgress.Phase;
 import io.schism.core.spi.verdict.Baseline;
 import io.schism.core.spi.verdict.CheckedRun;
 import io.schism.core.spi.verdict.RunOutcome;
+import io.schism.nemesis.control.Control;
 import io.schism.results.Activity;
 import io.schism.results.Classification;
 import io.schism.results.RunInfo;
@@ -59,7 +60,8 @@ public final class RunConclusion {
         this.replicas = new ReplicaCheck(
                 recording.activity::nemesisHistory,
                 recording.cluster::observations,
-                checking.options().budget());
+                checking.options().budget(),
+                run.planning().needs().contains(Control.SNAPSHOTS));
         run.events().subscribe(RunEvent.ReplicaObserved.class, event -> replicas.onNodeStatus(event.observation()));
         checking.combineWith(List.of(
                 run.problems(), // first, because they explain why other results are unknown

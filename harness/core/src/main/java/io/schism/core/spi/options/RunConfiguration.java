@@ -54,6 +54,7 @@ import org.jspecify.annotations.Nullable;
  * @param rate the total operations per second; 0 means no limit
  * @param operationsPerKey the operations per key; 0 derives the number from the rate
  * @param program the binary under test; empty uses the system's default
+ * @param targetName the name from which the ids of failures are derived; empty for the default
  * @param containers the options for nodes in containers
  * @param protocol how the check of the Raft protocol affects the verdict
  * @param soak the options for long runs
@@ -84,6 +85,7 @@ public record RunConfiguration(
         long seed,
         Map<String, String> settings,
         Optional<String> program,
+        Optional<String> targetName,
         Containers containers,
         Duration callTimeout,
         Duration readyTimeout,
@@ -276,6 +278,7 @@ public record RunConfiguration(
         map.put("seed", seed);
         map.put("set", settings);
         map.put("binary", program.orElse(null));
+        targetName.ifPresent(name -> map.put("target-name", name));
         map.put("image", containers.image().orElse(null));
         containers.helperImage().ifPresent(image -> map.put("helper-image", image));
         containers.compose().ifPresent(compose -> {

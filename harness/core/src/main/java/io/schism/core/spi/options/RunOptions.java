@@ -246,6 +246,13 @@ public final class RunOptions {
             })
     private @Nullable String program;
 
+    @Option(
+            names = "--target-name",
+            paramLabel = "NAME",
+            description =
+                    "Name from which the ids of failures are derived (default: the system, its version, its settings and the environment).")
+    private @Nullable String targetName;
+
     @Option(names = "--arg", paramLabel = "TEXT", description = "Argument for your Maelstrom node; repeatable.")
     private List<String> arguments = List.of();
 
@@ -354,6 +361,7 @@ public final class RunOptions {
                 seed == null ? 0 : seed,
                 allSettings(impliedSettings(type, targeted, localServers, count)),
                 Optional.ofNullable(program),
+                Optional.ofNullable(targetName),
                 new Containers(
                         Optional.ofNullable(image),
                         Optional.ofNullable(helperImage),

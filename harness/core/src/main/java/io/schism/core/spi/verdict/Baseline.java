@@ -6,9 +6,7 @@ import io.schism.nemesis.schedule.FaultLabel;
 import io.schism.results.Failure;
 import java.time.LocalDate;
 import java.util.HashSet;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
@@ -110,10 +108,12 @@ public record Baseline(List<Entry> entries) {
      * @param today the day with which the expiry dates are compared
      */
     public List<Decision> decide(String target, List<String> faults, List<Failure> failures, LocalDate today) {
-        Map<String, Failure> byId = new LinkedHashMap<>();
-        failures.forEach(failure -> byId.merge(Fingerprint.of(target, failure), failure, Failure::plus));
-        return byId.entrySet().stream()
-                .map(kind -> decision(kind.getKey(), kind.getValue(), faults, today))
+        return Fingerprint.group(target, failures).entrySet().stream()
+                .map(kind -> decision(
+                        kind.getKey(),
+                        kind.getValue().stream().reduce(Failure::plus).orElseThrow(),
+                        faults,
+                        today))
                 .toList();
     }
 

@@ -20,6 +20,7 @@ import io.schism.results.spi.store.RunDirectory;
 import java.time.LocalDate;
 import java.time.ZoneId;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -58,14 +59,11 @@ public record CheckedRun(
             onProblem.accept("the run could not be compared with the known bugs: " + describe(e));
             classification = Classification.of(Failure.in(result()));
         }
-        String target = Fingerprint.target(
-                record.info(),
-                system.map(provider -> TestDefaults.of(provider).selfCheckSettings())
-                        .orElse(Map.of()));
+
         List<Baseline.Decision> decisions = baseline.decide(
-                target,
+                target(),
                 Baseline.verifiedLabels(record.faults()),
-                classification.failures(),
+                Failure.chronological(classification.failures(), result()),
                 LocalDate.now(ZoneId.systemDefault()));
         return new RunVerdict(result(), classification, decisions, failedFast);
     }
@@ -80,7 +78,7 @@ public record CheckedRun(
         // The comparison reads a long history again, which can take minutes. Let the user start without it.
         if (record.isExcerpt()
                 && result().verdict() == Verdict.INVALID
-                && writeReport(record, directory).isEmpty()) {
+                && writeReport(record, List.of(), directory).isEmpty()) {
             progressLog.accept("invalid, see " + directory.reportFile() + "; comparing the violations with known bugs");
         }
         List<String> notes = new ArrayList<>(record.notes());
@@ -89,16 +87,37 @@ public record CheckedRun(
         classification.label().map(BugLabel::describe).ifPresent(notes::add);
         directory.writeVerdict(result(), notes, classification, failedFast);
         RunRecord explained = record.withCause(classification.cause());
-        writeReport(explained.with(result(), notes), directory).ifPresent(problem -> {
-            notes.add("the report could not be written: " + problem);
-            directory.writeVerdict(result(), notes, classification, failedFast);
-        });
+        writeReport(explained.with(result(), notes), classification.failures(), directory)
+                .ifPresent(problem -> {
+                    notes.add("the report could not be written: " + problem);
+                    directory.writeVerdict(result(), notes, classification, failedFast);
+                });
         return new RunOutcome(directory.path(), verdict, explained.with(result(), notes));
     }
 
-    /** Writes the report, and returns the reason if that failed. */
-    private Optional<String> writeReport(RunRecord run, RunDirectory directory) {
+    private String target() {
+        return Fingerprint.target(
+                record.info(),
+                system.map(provider -> TestDefaults.of(provider).selfCheckSettings())
+                        .orElse(Map.of()));
+    }
+
+    /** Returns the cards of the failures: the earliest first, but known bugs last. */
+    private List<Failure.Card> cards(RunRecord run, List<Failure> failures, RunDirectory directory) {
+        return Fingerprint.group(target(), Failure.chronological(failures, result())).entrySet().stream()
+                .sorted(Comparator.comparing(
+                        group -> !group.getValue().get(0).bug().isEmpty()))
+                .map(group -> Report.card(
+                        run, group.getKey(), group.getValue(), directory.path().toString()))
+                .toList();
+    }
+
+    /** Writes the cards of the failures and the report, and returns the reason if that failed. */
+    private Optional<String> writeReport(RunRecord run, List<Failure> failures, RunDirectory directory) {
         try {
+            if (!failures.isEmpty()) {
+                directory.writeCards(cards(run, failures, directory));
+            }
             directory.writeReport(
                     Report.html(run, directory, system.map(LogFormat::of).orElse(LogFormat.TEXT)));
             Report.picture(run).ifPresent(directory::writePicture);

@@ -6,19 +6,96 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
+import java.util.ArrayList;
 import java.util.HexFormat;
+import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /**
- * Identifies a kind of failure across runs, campaigns and machines. Users commit fingerprints to their baselines, so
- * the computation must never change.
+ * Identifies a bug across runs, campaigns and machines, by the guarantee that it violates, its cause if that is known,
+ * and the target. Users commit fingerprints to their baselines, so the computation must never change.
  */
 public final class Fingerprint {
     private static final int BYTES = 4;
 
+    private static final String DIVERGENCE = "replica-agreement";
+
+    /** The anomalies by guarantee, where one bug produces one or another by chance. Any other anomaly stands for itself. */
+    private static final Map<String, Set<String>> GUARANTEES = Map.of(
+            DIVERGENCE,
+            Set.of("replicas-diverged", "watches-diverged"),
+            "linearizability",
+            Set.of("nonlinearizable", "stale-read", "write-out-of-order"),
+            "durability",
+            Set.of("lost-write", "revision-used-twice", "lost"),
+            "responses-match-state",
+            Set.of("wrong-response", "wrong-list"),
+            "watch-events",
+            Set.of("missed-events", "missing-event", "events-out-of-order", "wrong-event"));
+
+    /** The other anomalies that clients observe once replicas have diverged. */
+    private static final Set<String> WRITE_ANOMALIES =
+            Set.of("write-applied-twice", "failed-write-applied", "unexpected-write", "torn-write");
+
+    /** Matches Adya's phenomena, such as {@code G1c} and {@code G-single-realtime}. */
+    private static final Pattern ISOLATION = Pattern.compile("G[-\\d].*");
+
+    /** Splits an anomaly such as {@code nonlinearizable/stale-leader}, but not the signature of a crash. */
+    private static final Pattern WITH_CAUSE = Pattern.compile("([\\w-]+)/([\\w-]+)");
+
     private Fingerprint() {}
+
+    /**
+     * Groups the failures of one run by id, in order of first occurrence. If replicas have diverged, the anomalies that
+     * clients must then observe have the id of the divergence, and follow it in its list.
+     */
+    public static Map<String, List<Failure>> group(String target, List<Failure> failures) {
+        Optional<Failure> divergence = failures.stream()
+                .filter(failure -> failure.bug().isEmpty() && guarantee(failure).equals(DIVERGENCE))
+                .findFirst();
+        Map<String, List<Failure>> groups = new LinkedHashMap<>();
+        for (Failure failure : failures) {
+            Failure root =
+                    divergence.filter(found -> followsFromDivergence(failure)).orElse(failure);
+            List<Failure> group = groups.computeIfAbsent(of(target, root), id -> new ArrayList<>());
+            group.add(divergence.equals(Optional.of(failure)) ? 0 : group.size(), failure);
+        }
+        return groups;
+    }
+
+    private static boolean followsFromDivergence(Failure failure) {
+        return failure.bug().isEmpty()
+                && (GUARANTEES.containsKey(guarantee(failure)) || WRITE_ANOMALIES.contains(failure.anomaly()));
+    }
+
+    /** Returns the guarantee that a failure violates, such as {@code durability}, or else its checker and anomaly. */
+    public static String guarantee(Failure failure) {
+        Matcher parts = WITH_CAUSE.matcher(failure.anomaly());
+        String anomaly = parts.matches() ? parts.group(1) : failure.anomaly();
+        if (ISOLATION.matcher(anomaly).matches()) {
+            return "isolation";
+        }
+        return GUARANTEES.entrySet().stream()
+                .filter(guarantee -> guarantee.getValue().contains(anomaly))
+                .map(Map.Entry::getKey)
+                .findFirst()
+                .orElse(failure.name());
+    }
+
+    /** Returns what tells bugs with the same guarantee apart, in parentheses; empty if nothing does. */
+    private static String cause(Failure failure) {
+        if (ISOLATION.matcher(failure.anomaly()).matches()) {
+            return " (" + failure.anomaly() + ")";
+        }
+        Matcher parts = WITH_CAUSE.matcher(failure.anomaly());
+        return parts.matches() ? " (" + parts.group(2) + ")" : "";
+    }
 
     /**
      * Returns the name of the known bug that explains the failure, or else eight hex digits of a SHA-256 hash of its
@@ -38,22 +115,21 @@ public final class Fingerprint {
         }
     }
 
-    /** Returns what a fingerprint covers, such as {@code replay: lost-write on ratis 3.3, local}. */
+    /** Returns what a fingerprint covers, such as {@code durability on ratis 3.3, local}. */
     public static String describe(String target, Failure failure) {
-        return failure.name() + " on " + series(target);
+        return guarantee(failure) + cause(failure) + " on " + series(target).replaceFirst(", \\d+ nodes?$", "");
     }
 
     /**
      * Returns the name of a target, such as {@code ratis 3.3.0 read=stale, local}.
      *
-     * @param binary the value of {@code --binary}; a path is included, because two builds may have the same version
+     * @param binary the value of {@code --binary}; a path becomes {@code custom}, because it may change with every build
      * @param settings the values of {@code --set}
      */
     public static String target(
             String system, String version, Optional<String> binary, Map<String, String> settings, String environment) {
         StringBuilder name = new StringBuilder((system + " " + version).strip());
-        binary.filter(value -> value.contains("/"))
-                .ifPresent(path -> name.append(' ').append(path));
+        binary.filter(value -> value.contains("/")).ifPresent(path -> name.append(" custom"));
         new TreeMap<>(settings)
                 .forEach(
                         (key, value) -> name.append(' ').append(key).append('=').append(value));
@@ -61,12 +137,19 @@ public final class Fingerprint {
     }
 
     /**
-     * Returns the name that a campaign gives to the target of this run.
+     * Returns the value of {@code --target-name}, or else the name that a campaign gives to the target of this run.
      *
      * @param selfChecks the settings that a campaign adds to some runs of a target, which are not part of its name
      */
     public static String target(RunInfo run, Map<String, String> selfChecks) {
+        if (run.configuration().get("target-name") instanceof String name) {
+            return name;
+        }
         Map<String, String> settings = new TreeMap<>(run.settings());
+        // Targeted faults choose further settings, which differ from run to run.
+        settings.entrySet()
+                .removeIf(setting -> !run.commandLine().isEmpty()
+                        && run.commandLine().stream().noneMatch(argument -> argument.endsWith(setting.toString())));
         settings.entrySet().removeAll(selfChecks.entrySet());
         return target(
                 run.system(),

@@ -1,8 +1,12 @@
 package io.schism.core.spi.verdict;
 
 import io.schism.checkers.CheckResult;
+import io.schism.results.Failure;
 import io.schism.results.RunRecord;
+import io.schism.results.spi.store.RunStore;
 import java.nio.file.Path;
+import java.util.Comparator;
+import java.util.List;
 
 /**
  * The outcome of a run. Immutable.
@@ -15,5 +19,14 @@ public record RunOutcome(Path directory, RunVerdict verdict, RunRecord record) {
     /** Returns the combined result of the checkers, which ignores the baseline. */
     public CheckResult result() {
         return verdict.result();
+    }
+
+    /** Returns the stored cards of the run's failures, with those that the baseline accepts last. */
+    public List<Failure.Card> cards() {
+        List<String> accepted =
+                verdict.accepted().stream().map(Baseline.Decision::id).toList();
+        return RunStore.open(directory).readCards().stream()
+                .sorted(Comparator.comparing(card -> accepted.contains(card.id())))
+                .toList();
     }
 }

@@ -96,15 +96,21 @@ class OnlineCheckingTest {
 
     @Test
     void raisesAlarmOnlyForReplicasThatDiverge() {
-        assertThat(alarmFor(7).alarms()).isEmpty();
-        assertThat(alarmFor(8).alarms()).map(CheckResult::checker).containsExactly("replica-consistency");
+        assertThat(alarmFor(7, false, 2).alarms()).isEmpty();
+        assertThat(alarmFor(8, false, 2).alarms()).map(CheckResult::checker).containsExactly("replica-consistency");
     }
 
-    private static ReplicaCheck alarmFor(long secondHash) {
-        ReplicaCheck alarm = new ReplicaCheck(() -> History.of(List.of()), List::of, Budget.ofDefaults());
+    @Test
+    void delaysTheAlarmWhileARestoreMayYetBeRecorded() {
+        assertThat(alarmFor(8, true, 2).alarms()).isEmpty();
+        assertThat(alarmFor(8, true, 40).alarms()).isNotEmpty();
+    }
+
+    private static ReplicaCheck alarmFor(long secondHash, boolean mayRestore, long now) {
+        ReplicaCheck alarm = new ReplicaCheck(() -> History.of(List.of()), List::of, Budget.ofDefaults(), mayRestore);
         alarm.onNodeStatus(hash("n1", 1, 5, 7));
         alarm.onNodeStatus(hash("n2", 1, 5, secondHash));
-        alarm.onNodeStatus(hash("n1", 40, 6, 9));
+        alarm.onNodeStatus(hash("n1", now, 6, 9));
         return alarm;
     }
 

@@ -21,20 +21,48 @@ class FingerprintTest {
     }
 
     @Test
-    void distinguishesCheckersAnomaliesAndEnvironments() {
+    void distinguishesGuaranteesCausesAndEnvironments() {
         assertThat(List.of(
                         Fingerprint.of(ETCD, LOST),
                         Fingerprint.of("etcd 3.7.5, docker", LOST),
-                        Fingerprint.of(ETCD, new Failure("set", "lost-write", "", 1, "")),
+                        Fingerprint.of(ETCD, failure("nonlinearizable/stale-leader")),
+                        Fingerprint.of(ETCD, failure("crash (a/b)")),
+                        Fingerprint.of(ETCD, failure("crash (a/c)")),
                         Fingerprint.of(ETCD, new Failure("replay", "stale-read", "", 1, ""))))
-                .startsWith("78cd5661")
+                .startsWith("ceeb4b8d")
                 .doesNotHaveDuplicates();
+    }
+
+    @Test
+    void givesTheAnomaliesOfOneGuaranteeOneId() {
+        assertThat(Fingerprint.group(ETCD, List.of(failure("missed-events"), failure("missing-event"), LOST))
+                        .values())
+                .containsExactly(List.of(failure("missed-events"), failure("missing-event")), List.of(LOST));
+        assertThat(Fingerprint.of(ETCD + ", 5 nodes", LOST)).isEqualTo(Fingerprint.of(ETCD, LOST));
+    }
+
+    @Test
+    void countsOnlyWhatFollowsFromDivergedReplicasUnderTheirId() {
+        Failure diverged = failure("watches-diverged");
+        Failure expired = failure("lease-expired-early");
+        Failure crash = failure("crash");
+
+        assertThat(Fingerprint.group(ETCD, List.of(LOST, expired, diverged, crash, failure("replicas-diverged")))
+                        .values())
+                .containsExactly(
+                        List.of(diverged, LOST, failure("replicas-diverged")), List.of(expired), List.of(crash));
+        assertThat(Fingerprint.group(ETCD, List.of(diverged.causedBy("known"), LOST)))
+                .hasSize(2);
+    }
+
+    private static Failure failure(String anomaly) {
+        return new Failure("replay", anomaly, "", 1, "");
     }
 
     @Test
     void dropsOnlyThePatchVersionOfTheSystem() {
         assertThat(Fingerprint.describe("etcd 3.7.0-rc.1 upgrade-to=3.8.1, local", LOST))
-                .isEqualTo("replay: lost-write on etcd 3.7 upgrade-to=3.8.1, local");
+                .isEqualTo("durability on etcd 3.7 upgrade-to=3.8.1, local");
         assertThat(Fingerprint.series("mine, local")).isEqualTo("mine, local");
     }
 
@@ -43,7 +71,7 @@ class FingerprintTest {
         assertThat(Fingerprint.target("etcd", "3.7.5", Optional.of("3.7"), Map.of(), "local"))
                 .isEqualTo(ETCD);
         assertThat(Fingerprint.target("mine", "", Optional.of("bin/mine"), Map.of("b", "2", "a", "1"), "ssh"))
-                .isEqualTo("mine bin/mine a=1 b=2, ssh");
+                .isEqualTo("mine custom a=1 b=2, ssh");
     }
 
     @Test
@@ -63,6 +91,6 @@ class FingerprintTest {
                 Map.of("version", "3.7.5"));
 
         assertThat(Fingerprint.target(info, Map.of("verify", "on")))
-                .isEqualTo("etcd 3.7.5 bin/etcd read=serializable, local");
+                .isEqualTo("etcd 3.7.5 custom read=serializable, local");
     }
 }

@@ -6,29 +6,24 @@ import io.schism.cli.spi.console.BaselineReader;
 import io.schism.cli.spi.console.ExitCode;
 import io.schism.cli.spi.console.Subcommand;
 import io.schism.cli.spi.console.UsageException;
+import io.schism.core.spi.plugin.Plugins;
 import io.schism.core.spi.verdict.Baseline;
 import io.schism.core.spi.verdict.RunOutcome;
 import io.schism.explore.internal.run.FailureStory;
 import io.schism.explore.internal.run.LockStepTarget;
-import io.schism.results.RunInfo;
 import io.schism.results.spi.report.CommandLine;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
 /** The options and the output that {@code explore} and {@code replay} share. */
 abstract class LockStepCommand extends Subcommand {
-    /** The words that fit into a line of 80 columns after a label, or one word that does not. */
-    private static final Pattern LINE = Pattern.compile("\\S.{0,71}(?= |$)|\\S+");
 
     @Option(
             names = "--binary",
@@ -47,6 +42,12 @@ abstract class LockStepCommand extends Subcommand {
             paramLabel = "FILE",
             description = "Failures that do not fail the run, as for test; repeatable.")
     private List<String> baselines = List.of();
+
+    @Option(
+            names = "--target-name",
+            paramLabel = "NAME",
+            description = "Name from which the ids of failures are derived.")
+    private Optional<String> targetName = Optional.empty();
 
     @Option(names = "--runs", paramLabel = "DIR", description = "Directory for runs (default: ./runs).")
     private Path runs = Path.of("runs");
@@ -68,22 +69,28 @@ abstract class LockStepCommand extends Subcommand {
     /** Runs the command and prints its result. An {@link IllegalArgumentException} is a usage error. */
     abstract RunOutcome run() throws IOException;
 
-    /** Returns the target of the options. {@code drawn} are the arguments that make the command repeatable. */
-    final LockStepTarget target(DatabaseProvider system, List<String> drawn) {
+    /** Throws an {@link IllegalArgumentException} if a system cannot run in lock-step. */
+    static void requireLockStep(Plugins plugins, DatabaseProvider system) {
+
         if (!(system instanceof LockStep)) {
-            List<String> able = plugins().systems().stream()
+            List<String> able = plugins.systems().stream()
                     .filter(LockStep.class::isInstance)
                     .map(DatabaseProvider::name)
                     .toList();
-            throw new UsageException(system.name() + " cannot run in lock-step; use schism test"
+            throw new IllegalArgumentException(system.name() + " cannot run in lock-step; use schism test"
                     + (able.isEmpty() ? "" : ", or --system " + String.join(" or ", able)));
         }
+    }
+
+    /** Returns the target of the options. {@code drawn} are the arguments that make the command repeatable. */
+    final LockStepTarget target(DatabaseProvider system, List<String> drawn) {
+        requireLockStep(plugins(), system);
         List<String> command = new ArrayList<>(List.of(CommandLine.launcher()));
         command.addAll(spec.commandLine().getParent().getParseResult().originalArgs());
         command.addAll(drawn);
         Baseline baseline = BaselineReader.load(plugins(), baselines, json ? line -> {} : err()::println)
                 .orElse(Baseline.EMPTY);
-        return new LockStepTarget(system, Optional.ofNullable(binary), settings, baseline, runs, command);
+        return new LockStepTarget(system, Optional.ofNullable(binary), settings, targetName, baseline, runs, command);
     }
 
     /** Returns the command that replays a schedule on the same build. */
@@ -94,34 +101,15 @@ abstract class LockStepCommand extends Subcommand {
         return CommandLine.schism(arguments);
     }
 
-    /** Prints the verdict, and the story of the failure or else the reason. */
     final void printHeadline(RunOutcome outcome, String suffix, Optional<FailureStory> story) {
-        RunInfo info = outcome.record().info();
-        out().println();
-        out().println(outcome.verdict().status().toUpperCase(Locale.ROOT) + "  " + info.workload() + " on "
-                + info.software() + suffix);
-        out().println();
-        if (story.isPresent()) {
-            row("", story.get().violation());
-            story.get().rule().ifPresent(rule -> row("", rule));
-            out().println();
-            row("story", String.join(" ", story.get().events()));
-        } else {
-            row("", FailureStory.inSteps(outcome.verdict().reason()));
-            out().println();
-        }
+        new LockStepOutput(out()).headline(outcome, suffix, story);
     }
 
-    /** Prints a label and a text, which is wrapped. */
     final void row(String label, String text) {
-        Matcher line = LINE.matcher(text);
-        for (String prefix = label; line.find(); prefix = "") {
-            command(prefix, line.group());
-        }
+        new LockStepOutput(out()).row(label, text);
     }
 
-    /** Prints a label and a command or a path, which stays on one line. */
     final void command(String label, String text) {
-        out().println("%-7s %s".formatted(label, text));
+        new LockStepOutput(out()).command(label, text);
     }
 }

@@ -57,6 +57,7 @@ final class LockStepRun {
         Map<String, @Nullable Object> configuration = new LinkedHashMap<>();
         configuration.put("binary", target.program().orElse(null));
         configuration.put("set", target.settings());
+        target.name().ifPresent(name -> configuration.put("target-name", name));
         configuration.put("models", List.of());
         Map<String, String> versions = new LinkedHashMap<>(software);
         Optional.ofNullable(software.get("binary"))

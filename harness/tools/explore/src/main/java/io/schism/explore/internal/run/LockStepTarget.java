@@ -15,6 +15,7 @@ import java.util.Optional;
  * @param system a provider that implements {@link LockStep}
  * @param program the value of {@code --binary}
  * @param settings the values of {@code --set}
+ * @param name the value of {@code --target-name}
  * @param runs the directory for runs
  * @param commandLine the command that repeats the run
  */
@@ -22,6 +23,7 @@ public record LockStepTarget(
         DatabaseProvider system,
         Optional<String> program,
         Map<String, String> settings,
+        Optional<String> name,
         Baseline baseline,
         Path runs,
         List<String> commandLine) {

@@ -32,7 +32,7 @@ import java.util.stream.Collectors;
  *
  * <pre>{@code
  * - id: "3fa9c2d1"
- *   failure: "replay: lost-write on etcd 3.7, local"
+ *   failure: "durability on etcd 3.7, local"
  *   reason: "Fixed upstream; waiting for the release"
  *   issue: "https://example.com/issues/7"
  *   until: "2027-01-31"
@@ -54,7 +54,7 @@ public final class BaselineFile {
     private static final String COPY = "baseline.jsonl";
 
     /** The same in the format of {@code --baseline}. */
-    private static final String EXPORT = "explore-baseline.yaml";
+    private static final String EXPORT = "baseline.yaml";
 
     private static final List<String> KEYS =
             List.of("id", "failure", "reason", "issue", "until", "faults", "max-violations");

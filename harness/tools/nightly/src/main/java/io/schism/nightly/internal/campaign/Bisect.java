@@ -4,24 +4,16 @@ import io.schism.api.environment.EnvironmentException;
 import io.schism.api.system.Binaries;
 import io.schism.api.system.DatabaseProvider;
 import io.schism.api.system.SystemOptions;
-import io.schism.checkers.Verdict;
 import io.schism.checkers.spi.Formats;
 import io.schism.core.spi.plugin.Plugins;
-import io.schism.nightly.internal.campaign.NoisyBisection.Trial;
-import io.schism.nightly.internal.campaign.RunProcess.Outcome;
-import io.schism.results.Assessment;
-import io.schism.results.RunInfo;
-import io.schism.results.spi.report.CommandLine;
-import io.schism.results.spi.store.AtomicFile;
+import io.schism.core.spi.run.Replayer;
+import io.schism.core.spi.run.Replayer.Finding;
 import io.schism.results.spi.store.JsonLines;
-import io.schism.results.spi.store.RunDirectory;
-import io.schism.results.spi.store.RunStore;
-import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalInt;
@@ -29,21 +21,18 @@ import java.util.Set;
 import java.util.function.Consumer;
 
 /**
- * Repeats the faults of a failing run on several versions of its system, to find the first version that has the
- * failure. Runs are logged, so a new search of the same run resumes.
+ * Replays a failing run or a reproducer on several versions of its system, to find the first version that has the
+ * failure. Runs are logged, so a new search of the same recording resumes.
  *
  * <p>Call {@link #run} once. {@link #stop} is thread-safe.
  */
 public final class Bisect {
-    private static final String DIRECTORY = "bisect";
 
     private final List<String> binaries;
     private final Path directory;
     private final Duration budget;
     private final Consumer<String> progress;
-    private final RunProcess process;
-    private final Setup setup;
-    private final SoughtFailure sought;
+    private final Replayer.Recording recording;
     private final NoisyBisection search;
     private volatile boolean stopped;
 
@@ -56,7 +45,7 @@ public final class Bisect {
     public record Result(boolean found, List<String> lines) {}
 
     /** A line of the log. */
-    private record LoggedRun(String binary, Trial trial, String directory) {
+    private record LoggedRun(String binary, Finding trial, String directory) {
         LoggedRun {
             Objects.requireNonNull(trial, "trial");
         }
@@ -65,61 +54,39 @@ public final class Bisect {
     /**
      * Prepares a search.
      *
-     * @param schism the command that starts Schism, without a subcommand
-     * @param run an invalid run
+     * @param directory receives the log
      * @param binaries values of {@code --binary}, oldest first
      * @param progress receives a line for each run
-     * @throws IllegalArgumentException if the run is not invalid, or a binary is repeated or unavailable
+     * @throws IllegalArgumentException if a binary is repeated or unavailable
      */
     public Bisect(
             Plugins plugins,
-            List<String> schism,
-            RunDirectory run,
+            Replayer.Recording recording,
+            Path directory,
             List<String> binaries,
             Duration budget,
             Consumer<String> progress) {
-        if (run.readFailures().isEmpty()) {
-            throw new IllegalArgumentException(
-                    run.path() + " is not invalid, so there is nothing to bisect; specify an invalid run");
-        }
+
         if (binaries.size() < 2 || Set.copyOf(binaries).size() < binaries.size()) {
             throw new IllegalArgumentException(
                     "--binaries needs at least two different versions, oldest first, such as 3.5,3.6,3.7");
         }
-        RunInfo info = run.readInfo()
-                .orElseThrow(
-                        () -> new IllegalArgumentException(run.path() + " has no run.json, so it cannot be repeated"));
-        this.setup = Setup.of(info, Shrink.verifiedFaults(run));
-        if (setup.options().containsKey("image") || setup.options().containsKey("compose")) {
-            throw new IllegalArgumentException(run.path()
-                    + " took its version from --image or --compose; repeat it with --binary, and bisect that run");
-        }
-        binaries.forEach(binary -> requireAvailable(plugins.system(info.system()), info, binary));
+        binaries.forEach(binary -> requireAvailable(plugins.system(recording.system()), binary));
+        this.recording = recording;
         this.binaries = List.copyOf(binaries);
-        this.directory = realPath(run.path()).resolve(DIRECTORY);
+        this.directory = directory;
         this.budget = budget;
         this.progress = progress;
-        this.process = new RunProcess(schism, directory);
-        process.failFast(false); // an old version may have other bugs, which must not end its runs
-        this.sought = SoughtFailure.of(run);
+
         this.search = new NoisyBisection(binaries.size());
     }
 
-    /** Resolves a link such as {@code latest}, which the next run would move. */
-    private static Path realPath(Path run) {
-        try {
-            return run.toRealPath();
-        } catch (IOException e) {
-            throw new EnvironmentException("cannot resolve " + run + ": " + e.getMessage(), e);
-        }
-    }
-
-    private static void requireAvailable(DatabaseProvider system, RunInfo info, String binary) {
+    private static void requireAvailable(DatabaseProvider system, String binary) {
         try {
             Binaries.of(system).unsupportedReason(binary).ifPresent(reason -> {
                 throw new IllegalArgumentException(reason);
             });
-            var unused = system.create(SystemOptions.local(info.settings(), Optional.of(binary)));
+            var unused = system.create(SystemOptions.local(Map.of(), Optional.of(binary)));
         } catch (IllegalArgumentException | EnvironmentException e) {
             throw new IllegalArgumentException("--binaries (" + binary + "): " + e.getMessage(), e);
         }
@@ -128,18 +95,12 @@ public final class Bisect {
     /** Searches until the first bad version is known with enough confidence, or the budget is spent. */
     public Result run() {
         long startNanos = System.nanoTime();
-        try {
-            Files.createDirectories(directory);
-        } catch (IOException e) {
-            throw new EnvironmentException("cannot create " + directory + ": " + e.getMessage(), e);
-        }
-        AtomicFile.write(planFile(), setup.plan(true));
+
         List<LoggedRun> logged = JsonLines.read(logFile(), LoggedRun.class).stream()
-                .filter(run -> binaries.contains(run.binary) && run.trial != Trial.INCONCLUSIVE)
+                .filter(run -> binaries.contains(run.binary) && run.trial != Finding.INCONCLUSIVE)
                 .toList();
         logged.forEach(run -> search.record(binaries.indexOf(run.binary), run.trial));
-        progress.accept("searching " + Formats.count(binaries.size(), "version") + " for " + sought.key() + ", with "
-                + Formats.count(setup.faults().size(), "fault")
+        progress.accept("searching " + Formats.count(binaries.size(), "version")
                 + (logged.isEmpty() ? "" : "; reusing " + Formats.count(logged.size(), "run") + " from " + logFile()));
         while (search.next().isPresent() && !stopped && System.nanoTime() - startNanos < budget.toNanos()) {
             attempt(search.next().getAsInt());
@@ -150,36 +111,20 @@ public final class Bisect {
     /** Stops the current run and the search. */
     public void stop() {
         stopped = true;
-        process.stop();
+        recording.stop();
     }
 
     private void attempt(int version) {
         String binary = binaries.get(version);
-        Outcome outcome = process.run(arguments(binary));
-        Path run = outcome.directory();
-        Optional<String> incomplete = run == null
-                ? Optional.of(outcome.reason())
-                : RunStore.open(run)
-                        .readVerdict()
-                        .map(result -> Assessment.of(result).completeness())
-                        .map(result -> result.verdict() == Verdict.VALID
-                                ? Optional.<String>empty()
-                                : Optional.of(result.reason()))
-                        .orElse(Optional.of(outcome.reason()));
-        Trial trial =
-                sought.occursIn(outcome) ? Trial.FAILED : incomplete.isEmpty() ? Trial.PASSED : Trial.INCONCLUSIVE;
-        JsonLines.add(logFile(), new LoggedRun(binary, trial, run == null ? "" : run.toString()));
-        process.recorded();
-        search.record(version, trial);
-        progress.accept(binary + "  "
-                + switch (trial) {
-                    case FAILED -> "failed: " + outcome.reason();
-                    case PASSED ->
-                        outcome.verdict() == Verdict.VALID
-                                ? "passed"
-                                : "passed, but had another failure: " + outcome.reason();
-                    case INCONCLUSIVE -> "inconclusive: " + incomplete.orElse("");
-                });
+        Replayer.Trial trial = recording.play(Optional.of(binary));
+        JsonLines.add(
+                logFile(),
+                new LoggedRun(
+                        binary,
+                        trial.finding(),
+                        trial.directory().map(Path::toString).orElse("")));
+        search.record(version, trial.finding());
+        progress.accept(binary + "  " + trial.describe());
     }
 
     private Result result() {
@@ -197,8 +142,7 @@ public final class Bisect {
         OptionalInt bad = search.oldestBad();
         boolean found = search.next().isEmpty() && bad.orElse(0) > 0 && search.oldestSuspect() == bad.getAsInt();
         lines.add(conclusion());
-        bad.ifPresent(version ->
-                lines.add("repeat  " + CommandLine.schism(process.userArguments(arguments(binaries.get(version))))));
+
         return new Result(found, lines);
     }
 
@@ -225,14 +169,6 @@ public final class Bisect {
         return search.next().isPresent()
                 ? "So far, the first bad version is " + binaries.get(bad) + confidence + " " + ended
                 : "The first bad version is " + binaries.get(bad) + confidence;
-    }
-
-    private List<String> arguments(String binary) {
-        return setup.with("binary", binary).arguments(planFile());
-    }
-
-    private Path planFile() {
-        return directory.resolve("plan.jsonl");
     }
 
     private Path logFile() {

@@ -74,17 +74,6 @@ public final class BugCatalog {
     }
 
     /**
-     * Validates and returns a bug name from the {@code accept} list of a campaign.
-     *
-     * @throws IllegalArgumentException if there is no such bug; the message lists the names
-     */
-    public String requireKnown(String name) {
-        return recognizable().stream().anyMatch(bug -> bug.id().equals(name))
-                ? name
-                : named(name).name();
-    }
-
-    /**
      * Returns the canary of the first system in the matrix that has one, which also exercises that system's adapter.
      * Falls back to the first installed system that has one.
      */

@@ -24,7 +24,7 @@ import java.util.function.Supplier;
 
 /**
  * A campaign: many runs under one time budget, with one verdict. The canary, a run with a known bug that must be
- * detected, comes first. Unresolved failures of earlier campaigns follow, then the combinations of system, workload and
+ * detected, comes first. The regression files and the unresolved failures of earlier campaigns follow, then the combinations of system, workload and
  * faults that were tested least recently, as adjusted by {@link Steering}. Part of the budget is reserved for shrinking new failures.
  *
  * <p>Call {@link #run} once. {@link #stop} is thread-safe.
@@ -52,6 +52,9 @@ public final class Campaign {
     /** Whether this process continues a campaign that was interrupted. */
     private final boolean resumed;
 
+    private List<PlannedRun> regressions = List.of();
+    private int unplayedRegressions;
+
     /** The number of runs that this process has completed, excluding canaries. */
     private int completedRuns;
     /** The planned runs that were skipped because their target kept failing without a verdict. */
@@ -64,7 +67,7 @@ public final class Campaign {
      * @param schism the command that starts Schism, without a subcommand
      * @param campaignDirectory the directory of the first campaign with this name
      * @param budget the time limit, including time spent before an interruption
-     * @param matrix the {@code nightly.yaml}, or empty to test everything
+     * @param matrix what to test
      * @param planOptions the source of the plan, and the runs of it to execute
      * @param baseline the failures that do not fail the campaign
      * @param keep the directory size in bytes above which valid runs are reduced to their summaries
@@ -79,7 +82,7 @@ public final class Campaign {
             List<String> schism,
             CampaignDirectory campaignDirectory,
             Duration budget,
-            Optional<Path> matrix,
+            MatrixOptions matrix,
             PlanOptions planOptions,
             Baseline baseline,
             long keep,
@@ -104,7 +107,7 @@ public final class Campaign {
             List<String> schism,
             CampaignDirectory campaignDirectory,
             Duration budget,
-            Optional<Path> matrix,
+            MatrixOptions matrix,
             PlanOptions planOptions,
             Baseline baseline,
             long keep,
@@ -112,7 +115,7 @@ public final class Campaign {
             LongSupplier clock,
             BiFunction<Matrix, Consumer<String>, List<CampaignTarget>> findTargets) {
         long startNanos = clock.getAsLong();
-        this.matrix = matrix.map(file -> MatrixFile.read(plugins, file)).orElseGet(() -> Matrix.all(plugins));
+        this.matrix = matrix.read(plugins);
         this.planOptions = planOptions;
         this.baseline = baseline;
         this.gate = this.matrix.gate(baseline);
@@ -184,7 +187,7 @@ public final class Campaign {
             Plugins plugins,
             CampaignDirectory campaignDirectory,
             Duration budget,
-            Optional<Path> matrix,
+            MatrixOptions matrix,
             PlanOptions planOptions,
             Baseline baseline,
             Consumer<String> progress) {
@@ -227,8 +230,13 @@ public final class Campaign {
                     "resuming after " + Formats.count(campaignDirectory.runs().size(), "run") + " of this campaign");
         }
         executor.canary(gate);
-        if (!gate.baseline().entries().isEmpty()) {
-            process.failFast(false); // an accepted violation must not end a run that could find another one
+        // Their numbers are negative, because they are not part of the plan that shards divide.
+        for (int i = 0; i < regressions.size() && planOptions.shard() == 1; i++) {
+            if (!completedNumbers.contains(-1 - i)) {
+                boolean played = time.hasTimeForRun(Duration.ZERO)
+                        && executor.executeWithRetry(-1 - i, regressions.get(i), gate);
+                unplayedRegressions += played ? 0 : 1;
+            }
         }
         CampaignReport report = report(earlier, inProgressStatus(), true);
         shrinker.shrinkNewFailures(report);
@@ -282,6 +290,10 @@ public final class Campaign {
         if (time.stopped()) {
             return "the campaign was stopped after " + time.describeElapsed();
         }
+        if (unplayedRegressions > 0) {
+            return "the budget ended before " + Formats.count(unplayedRegressions, "replay")
+                    + " of regression files; increase --budget";
+        }
         // A campaign that was interrupted just before its end has nothing left to run, but has done its work.
         if (completedRuns == 0 && (!resumed || campaignDirectory.runs().stream().allMatch(CampaignRun::canary))) {
             if (time.hasTimeForRun(Duration.ZERO)) {
@@ -321,6 +333,15 @@ public final class Campaign {
                 storedPlan.digest());
     }
 
+    /**
+     * Replays the reproducers in a directory before the planned runs. Call this before {@link #run}.
+     *
+     * @throws IllegalArgumentException if the directory or one of its files is unreadable or damaged
+     */
+    public void replayFirst(Path directory) {
+        regressions = Regressions.plan(directory, matrix.plugins(), targets, progress);
+    }
+
     /** Stops the current run early and starts no further runs. */
     public void stop() {
         time.stop();
@@ -328,9 +349,9 @@ public final class Campaign {
         process.stop();
     }
 
-    /** Sets whether runs stop at their first violation, which is the default without a baseline. Call this before {@link #run}. */
+    /** Sets whether runs stop at their first violation that the baseline does not accept, which is the default. Call this before {@link #run}. */
     public void failFast(boolean enabled) {
-        shrinker.failFast(enabled);
+
         process.failFast(enabled);
     }
 }

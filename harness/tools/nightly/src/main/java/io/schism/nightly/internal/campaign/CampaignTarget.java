@@ -40,6 +40,8 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
@@ -72,7 +74,7 @@ record CampaignTarget(
     private static final String CORRUPT_FILE_PREFIX = "corrupt-file:";
 
     /** The environment that {@code schism explore} records, and that its fingerprints therefore cover. */
-    private static final String LOCK_STEP = "lock-step";
+    static final String LOCK_STEP = "lock-step";
 
     private static final String FILE = "targets.jsonl";
 
@@ -98,6 +100,33 @@ record CampaignTarget(
             rest.subList(environment, environment + 2).clear();
         }
         return rest;
+    }
+
+    /** Returns the values of one of the target's options. */
+    private List<String> values(String option) {
+        return IntStream.range(1, options.size())
+                .filter(i -> options.get(i - 1).equals(option))
+                .mapToObj(options::get)
+                .toList();
+    }
+
+    /** Returns the value of an option, such as {@code --binary}. */
+    Optional<String> option(String name) {
+        return values(name).stream().findFirst();
+    }
+
+    /** Returns the values of {@code --set}. */
+    Map<String, String> settings() {
+        Map<String, String> settings = new TreeMap<>();
+        values("--set").stream().map(setting -> setting.split("=", 2)).forEach(pair -> settings.put(pair[0], pair[1]));
+        return settings;
+    }
+
+    /** Returns the options that say where the nodes run. */
+    List<String> placement() {
+        return Stream.of("--env", "--hosts", "--compose", "--image")
+                .flatMap(name -> option(name).stream().flatMap(value -> Stream.of(name, value)))
+                .toList();
     }
 
     /** Returns a copy that is not explored, and lists the reason among what it leaves out. */
@@ -196,8 +225,8 @@ record CampaignTarget(
     }
 
     /**
-     * Like {@link #of(Matrix, Consumer)}, but executes no program and contacts no host that the matrix names. A target
-     * that names a program or a host is not probed, so it may list faults that turn out to be unavailable.
+     * Like {@link #of(Matrix, Consumer)}, but builds no image, and executes no program and contacts no host that the
+     * matrix names. A target that would need this is not probed, so it may list faults that turn out to be unavailable.
      */
     static List<CampaignTarget> preview(Matrix matrix, Consumer<String> progress) {
         return of(matrix, false, progress);
@@ -205,7 +234,7 @@ record CampaignTarget(
 
     private static List<CampaignTarget> of(Matrix matrix, boolean trusted, Consumer<String> progress) {
         List<CampaignTarget> targets =
-                matrix.targets().isEmpty() ? discover(matrix, progress) : named(matrix, trusted, progress);
+                matrix.targets().isEmpty() ? discover(matrix, trusted, progress) : named(matrix, trusted, progress);
         targets.stream()
                 .filter(target -> !target.usable())
                 .forEach(target -> progress.accept("skipped " + target.name + ": none of the "
@@ -258,7 +287,7 @@ record CampaignTarget(
         for (int i = 0; i < matrix.targets().size(); i++) {
             Entry entry = matrix.targets().get(i);
             String pointer = "/targets/" + i;
-            boolean probe = trusted || !entry.mayNameExecutables();
+            boolean probe = trusted || !(entry.mayNameExecutables() || buildsImages(matrix, entry.environment()));
             check(matrix.plugins().system(entry.system()), entry, pointer, matrix.file(), probe);
             CampaignTarget target;
             try {
@@ -270,7 +299,8 @@ record CampaignTarget(
                 throw matrix.file()
                         .invalid(
                                 pointer,
-                                "duplicate target " + target.name + "; to run a target more often, set weight: 2");
+                                "duplicate target " + target.name
+                                        + "; give each its own name, or set weight: 2 to run one more often");
             }
             targets.add(target);
         }
@@ -301,13 +331,17 @@ record CampaignTarget(
         }
     }
 
-    private static List<CampaignTarget> discover(Matrix matrix, Consumer<String> progress) {
+    private static List<CampaignTarget> discover(Matrix matrix, boolean trusted, Consumer<String> progress) {
         List<CampaignTarget> targets = new ArrayList<>();
         for (EnvironmentProvider environment : matrix.plugins().environments()) {
             if (environment.placement().onThisMachine()) {
                 DoctorCheck usable = environment.check(List.of()).get(0);
                 if (usable.passed()) {
-                    targets.addAll(in(environment.name(), matrix, progress));
+                    targets.addAll(in(
+                            environment.name(),
+                            matrix,
+                            trusted || !buildsImages(matrix, environment.name()),
+                            progress));
                 } else {
                     progress.accept("skipped " + environment.name() + ": " + usable.message());
                 }
@@ -316,7 +350,12 @@ record CampaignTarget(
         return targets;
     }
 
-    private static List<CampaignTarget> in(String environment, Matrix matrix, Consumer<String> progress) {
+    private static boolean buildsImages(Matrix matrix, String environment) {
+        return matrix.plugins().environment(environment).placement() == Placement.CONTAINERS;
+    }
+
+    private static List<CampaignTarget> in(
+            String environment, Matrix matrix, boolean probe, Consumer<String> progress) {
         List<CampaignTarget> targets = new ArrayList<>();
         Plugins plugins = matrix.plugins();
         for (DatabaseProvider system : plugins.userSystems().isEmpty() ? plugins.systems() : plugins.userSystems()) {
@@ -329,10 +368,16 @@ record CampaignTarget(
             }
             for (Optional<String> program : binaries.programs()) {
                 try {
-                    targets.add(probed(
-                            new Entry(system.name(), environment, List.of(), program, Map.of(), 1, TargetOptions.NONE),
-                            matrix,
-                            progress));
+                    Entry entry = new Entry(
+                            Optional.empty(),
+                            system.name(),
+                            environment,
+                            List.of(),
+                            program,
+                            Map.of(),
+                            1,
+                            TargetOptions.NONE);
+                    targets.add(probe ? probed(entry, matrix, progress) : unprobed(entry, matrix, progress));
                 } catch (EnvironmentException missing) {
                     progress.accept("skipped " + system.name()
                             + program.map(" "::concat).orElse("") + ": " + missing.getMessage());
@@ -373,7 +418,7 @@ record CampaignTarget(
                 .toList();
         String version = entry.version().filter(name -> !name.contains("/")).orElse("");
         CampaignTarget target = of(entry, matrix, version, needs -> true, faults, progress);
-        progress.accept(target.name + " was not probed, because --list runs no program named in the matrix;"
+        progress.accept(target.name + " was not probed, because --list builds and runs nothing;"
                 + " it may have fewer workloads and faults than listed");
         return target;
     }
@@ -386,15 +431,12 @@ record CampaignTarget(
             List<DoctorCheck> faults,
             Consumer<String> progress) {
         DatabaseProvider type = matrix.plugins().system(entry.system());
-        String name = Fingerprint.target(
-                        type.name(),
-                        release,
-                        entry.version(),
-                        entry.set(),
-                        Fingerprint.environment(
-                                entry.environment(),
-                                entry.options().compose(),
-                                entry.options().image()))
+        String environment = Fingerprint.environment(
+                entry.environment(), entry.options().compose(), entry.options().image());
+        UnaryOperator<String> nameIn = place -> entry.name()
+                .map(own -> own + ", " + place)
+                .orElseGet(() -> Fingerprint.target(type.name(), release, entry.version(), entry.set(), place));
+        String name = nameIn.apply(environment)
                 + entry.options()
                         .nodes()
                         .map(count -> ", " + Formats.count(count, "node"))
@@ -439,7 +481,7 @@ record CampaignTarget(
                 available.stream().filter(matrix::allows).toList(),
                 entry.weight(),
                 leftOut,
-                explores ? Fingerprint.target(type.name(), release, entry.version(), entry.set(), LOCK_STEP) : "");
+                explores ? nameIn.apply(LOCK_STEP) : "");
     }
 
     /** Stores the targets in the campaign's directory, so that another machine can compute the coverage. */

@@ -2,6 +2,7 @@ package io.schism.nightly.internal.campaign;
 
 import io.schism.api.environment.EnvironmentException;
 import io.schism.core.spi.plugin.Plugins;
+import io.schism.core.spi.run.Replayer;
 import io.schism.nightly.internal.report.CampaignDirectory;
 import io.schism.nightly.internal.report.CampaignReport;
 import io.schism.nightly.internal.report.CampaignRun;
@@ -21,8 +22,11 @@ import java.util.function.Supplier;
 final class FailureShrinker {
     /** Once there is a new kind of failure, {@code budget / SHRINK_BUDGET_DIVISOR} is reserved for shrinking. */
     private static final int SHRINK_BUDGET_DIVISOR = 4;
-    /** The minimum time needed to reproduce a failure and try a smaller plan. */
-    private static final Duration MIN_SHRINK_TIME = Duration.ofMinutes(3);
+    /** The minimum time needed to reproduce a failure with a smaller plan. */
+    private static final Duration MIN_SHRINK_TIME = Duration.ofSeconds(30);
+
+    /** The time that a trial may take besides its load. */
+    private static final Duration TRIAL_OVERHEAD = Duration.ofSeconds(15);
 
     private final Plugins plugins;
     private final List<String> schism;
@@ -33,7 +37,6 @@ final class FailureShrinker {
     /** The fingerprints of the failures that this process has tried to shrink. */
     private final Set<String> shrunk = new HashSet<>();
 
-    private boolean failFast = true;
     private volatile Optional<Shrink> shrinking = Optional.empty();
 
     FailureShrinker(
@@ -49,10 +52,6 @@ final class FailureShrinker {
         this.targets = List.copyOf(targets);
         this.time = time;
         this.progress = progress;
-    }
-
-    void failFast(boolean enabled) {
-        failFast = enabled;
     }
 
     /** Stops the current search, if there is one. */
@@ -86,38 +85,44 @@ final class FailureShrinker {
                 .toList();
         for (int i = 0; i < kinds.size() && !time.stopped(); i++) {
             shrunk.add(kinds.get(i).getKey());
-            // A search finishes the run in which its time ends.
+            // A search finishes the trial in which its time ends.
             shrink(
+                    kinds.get(i).getKey(),
                     kinds.get(i).getValue(),
-                    left.get().minus(time.neededForRun()).dividedBy(kinds.size() - i));
+                    left.get().minus(TRIAL_OVERHEAD).dividedBy(kinds.size() - i));
         }
     }
 
     /** Searches for the smallest run that fails in the same way. */
-    private void shrink(CampaignRun run, Duration share) {
+    private void shrink(String id, CampaignRun run, Duration share) {
         if (share.compareTo(MIN_SHRINK_TIME) < 0) {
             progress.accept("not enough time left to shrink " + run.directory() + "; run schism shrink on it later");
             return;
         }
         try {
-            Rerun rerun = Rerun.of(run)
-                    .filter(request -> request.targetAmong(targets).isPresent())
+            CampaignTarget target = Rerun.of(run)
+                    .flatMap(rerun -> rerun.targetAmong(targets))
                     .orElseThrow(() -> new IllegalArgumentException("it is not a run of this matrix"));
-            CampaignTarget target = rerun.targetAmong(targets).orElseThrow();
-            PlannedRun planned = rerun.plan(plugins, targets).orElseThrow();
-            Path directory = run.trustedDirectory()
-                    .orElseThrow(() -> new IllegalArgumentException("it is outside the campaign's runs"));
+            Path directory = campaignDirectory
+                    .path()
+                    .resolve(run.trustedDirectory()
+                            .orElseThrow(() -> new IllegalArgumentException("it is outside the campaign's runs")));
+            RecordedIncident incident = new RecordedIncident(plugins, RunStore.open(directory), Optional.of(id));
+            if (!target.option("--system").equals(Optional.of(incident.system()))) {
+                throw new IllegalArgumentException("its run.json is of another system");
+            }
+            // The run's files may come from another machine, so only the matrix names programs and hosts.
             Shrink shrink = new Shrink(
-                    plugins,
-                    schism,
-                    RunStore.open(campaignDirectory.path().resolve(directory)),
-                    recorded -> recorded.confinedTo(planned, target).timedLike(recorded, plugins),
+                    incident,
+                    directory,
+                    new Replayer.Options(
+                            plugins, schism, target.settings(), target.placement(), Shrink.trialsIn(directory)),
+                    target.option("--binary"),
                     share,
                     line -> progress.accept("        " + line));
-            shrink.failFast(failFast);
             shrinking = Optional.of(shrink);
             if (!time.stopped()) {
-                shrink.run();
+                shrink.run().lines().forEach(line -> progress.accept("        " + line));
             }
         } catch (EnvironmentException | RunStoreException | IllegalArgumentException e) {
             progress.accept("cannot shrink " + run.directory() + ": " + e.getMessage());

@@ -49,7 +49,6 @@ import org.jspecify.annotations.Nullable;
  * @param explore whether to explore the targets that support lock-step; empty if the file does not say
  * @param limits the service limits that every run must meet
  * @param maxUnknown the percentage of the runs that may still be inconclusive after their retry
- * @param accept known bugs from the {@link BugCatalog} to accept in addition to the baseline
  * @param requirements what the runs of each target must exercise
  * @param file the source file, for error messages
  * @param plugins the registry in which the names are looked up
@@ -61,7 +60,6 @@ record Matrix(
         Optional<Boolean> explore,
         Limits limits,
         double maxUnknown,
-        List<String> accept,
         Requirements requirements,
         MatrixFile file,
         Plugins plugins) {
@@ -69,7 +67,7 @@ record Matrix(
 
     /** Returns the matrix that selects everything. */
     static Matrix all(Plugins plugins) {
-        return of(plugins, null, null, null, null, null, null, null, null);
+        return of(plugins, null, null, null, null, null, null, null);
     }
 
     @JsonCreator
@@ -81,7 +79,6 @@ record Matrix(
             @JsonProperty("explore") @Nullable Boolean explore,
             @JsonProperty("limits") @Nullable LimitsSection limits,
             @JsonProperty("max-unknown") @Nullable String maxUnknown,
-            @JsonProperty("accept") @Nullable List<String> accept,
             @JsonProperty("waive") @Nullable List<String> waive) {
         Matrix matrix = new Matrix(
                 copy("targets", targets),
@@ -92,13 +89,12 @@ record Matrix(
                 Optional.ofNullable(explore),
                 limits == null ? Limits.NONE : limits.limits(),
                 maxUnknown == null ? DEFAULT_MAX_UNKNOWN : percentage("/max-unknown", "max-unknown", maxUnknown),
-                accept == null ? List.of() : List.copyOf(accept),
                 new Requirements(waive == null ? List.of() : waive),
                 MatrixFile.NONE,
                 plugins);
         check("workloads", matrix.workloads, plugins::workload);
         check("faults", matrix.faults, fault -> requireKnown(plugins.faults(), fault));
-        check("accept", matrix.accept, BugCatalog.of(plugins)::requireKnown);
+
         check("waive", matrix.requirements.waived(), Requirements::requireKnown);
         return matrix;
     }
@@ -106,6 +102,7 @@ record Matrix(
     /**
      * An entry of {@code targets}.
      *
+     * @param name the name in ids and output; empty to derive one from the other values
      * @param system the value of {@code --system}
      * @param environment the value of {@code --env}
      * @param hosts the hosts for {@code ssh}
@@ -115,6 +112,7 @@ record Matrix(
      * @param options further options of {@code schism test}
      */
     record Entry(
+            Optional<String> name,
             String system,
             String environment,
             List<String> hosts,
@@ -123,6 +121,11 @@ record Matrix(
             int weight,
             TargetOptions options) {
         Entry {
+            if (name.filter(text -> !text.matches("[A-Za-z0-9][\\w.-]*")).isPresent()) {
+                throw new InvalidValueException(
+                        "/name",
+                        "name (" + name.get() + ") must be letters, digits, dots and dashes, such as our-fork");
+            }
             if (weight < 1) {
                 throw new InvalidValueException("/weight", "weight (" + weight + ") must be at least 1");
             }
@@ -131,6 +134,7 @@ record Matrix(
         @JsonCreator
         static Entry of(
                 @JacksonInject Plugins plugins,
+                @JsonProperty("name") @Nullable String targetName,
                 @JsonProperty("system") @Nullable String system,
                 @JsonProperty("environment") @Nullable String environment,
                 @JsonProperty("hosts") @Nullable List<String> hosts,
@@ -169,6 +173,7 @@ record Matrix(
                 settings.put(ClientProgramProvider.SETTING, client);
             }
             return new Entry(
+                    Optional.ofNullable(targetName),
                     name,
                     provider.name(),
                     hosts == null ? List.of() : List.copyOf(hosts),
@@ -295,14 +300,12 @@ record Matrix(
 
     /** Returns the rules by which a campaign with this matrix and baseline passes today. */
     Gate gate(Baseline baseline) {
-        List<Baseline.Entry> listed = accept.stream()
-                .map(bug -> new Baseline.Entry(bug, "listed under accept in nightly.yaml", "", "", false))
-                .toList();
-        return new Gate(baseline.plus(listed), LocalDate.now(ZoneId.systemDefault()), maxUnknown);
+
+        return new Gate(baseline, LocalDate.now(ZoneId.systemDefault()), maxUnknown);
     }
 
     Matrix in(MatrixFile from) {
-        return new Matrix(targets, workloads, faults, explore, limits, maxUnknown, accept, requirements, from, plugins);
+        return new Matrix(targets, workloads, faults, explore, limits, maxUnknown, requirements, from, plugins);
     }
 
     /**

@@ -8,6 +8,7 @@ import com.fasterxml.jackson.databind.InjectableValues;
 import com.fasterxml.jackson.databind.JsonMappingException;
 import com.fasterxml.jackson.databind.ObjectReader;
 import com.fasterxml.jackson.databind.exc.UnrecognizedPropertyException;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
 import io.schism.core.spi.plugin.Plugins;
 import io.schism.nightly.internal.campaign.Matrix.InvalidValueException;
@@ -28,6 +29,9 @@ import java.util.stream.Collectors;
 record MatrixFile(Path path, String text, Map<String, Integer> lines) {
     /** The placeholder for a campaign without a matrix file. */
     static final MatrixFile NONE = new MatrixFile(Path.of("nightly.yaml"), "", Map.of());
+
+    /** Stands for the file of a matrix that {@link #withTarget} has made. */
+    private static final Path COMMAND_LINE = Path.of("");
 
     private static final String COPY = "nightly.yaml";
 
@@ -52,6 +56,30 @@ record MatrixFile(Path path, String text, Map<String, Integer> lines) {
             throw new IllegalArgumentException(
                     "--matrix " + file + " cannot be read; check the path and its permissions", e);
         }
+        return parse(plugins, file, text);
+    }
+
+    /**
+     * Returns a copy of a matrix in which the command line has set keys of the only target, or has added that target.
+     *
+     * @throws IllegalArgumentException if the matrix has several targets, or a value is invalid
+     */
+    static Matrix withTarget(Matrix matrix, Map<String, String> keys) {
+        if (matrix.targets().size() > 1) {
+            throw new IllegalArgumentException("--system, --binary and --target-name select one target, but "
+                    + matrix.file().path + " has several; remove all but one");
+        }
+        try {
+            ObjectNode root =
+                    YAML.readTree(matrix.file().text) instanceof ObjectNode given ? given : YAML.createObjectNode();
+            keys.forEach(root.withObject("/targets/0")::put);
+            return parse(matrix.plugins(), COMMAND_LINE, YAML.writeValueAsString(root));
+        } catch (JsonProcessingException e) {
+            throw new IllegalStateException("the matrix has been parsed before", e);
+        }
+    }
+
+    private static Matrix parse(Plugins plugins, Path file, String text) {
         MatrixFile read = new MatrixFile(file, text, Map.of());
         try {
             read = lines(file, text);
@@ -138,7 +166,7 @@ record MatrixFile(Path path, String text, Map<String, Integer> lines) {
         String name = pointer.replaceAll("(/\\d+)?$", "").replaceAll(".*/", "");
         return switch (name) {
             case "targets" -> "targets must be a list such as [{system: ratis}, {system: etcd, version: \"3.5\"}]";
-            case "workloads", "faults", "accept", "waive" -> name + " must be a list of names, such as [a, b]";
+            case "workloads", "faults", "waive" -> name + " must be a list of names, such as [a, b]";
             case "set" -> "set must be a map of settings, such as {read: default}";
             case "limits" -> "limits must be a map such as {p99: 2s, outage: 15s, errors: 1%}";
             case "explore" -> "explore must be true or false";
@@ -175,6 +203,9 @@ record MatrixFile(Path path, String text, Map<String, Integer> lines) {
 
     /** Returns an exception that names the line of a value, or of its nearest ancestor if the value is absent. */
     IllegalArgumentException invalid(String pointer, String reason) {
+        if (path.equals(COMMAND_LINE)) {
+            return new IllegalArgumentException(reason);
+        }
         String ancestor = pointer;
         while (!ancestor.isEmpty() && !lines.containsKey(ancestor)) {
             ancestor = ancestor.substring(0, ancestor.lastIndexOf('/'));

@@ -1,5 +1,6 @@
 package io.schism.nightly.internal.campaign;
 
+import io.schism.core.spi.run.Replayer.Finding;
 import java.util.Arrays;
 import java.util.OptionalInt;
 import java.util.stream.IntStream;
@@ -20,13 +21,6 @@ final class NoisyBisection {
     /** The number of consecutive inconclusive runs after which a version is skipped. */
     private static final int MAX_INCONCLUSIVE = 3;
 
-    /** The result of one run. */
-    enum Trial {
-        FAILED,
-        PASSED,
-        INCONCLUSIVE
-    }
-
     private final int[] failed;
     private final int[] passed;
     private final int[] inconclusiveInARow;
@@ -37,10 +31,10 @@ final class NoisyBisection {
         inconclusiveInARow = new int[versions];
     }
 
-    void record(int version, Trial trial) {
-        failed[version] += trial == Trial.FAILED ? 1 : 0;
-        passed[version] += trial == Trial.PASSED ? 1 : 0;
-        inconclusiveInARow[version] = trial == Trial.INCONCLUSIVE ? inconclusiveInARow[version] + 1 : 0;
+    void record(int version, Finding trial) {
+        failed[version] += trial == Finding.FAILED ? 1 : 0;
+        passed[version] += trial == Finding.PASSED ? 1 : 0;
+        inconclusiveInARow[version] = trial == Finding.INCONCLUSIVE ? inconclusiveInARow[version] + 1 : 0;
     }
 
     int failed(int version) {

@@ -94,6 +94,22 @@ record PlannedRun(String target, String workload, List<String> faults, List<Stri
         return new PlannedRun(target.exploredAs(), CampaignRun.EXPLORE, List.of(), arguments);
     }
 
+    /** Returns the replay of a regression file on a target. */
+    static PlannedRun replaying(CampaignTarget target, Path file, boolean lockStep) {
+        List<String> arguments = new ArrayList<>(List.of(CampaignRun.REPLAY, file.toString()));
+        target.option("--binary").ifPresent(binary -> arguments.addAll(List.of("--binary", binary)));
+        target.settings().forEach((name, value) -> arguments.addAll(List.of("--set", name + "=" + value)));
+        if (!lockStep) {
+            arguments.add("--");
+            arguments.addAll(target.placement());
+        }
+        return new PlannedRun(
+                lockStep && target.explores() ? target.exploredAs() : target.name(),
+                CampaignRun.REPLAY + " " + file.getFileName(),
+                List.of(),
+                arguments);
+    }
+
     boolean exploration() {
         return arguments.get(0).equals(CampaignRun.EXPLORE);
     }
@@ -109,7 +125,7 @@ record PlannedRun(String target, String workload, List<String> faults, List<Stri
 
     /** Returns this run with a longer time limit if the campaign's budget allows it. The canary is unchanged. */
     PlannedRun lengthenedFor(Duration budget) {
-        int option = arguments.lastIndexOf("--" + Setup.TIME_LIMIT);
+        int option = arguments.lastIndexOf("--" + RunReproducer.TIME_LIMIT);
         // A target's options come first.
         boolean setByTarget = option < arguments.indexOf(exploration() ? "--seed" : "--workload");
         boolean canary = faults.isEmpty() && !exploration();

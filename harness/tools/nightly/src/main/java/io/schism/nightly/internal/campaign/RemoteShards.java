@@ -68,11 +68,11 @@ public final class RemoteShards implements AutoCloseable {
     public static RemoteShards open(
             Plugins plugins,
             CampaignDirectory first,
-            Optional<Path> matrixFile,
+            MatrixOptions matrixOptions,
             PlanOptions options,
             Baseline baseline,
             String settings) {
-        Matrix matrix = read(plugins, matrixFile);
+        Matrix matrix = matrixOptions.read(plugins);
         Optional<StoredPlan> given = options.file().map(StoredPlan::read);
         CampaignDirectory campaign = first;
         for (int i = 2;
@@ -100,12 +100,8 @@ public final class RemoteShards implements AutoCloseable {
      *
      * @throws IllegalArgumentException if it is invalid; the message names the line
      */
-    public static void validate(Plugins plugins, Optional<Path> matrixFile) {
-        var unused = read(plugins, matrixFile);
-    }
-
-    private static Matrix read(Plugins plugins, Optional<Path> matrixFile) {
-        return matrixFile.map(file -> MatrixFile.read(plugins, file)).orElseGet(() -> Matrix.all(plugins));
+    public static void validate(Plugins plugins, MatrixOptions matrixOptions) {
+        var unused = matrixOptions.read(plugins);
     }
 
     private static CampaignDirectory stateOf(CampaignDirectory campaign) {

@@ -13,6 +13,7 @@ import io.schism.nightly.internal.report.CampaignRun;
 import io.schism.nightly.internal.report.CampaignRun.Explanation;
 import io.schism.nightly.internal.report.Gate;
 import io.schism.results.Assessment;
+import io.schism.results.Failure;
 import io.schism.results.Incident;
 import io.schism.results.spi.store.JsonLines;
 import io.schism.results.spi.store.RunDirectory;
@@ -189,18 +190,20 @@ final class RunExecutor {
                 .anyMatch(Incident.Inconclusive.class::isInstance);
     }
 
-    /** Executes the run with the limits of {@code nightly.yaml}, which apply neither to the canary nor in lock-step. */
+    /** Executes the run with the limits of {@code nightly.yaml}, which apply only to planned runs in real time. */
     private CampaignRun execute(int number, PlannedRun planned, Instant started, Gate gate) {
-        List<String> arguments = number == 0 || planned.exploration()
+        List<String> arguments = number <= 0 || planned.exploration()
                 ? planned.arguments()
                 : matrix.limits().applyTo(planned.arguments());
         Outcome outcome;
         try {
             List<String> command = new ArrayList<>(arguments);
             command.addAll(planned.sweepOptions(campaignDirectory.path()));
-            if (planned.exploration()) {
-                // A search ends at its first failure, so an accepted one would hide all others.
-                command.addAll(BaselineFile.export(matrix.plugins(), gate.baseline(), campaignDirectory));
+            if (number != 0) {
+                // A run ends at its first new failure, so it must reach the same ids and decisions as the campaign.
+                RunProcess.addOptions(command, List.of("--target-name=" + planned.target()));
+                RunProcess.addOptions(
+                        command, BaselineFile.export(matrix.plugins(), gate.baseline(), campaignDirectory));
             }
             outcome = process.run(command);
         } catch (EnvironmentException | RunStoreException e) {
@@ -210,6 +213,7 @@ final class RunExecutor {
         Path directory = outcome.directory();
         Optional<RunDirectory> stored = Optional.ofNullable(directory).map(RunStore::open);
         Optional<CheckResult> result = stored.flatMap(RunDirectory::readVerdict);
+        List<Failure> failures = stored.map(RunDirectory::readFailures).orElse(List.of());
         return new CampaignRun(
                 number,
                 planned.target(),
@@ -218,9 +222,10 @@ final class RunExecutor {
                 process.userArguments(arguments),
                 started,
                 outcome.took().toMillis(),
-                outcome.verdict(),
+                // What is recorded does not depend on the baseline, which a merge may replace.
+                failures.isEmpty() ? outcome.verdict() : Verdict.INVALID,
                 outcome.reason(),
-                stored.map(RunDirectory::readFailures).orElse(List.of()),
+                failures,
                 result.map(checked -> Assessment.of(checked).completeness())
                         .filter(completeness -> completeness.verdict() != Verdict.VALID)
                         .map(Assessment.Result::reason)

@@ -43,6 +43,7 @@ public final class RunProcess {
 
     private final List<String> schism;
     private final Path baseDirectory;
+    private final Path runs;
     private volatile @Nullable ProcessHandle running;
     private boolean failFast = true;
     private Optional<Duration> stopAfter = Optional.empty();
@@ -95,6 +96,12 @@ public final class RunProcess {
      * @param baseDirectory the directory that holds {@code runs} and the output of the last run
      */
     public RunProcess(List<String> schism, Path baseDirectory) {
+        this(schism, baseDirectory, baseDirectory.resolve("runs"));
+    }
+
+    /** Creates a launcher whose runs are not below {@code baseDirectory}. */
+    RunProcess(List<String> schism, Path baseDirectory, Path runs) {
+        this.runs = runs.toAbsolutePath();
         this.schism = List.copyOf(schism);
         this.baseDirectory = baseDirectory.toAbsolutePath();
     }
@@ -135,11 +142,17 @@ public final class RunProcess {
     private List<String> failFastOptions(List<String> arguments) {
         if (!failFast
                 || arguments.indexOf(CampaignRun.EXPLORE) == 0
+                || arguments.indexOf(CampaignRun.REPLAY) == 0
                 || arguments.contains("--fail-fast")
                 || arguments.contains("--no-fail-fast")) {
             return List.of();
         }
         return arguments.contains("--keep-data") ? List.of("--fail-fast") : List.of("--fail-fast", "--no-keep-data");
+    }
+
+    /** Adds options to the end of a command, but before any {@code --}. */
+    static void addOptions(List<String> command, List<String> options) {
+        command.addAll(command.contains("--") ? command.indexOf("--") : command.size(), options);
     }
 
     /** Drops a stored {@code --plugin}, so that a rerun uses the plugin of the current campaign. */
@@ -156,8 +169,8 @@ public final class RunProcess {
         child = null;
         List<String> command = new ArrayList<>(schism);
         command.addAll(withoutPlugin(arguments));
-        command.addAll(failFastOptions(arguments));
-        command.addAll(List.of("--json", "--runs", baseDirectory.resolve("runs").toString()));
+        addOptions(command, failFastOptions(arguments));
+        addOptions(command, List.of("--json", "--runs", runs.toString()));
         try {
             Optional<Outcome> orphanOutcome = adoptOrphan(command);
             return orphanOutcome.isPresent() ? orphanOutcome.get() : ended(start(command));
@@ -211,8 +224,7 @@ public final class RunProcess {
         boolean unrelated = startedRun
                 .flatMap(StartedRun::process)
                 .flatMap(process -> process.info().arguments())
-                .filter(arguments -> !List.of(arguments)
-                        .contains(baseDirectory.resolve("runs").toString()))
+                .filter(arguments -> !List.of(arguments).contains(runs.toString()))
                 .isPresent();
         if (startedRun.isEmpty() || unrelated) {
             return Optional.empty();
@@ -242,7 +254,7 @@ public final class RunProcess {
 
     /** Returns the violation that a run stored before it hung or died. A retry might not find it again. */
     private Optional<Outcome> storedViolation(StartedRun startedRun, Duration took) {
-        Path runs = baseDirectory.resolve("runs");
+
         try {
             Optional<RunDirectory> latest = RunStore.at(runs).latest();
             if (latest.isEmpty()) {
@@ -277,7 +289,7 @@ public final class RunProcess {
 
     /** Returns the time after which a run counts as hung. */
     static Duration timeout(List<String> command) {
-        int option = command.lastIndexOf("--" + Setup.TIME_LIMIT);
+        int option = command.lastIndexOf("--" + RunReproducer.TIME_LIMIT);
         return option < 0 || option + 1 == command.size()
                 ? RUN_TIMEOUT
                 : RUN_TIMEOUT.plus(Durations.parse(command.get(option + 1)).orElse(Duration.ZERO));

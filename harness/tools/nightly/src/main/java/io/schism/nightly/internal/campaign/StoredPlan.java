@@ -45,7 +45,7 @@ record StoredPlan(
                 seed.isPresent() ? new EarlierCampaigns(List.of()) : EarlierCampaigns.before(campaign);
         RunChooser chooser = new RunChooser(plugins, targets, 0);
         earlier.runs().stream()
-                .filter(run -> !run.exploration())
+                .filter(run -> !run.exploration() && !run.regression())
                 .forEach(run -> chooser.remember(run.target(), run.workload(), run.faults()));
         List<Rerun> reruns = earlier.unresolvedFailures(gate).stream()
                 .flatMap(run -> Rerun.of(run).stream())

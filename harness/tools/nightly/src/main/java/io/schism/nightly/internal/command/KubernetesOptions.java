@@ -36,74 +36,64 @@ final class KubernetesOptions {
     @Option(
             names = "--on",
             paramLabel = "PLATFORM",
-            description = "Where to run the campaign: local (default) or kubernetes, which takes the options marked"
-                    + " below. See docs/how-to/run-campaigns-on-kubernetes.md.")
+            description =
+                    "Where to run the campaign: local (default) or kubernetes, which takes the options of this section. See docs/how-to/run-campaigns-on-kubernetes.md.")
     private Platform platform = Platform.LOCAL;
 
     @Option(
             names = "--image",
             paramLabel = "NAME",
-            description = "Kubernetes: image with Schism and the systems, as schism doctor --images harness builds it.")
+            description = "Image with Schism and the systems, as schism doctor --images harness builds it.")
     private String image = "";
 
-    @Option(names = "--shards", paramLabel = "N", description = "Kubernetes: number of pods (default: 1).")
+    @Option(names = "--shards", paramLabel = "N", description = "Number of pods (default: 1).")
     private int shards = 1;
 
-    @Option(
-            names = "--context",
-            paramLabel = "NAME",
-            description = "Kubernetes: context of kubectl (default: the current one).")
+    @Option(names = "--context", paramLabel = "NAME", description = "Context of kubectl (default: the current one).")
     private String context = "";
 
-    @Option(
-            names = "--namespace",
-            paramLabel = "NAME",
-            description = "Kubernetes: namespace (default: that of the context).")
+    @Option(names = "--namespace", paramLabel = "NAME", description = "Namespace (default: that of the context).")
     private String namespace = "";
 
-    @Option(names = "--privileged", description = "Kubernetes: use privileged pods, which add disk and power faults.")
+    @Option(names = "--privileged", description = "Use privileged pods, which add disk and power faults.")
     private boolean privileged;
 
-    @Option(names = "--pod-cpu", paramLabel = "CPUS", description = "Kubernetes: CPU request of a pod (default: 2).")
+    @Option(names = "--pod-cpu", paramLabel = "CPUS", description = "CPU request of a pod (default: 2).")
     private String cpu = "2";
 
     @Option(
             names = "--pod-memory",
             paramLabel = "SIZE",
-            description = "Kubernetes: memory request and limit of a pod (default: 4Gi).")
+            description = "Memory request and limit of a pod (default: 4Gi).")
     private String memory = "4Gi";
 
     @Option(
             names = "--pod-spec",
             paramLabel = "FILE",
-            description = "Kubernetes: YAML with further fields of the pod spec, such as nodeSelector, tolerations or"
+            description = "YAML with further fields of the pod spec, such as nodeSelector, tolerations or"
                     + " imagePullSecrets.")
     private Optional<Path> podSpec = Optional.empty();
 
     @Option(
             names = "--start-timeout",
             paramLabel = "TIME",
-            description = "Kubernetes: give up a shard whose pod does not start within this time (default: 10m).")
+            description = "Give up a shard whose pod does not start within this time (default: 10m).")
     private Duration startTimeout = Duration.ofMinutes(10);
 
     @Option(
             names = "--dry-run",
-            description = "Kubernetes: print the Job, and a CronJob that runs this command, without creating them.")
+            description = "Print the Job, and a CronJob that runs this command, without creating them.")
     private boolean dryRun;
 
     @Option(
             names = "--schedule",
             paramLabel = "CRON",
-            description = "Kubernetes: schedule of the CronJob that --dry-run prints (default: \"0 20 * * *\").")
+            description = "Schedule of the CronJob that --dry-run prints (default: \"0 20 * * *\").")
     private String schedule = "0 20 * * *";
-
-    @Spec(Spec.Target.MIXEE)
-    @SuppressWarnings("NullAway.Init") // picocli sets it
-    private CommandSpec nightly;
 
     @Spec
     @SuppressWarnings("NullAway.Init") // picocli sets it
-    private CommandSpec own;
+    private CommandSpec nightly;
 
     /**
      * Returns whether the campaign runs on Kubernetes.
@@ -194,7 +184,7 @@ final class KubernetesOptions {
     }
 
     private boolean isOwn(String name) {
-        return own.findOption(name) != null;
+        return nightly.findOption(name).group() != null;
     }
 
     private Set<OptionSpec> given() {

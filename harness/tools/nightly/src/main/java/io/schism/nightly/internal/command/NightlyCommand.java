@@ -9,7 +9,9 @@ import io.schism.cli.spi.console.Subcommand;
 import io.schism.cli.spi.console.UsageException;
 import io.schism.core.spi.verdict.Baseline;
 import io.schism.nightly.internal.campaign.Campaign;
+import io.schism.nightly.internal.campaign.MatrixOptions;
 import io.schism.nightly.internal.campaign.PlanOptions;
+import io.schism.nightly.internal.campaign.Regressions;
 import io.schism.nightly.internal.campaign.RemoteShards;
 import io.schism.nightly.internal.kubernetes.KubernetesCampaign;
 import io.schism.nightly.internal.kubernetes.Manifests;
@@ -26,6 +28,7 @@ import java.time.Instant;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -36,7 +39,7 @@ import picocli.CommandLine.ParentCommand;
         name = "nightly",
         subcommands = {NightlyAcceptCommand.class, NightlyMergeCommand.class, NightlyPodCommand.class},
         description = {
-            "Run a test campaign over all available workloads, systems, versions, environments and " + "faults.",
+            "Run a test campaign on your build, or on all installed systems, with all workloads and faults.",
             "The report lists failures, commands to reproduce them, and coverage. Run the same command "
                     + "again to resume an interrupted campaign."
         },
@@ -60,11 +63,36 @@ public final class NightlyCommand extends Subcommand {
     private String keep = "20GB";
 
     @Option(
+            names = "--system",
+            paramLabel = "NAME",
+            description = "Test only this system (default: all that are installed).")
+    private Optional<String> system = Optional.empty();
+
+    @Option(
+            names = "--binary",
+            paramLabel = "PATH",
+            description = "Test only this build of the system: a path, or a version (3.7).")
+    private Optional<String> binary = Optional.empty();
+
+    @Option(
+            names = "--target-name",
+            paramLabel = "NAME",
+            description = "Name of that build in ids and output, such as our-fork (default: system and version).")
+    private Optional<String> targetName = Optional.empty();
+
+    @Option(
+            names = "--regressions",
+            paramLabel = "DIR",
+            description =
+                    "Reproducers to replay first (default: ./" + Regressions.DEFAULT_DIRECTORY + ", if it exists).")
+    private Optional<Path> regressions = Optional.empty();
+
+    @Option(
             names = "--matrix",
             paramLabel = "FILE",
             description =
                     "YAML file that selects targets, workloads and faults. See docs/how-to/run-nightly-campaigns.md.")
-    private Optional<Path> matrix = Optional.empty();
+    private Optional<Path> matrixFile = Optional.empty();
 
     @Option(names = "--list", description = "Show what would be tested, without running anything.")
     private boolean list;
@@ -119,7 +147,7 @@ public final class NightlyCommand extends Subcommand {
     @Option(names = "--no-summary", hidden = true)
     private boolean noSummary;
 
-    @Mixin
+    @ArgGroup(validate = false, heading = "%nOn Kubernetes:%n")
     private KubernetesOptions kubernetes = new KubernetesOptions();
 
     @ParentCommand
@@ -138,8 +166,15 @@ public final class NightlyCommand extends Subcommand {
         long limit = UsageException.ifInvalid(() -> Formats.parseBytes("--keep", keep));
         Baseline accepted = baseline.load(plugins(), noSummary || kubernetes.dryRun() ? line -> {} : out::println)
                 .orElse(Baseline.EMPTY);
+        MatrixOptions matrix = new MatrixOptions(matrixFile, system, binary, targetName);
+        Optional<Path> reproducers = regressions.or(
+                () -> Optional.of(Path.of(Regressions.DEFAULT_DIRECTORY)).filter(Files::isDirectory));
+        if (onKubernetes && reproducers.isPresent()) {
+            throw new UsageException("pods cannot replay the files in " + reproducers.get()
+                    + "; run them with a local campaign, and this one from another directory");
+        }
         if (onKubernetes) {
-            return UsageException.ifInvalid(() -> runOnKubernetes(directory, planOptions, accepted, limit));
+            return UsageException.ifInvalid(() -> runOnKubernetes(directory, matrix, planOptions, accepted, limit));
         }
         if (list) {
             UsageException.ifInvalid(() ->
@@ -167,6 +202,11 @@ public final class NightlyCommand extends Subcommand {
             return ExitCode.VALID.number();
         }
         campaign.failFast(!noFailFast);
+        try {
+            reproducers.ifPresent(campaign::replayFirst);
+        } catch (IllegalArgumentException e) {
+            throw new UsageException(String.valueOf(e.getMessage()));
+        }
         try (Interrupts interrupts = Interrupts.handledBy(campaign::stop)) {
             CampaignReport report = campaign.run();
             return noSummary
@@ -175,7 +215,8 @@ public final class NightlyCommand extends Subcommand {
         }
     }
 
-    private int runOnKubernetes(CampaignDirectory directory, PlanOptions planOptions, Baseline accepted, long limit) {
+    private int runOnKubernetes(
+            CampaignDirectory directory, MatrixOptions matrix, PlanOptions planOptions, Baseline accepted, long limit) {
         PrintWriter out = out();
         Manifests manifests = new Manifests(kubernetes.job(budget));
         if (kubernetes.dryRun()) {

@@ -3,6 +3,7 @@ package io.schism.nightly.internal.report;
 import io.schism.checkers.Verdict;
 import io.schism.checkers.spi.Formats;
 import io.schism.results.Assessment;
+import io.schism.results.Failure;
 import io.schism.results.spi.page.Page;
 import io.schism.results.spi.store.Json;
 import java.util.ArrayList;
@@ -28,17 +29,11 @@ final class CampaignExports {
         campaign.results()
                 .forEach(row -> text.append(
                         "| %s | %s | %s |\n".formatted(row.name(), row.verdict(), escapeMarkdown(row.reason()))));
-        if (!campaign.kinds().isEmpty()) {
-            text.append("\n| status | id | failure | frequency | repeat |\n| --- | --- | --- | --- | --- |\n");
-            campaign.kinds()
-                    .forEach(kind -> text.append("| %s | %s | %s | %s | `%s` |\n"
-                            .formatted(
-                                    kind.status(),
-                                    escapeMarkdown(kind.id()),
-                                    escapeMarkdown(kind.heading()),
-                                    escapeMarkdown(kind.frequency()),
-                                    kind.command().replaceAll("[`\\r\\n]", " ").replace("|", "\\|"))));
-        }
+        campaign.rejected().forEach(kind -> text.append(markdownCard(kind)));
+        campaign.fixed().forEach(fixed -> text.append("\nFixed: " + escapeMarkdown(fixed.describe()) + ".\n"));
+        campaign.accepted()
+                .forEach(kind -> text.append("\nAccepted: "
+                        + escapeMarkdown(kind.id() + " " + kind.heading() + ", " + kind.frequency()) + ".\n"));
         campaign.staleEntries()
                 .forEach(entry -> text.append(
                         "\n" + escapeMarkdown("Baseline entry " + entry.id() + " " + entry.note()) + ".\n"));
@@ -55,21 +50,40 @@ final class CampaignExports {
         return text.toString();
     }
 
+    private static String markdownCard(FailureKind kind) {
+        Failure.Card card = kind.card();
+        StringBuilder text = new StringBuilder("\n### " + escapeMarkdown(kind.title()) + "\n\n**"
+                + escapeMarkdown(card.violation().strip()) + "**\n\n");
+        card.events().forEach(event -> text.append("- " + escapeMarkdown(event) + "\n"));
+        if (!card.consequences().isEmpty()) {
+            text.append("- Also: " + escapeMarkdown(card.consequences()) + "\n");
+        }
+        if (!card.build().isEmpty()) {
+            text.append("- Build: " + escapeMarkdown(card.build()) + "\n");
+        }
+        text.append("- " + escapeMarkdown(kind.frequency()) + "\n");
+        if (card.report().matches("[\\w./-]+")) {
+            text.append("- Report: [" + escapeMarkdown(card.report()) + "](./" + card.report() + ")\n");
+        }
+        return text + "\n```sh\n" + card.command().replaceAll("[`\\r\\n]", " ") + "\n```\n";
+    }
+
     /** Returns the failures, the notes on the baseline, the verdict and the three results, as plain text. */
     static List<String> console(CampaignReport campaign) {
         List<String> lines = new ArrayList<>();
         for (FailureKind kind : campaign.rejected()) {
-            lines.add(kind.status().toUpperCase(Locale.ROOT) + "  " + kind.id() + "  " + kind.heading());
-            lines.add("        " + kind.reason());
-            lines.add("        " + kind.frequency());
+            lines.add(kind.title());
+            lines.addAll(kind.card().lines());
+            lines.add("seen    " + kind.frequency());
             if (kind.entry() != null) {
                 lines.add("        " + kind.decision().reason());
             }
-            lines.add("repeat  " + kind.command());
+
             lines.add("accept  " + kind.acceptCommand());
             lines.add("");
         }
         int notesFrom = lines.size();
+        campaign.fixed().forEach(fixed -> lines.add("FIXED  " + fixed.describe()));
         campaign.accepted()
                 .forEach(kind -> lines.add("accepted  " + kind.id() + "  " + kind.heading() + ", "
                         + Formats.count(kind.violations(), "violation") + " in " + Formats.count(kind.times(), "run")));
@@ -100,7 +114,8 @@ final class CampaignExports {
                         kind.violations(),
                         kind.reason(),
                         kind.report(),
-                        kind.command()))
+                        kind.card().command(),
+                        kind.card()))
                 .toList();
         return Json.indented(new Summary(
                         campaign.verdict(),
@@ -108,6 +123,7 @@ final class CampaignExports {
                         campaign.name(),
                         campaign.assessment(),
                         failures,
+                        campaign.fixed(),
                         campaign.completeness().groups(),
                         campaign.staleEntries(),
                         campaign.scope().leftOut()))
@@ -120,6 +136,7 @@ final class CampaignExports {
             String name,
             Assessment results,
             List<FailureSummary> failures,
+            List<EarlierCampaigns.Fixed> fixed,
             List<Completeness.Group> inconclusive,
             List<CampaignReport.StaleEntry> staleEntries,
             List<Scope.LeftOut> leftOut) {}
@@ -135,7 +152,8 @@ final class CampaignExports {
             long violations,
             String message,
             String report,
-            String repeat) {}
+            String repeat,
+            Failure.Card card) {}
 
     /**
      * Returns metrics in the Prometheus text format, for the node exporter's textfile collector.
@@ -158,7 +176,7 @@ final class CampaignExports {
                 .forEach(row -> text.append("schism_campaign_result{result=\"%s\"} %d\n"
                         .formatted(row.name(), VERDICT_VALUES.indexOf(row.verdict()))));
         metric(text, "failure_kinds", "Kinds of failure by status; all but the accepted ones fail the campaign.");
-        for (String status : List.of("new", "recurring", "expired", "accepted")) {
+        for (String status : List.of("new", "ongoing", "expired", "accepted")) {
             long kinds = campaign.kinds().stream()
                     .filter(kind -> kind.status().equals(status))
                     .count();

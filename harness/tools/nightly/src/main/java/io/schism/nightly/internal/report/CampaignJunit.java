@@ -66,6 +66,15 @@ final class CampaignJunit {
         List<String> rejected = new ArrayList<>();
         List<CampaignRun> failing = new ArrayList<>();
         StringBuilder text = new StringBuilder();
+        for (FailureKind kind : campaign.rejected()) {
+            if (selected.test(kind.failure())
+                    && runs.stream()
+                            .anyMatch(run ->
+                                    run.target().equals(kind.representative().target())
+                                            && run.fingerprints().contains(kind.id()))) {
+                text.append(kind.title() + "\n" + String.join("\n", kind.card().lines()) + "\n\n");
+            }
+        }
         // Runs that fail the campaign come first, because the list is cut off.
         for (CampaignRun run : runs.stream()
                 .sorted(Comparator.comparing(candidate -> !gate.rejects(candidate)))

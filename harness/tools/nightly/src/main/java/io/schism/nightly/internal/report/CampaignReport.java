@@ -22,6 +22,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
@@ -39,6 +40,7 @@ public final class CampaignReport {
     private final Gate gate;
     private final Map<String, List<String>> sightings;
     private final List<FailureKind> kinds;
+    private final List<EarlierCampaigns.Fixed> fixed;
     private final Scope scope;
     private final Completeness completeness;
 
@@ -52,7 +54,8 @@ public final class CampaignReport {
         this.sightings = earlier.sightings();
         this.scope = scope;
         this.completeness = new Completeness(all, scope.missing(), gate.maxUnknown());
-        this.kinds = FailureKind.of(campaign.path(), all, sightings, gate);
+        this.kinds = FailureKind.of(campaign.path(), all, earlier, gate);
+        this.fixed = earlier.fixedBy(runs, gate);
     }
 
     /**
@@ -64,11 +67,13 @@ public final class CampaignReport {
         for (FailureKind kind : rejected()) {
             if (kind.isNew()
                     && kind.bug().isEmpty()
-                    && kind.steps().isEmpty()
+                    && kind.reproducer().isEmpty()
                     && !kind.representative().exploration()
                     && !kind.failure().exceedsLimit()) {
                 Stream.concat(Stream.of(kind.representative()), runs.stream())
-                        .filter(run -> !run.canary() && run.hasFailure() && FailureKind.isShrunkFor(run, kind.id()))
+                        .filter(run -> !run.canary()
+                                && !run.regression()
+                                && run.fingerprints().contains(kind.id()))
                         .findFirst()
                         .ifPresent(run -> selected.put(kind.id(), run));
             }
@@ -77,27 +82,44 @@ public final class CampaignReport {
     }
 
     String command(CampaignRun run) {
-        return command(directory, run);
+        return command(directory, run, run.reproducer());
     }
 
-    /** Returns the command that repeats a run of the campaign in a directory, or replays its reproducer if it has one. */
-    static String command(Path directory, CampaignRun run) {
+    /**
+     * Returns the command that replays a reproducer, or else the run if it has failed, or else repeats the run.
+     *
+     * @param reproducer its path relative to the campaign's {@code directory}
+     */
+    static String command(Path directory, CampaignRun run, Optional<Path> reproducer) {
         List<String> arguments = run.arguments();
-        Optional<Path> reproducer = run.reproducer().map(directory::resolve);
-        if (reproducer.isEmpty()) {
+        if (!run.hasFailure() || run.regression() || run.directory().isEmpty()) {
             return CommandLine.schism(arguments);
         }
         Path here = Path.of("").toAbsolutePath();
-        Path file = reproducer.get().startsWith(here) ? here.relativize(reproducer.get()) : reproducer.get();
-        int subcommand = Math.max(0, arguments.indexOf(CampaignRun.EXPLORE));
-        List<String> replay = new ArrayList<>(arguments.subList(0, subcommand));
-        replay.addAll(List.of("replay", file.toString()));
-        for (int i = subcommand; i + 1 < arguments.size(); i++) {
-            if (List.of("--binary", "--set").contains(arguments.get(i))) {
-                replay.addAll(arguments.subList(i, i + 2));
-            }
+        Path path = directory.resolve(reproducer.orElse(Path.of(run.directory())));
+        List<String> replay = new ArrayList<>(options(arguments, "--plugin"));
+        replay.addAll(List.of(CampaignRun.REPLAY, (path.startsWith(here) ? here.relativize(path) : path).toString()));
+        replay.addAll(options(arguments, "--binary", "--set"));
+        List<String> placement = options(arguments, "--hosts", "--compose", "--image");
+        if (!placement.isEmpty()) {
+            replay.add("--");
+            replay.addAll(placement);
         }
         return CommandLine.schism(replay);
+    }
+
+    /** Returns the options with these names, each followed by its value. */
+    private static List<String> options(List<String> arguments, String... names) {
+        return IntStream.range(1, arguments.size())
+                .filter(i -> List.of(names).contains(arguments.get(i - 1)))
+                .mapToObj(i -> arguments.subList(i - 1, i + 1))
+                .flatMap(List::stream)
+                .toList();
+    }
+
+    /** Returns the failures of earlier campaigns whose runs have passed on a new build. */
+    List<EarlierCampaigns.Fixed> fixed() {
+        return fixed;
     }
 
     static String report(CampaignRun run) {

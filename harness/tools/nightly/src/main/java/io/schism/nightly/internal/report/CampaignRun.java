@@ -1,5 +1,6 @@
 package io.schism.nightly.internal.report;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.databind.JsonSerializer;
@@ -15,6 +16,7 @@ import io.schism.checkers.stats.StatisticsMetrics;
 import io.schism.core.spi.verdict.Fingerprint;
 import io.schism.nemesis.Coverage;
 import io.schism.results.Failure;
+import io.schism.results.RunInfo;
 import io.schism.results.spi.CoverageSummary;
 import io.schism.results.spi.Thoroughness;
 import io.schism.results.spi.store.RunDirectory;
@@ -37,7 +39,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * One run of a campaign: a line of {@code campaign.jsonl}. Immutable.
  *
- * @param number its 1-based number in the campaign's plan; 0 for a canary
+ * @param number its 1-based number in the campaign's plan; 0 for a canary, and negative for a regression file
  * @param target the system and environment under test: {@code etcd 3.4.23, local}
  * @param workload the workload name, or {@value #EXPLORE}
  * @param faults the requested faults, in {@code --faults} syntax
@@ -76,28 +78,34 @@ public record CampaignRun(
         @JsonProperty("verifiedFaults") List<String> verifiedFaults,
         Explanation explanation) {
     /**
-     * The explanation of a violation.
+     * What a run says about its build and its violations.
      *
      * @param cause a description of the cause; empty if unknown
      * @param bug the id of the matching known bug, as in {@code ./schism bugs}; otherwise empty
      * @param reason the reason that the failure matches this bug
      * @param workaround the workaround for the bug
+     * @param build the build that was tested; empty if unknown
+     * @param cards the card of each failure
      */
     public record Explanation(
             String cause,
             String bug,
             @JsonProperty("reason") String reason,
-            @JsonProperty("workaround") String workaround) {
-        public static final Explanation NONE = new Explanation("", "", "", "");
+            @JsonProperty("workaround") String workaround,
+            @JsonInclude(JsonInclude.Include.NON_EMPTY) String build,
+            @JsonInclude(JsonInclude.Include.NON_EMPTY) List<Failure.Card> cards) {
+        public static final Explanation NONE = new Explanation("", "", "", "", "", List.of());
 
         /** Returns what a run has stored about its failure. Only a confirmed label names a bug. */
         public static Explanation of(RunDirectory run) {
             String cause = run.readCause();
+            String build = run.readInfo().map(RunInfo::build).orElse("");
+            List<Failure.Card> cards = run.readCards();
             return run.readBugLabel()
                     .map(label -> label.confirmed()
-                            ? new Explanation(cause, label.id(), label.reason(), label.workaround())
-                            : new Explanation((cause + " " + label.describe()).strip(), "", "", ""))
-                    .orElseGet(() -> new Explanation(cause, "", "", ""));
+                            ? new Explanation(cause, label.id(), label.reason(), label.workaround(), build, cards)
+                            : new Explanation((cause + " " + label.describe()).strip(), "", "", "", build, cards))
+                    .orElseGet(() -> new Explanation(cause, "", "", "", build, cards));
         }
     }
 
@@ -106,6 +114,9 @@ public record CampaignRun(
 
     /** The command that searches in lock-step. It also stands for the workload of such a run. */
     public static final String EXPLORE = "explore";
+
+    /** The command that plays a regression file. With the name of the file, it stands for the workload of such a run. */
+    public static final String REPLAY = "replay";
 
     /** The number of successful operations. */
     public static final String OK = "ok";
@@ -211,6 +222,21 @@ public record CampaignRun(
         return workload.equals(EXPLORE) && faults.isEmpty();
     }
 
+    /** Returns whether this is the replay of a regression file. */
+    public boolean regression() {
+        return number < 0;
+    }
+
+    /** Returns the file in which {@code schism shrink} stores the reproducer of a failure, relative to a run directory. */
+    public static String shrunkFile(String id) {
+        return "shrunk/reproducer-" + id.replaceAll("[^\\w-]", "-") + ".json";
+    }
+
+    /** Returns the build that was tested; empty if unknown. */
+    String build() {
+        return explanation.build();
+    }
+
     /** Returns the schedule of a failed exploration, relative to the campaign's directory. */
     Optional<Path> reproducer() {
         return Optional.of(Path.of(directory))
@@ -259,10 +285,7 @@ public record CampaignRun(
 
     /** Returns the {@link Fingerprint}s of the run's failures, without the expected anomalies of a canary. */
     public List<String> fingerprints() {
-        return unexpectedFailures().stream()
-                .map(failure -> Fingerprint.of(target, failure))
-                .distinct()
-                .toList();
+        return List.copyOf(Fingerprint.group(target, unexpectedFailures()).keySet());
     }
 
     /** Extracts the metrics to compare across campaigns from a run's result. */

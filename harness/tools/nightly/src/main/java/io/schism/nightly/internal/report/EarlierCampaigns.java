@@ -2,6 +2,7 @@ package io.schism.nightly.internal.report;
 
 import io.schism.core.spi.verdict.Baseline;
 import io.schism.core.spi.verdict.Fingerprint;
+import io.schism.results.Failure;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
@@ -9,6 +10,8 @@ import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.stream.Stream;
 
 /**
  * The runs of all campaigns before a given one, read once. Immutable.
@@ -47,11 +50,19 @@ public record EarlierCampaigns(List<Campaign> campaigns) {
 
     /**
      * Returns the latest run with each kind of failure, newest first. Omits the kinds that the gate accepts, and those
-     * that a rerun has since lacked.
+     * that a rerun on another build has since lacked.
      */
     public List<CampaignRun> unresolvedFailures(Gate gate) {
+        List<CampaignRun> newest =
+                new ArrayList<>(new LinkedHashSet<>(unresolved(runs(), gate).values()));
+        Collections.reverse(newest);
+        return newest;
+    }
+
+    /** Maps the target and the id of each unresolved failure to the latest run that had it. */
+    private static Map<List<String>, CampaignRun> unresolved(List<CampaignRun> runs, Gate gate) {
         Map<List<String>, CampaignRun> open = new LinkedHashMap<>();
-        for (CampaignRun run : runs()) {
+        for (CampaignRun run : runs) {
             if (!run.inconclusive()) {
                 open.values().removeIf(failed -> repeats(run, failed));
             }
@@ -62,14 +73,81 @@ public record EarlierCampaigns(List<Campaign> campaigns) {
                 }
             }
         }
-        List<CampaignRun> newest = new ArrayList<>(new LinkedHashSet<>(open.values()));
-        Collections.reverse(newest);
-        return newest;
+        return open;
     }
 
+    /**
+     * A failure of an earlier campaign whose run has passed on another build.
+     *
+     * @param failure its guarantee and target
+     * @param lastBad the last build that had it
+     * @param firstGood the build on which its run has passed
+     */
+    record Fixed(String id, String failure, String lastBad, String firstGood) {
+        String describe() {
+            return id + "  " + failure + ": its run passed on " + firstGood + "; last bad build " + lastBad;
+        }
+    }
+
+    /** Returns the failures that were unresolved before these runs, and that these runs have repeated without finding. */
+    List<Fixed> fixedBy(List<CampaignRun> later, Gate gate) {
+        List<Fixed> fixed = new ArrayList<>();
+        unresolved(runs(), gate).forEach((key, failed) -> {
+            String id = key.get(1);
+            Failure failure = Objects.requireNonNull(Fingerprint.group(failed.target(), failed.failures())
+                            .get(id))
+                    .get(0);
+            later.stream()
+                    .filter(run -> !run.inconclusive() && !run.build().isEmpty() && repeats(run, failed))
+                    .filter(run -> later.stream()
+                            .noneMatch(other -> other.fingerprints().contains(id)))
+                    .findFirst()
+                    .ifPresent(run -> fixed.add(new Fixed(
+                            id, Fingerprint.describe(failed.target(), failure), failed.build(), run.build())));
+        });
+        return fixed;
+    }
+
+    /**
+     * Names the first build that had a failure since it was last fixed, and the last one before it that passed a workload
+     * in which the failure has occurred. Empty if the builds are unknown.
+     *
+     * @param later the runs of the current campaign
+     */
+    String describeBuilds(String id, List<CampaignRun> later) {
+        List<CampaignRun> all = Stream.concat(runs().stream(), later.stream())
+                .filter(run -> !run.build().isEmpty())
+                .toList();
+        List<CampaignRun> failing =
+                all.stream().filter(run -> run.fingerprints().contains(id)).toList();
+        String firstBad = "";
+        String lastGood = "";
+        for (CampaignRun run : all) {
+            boolean open = !firstBad.isEmpty();
+            if (failing.contains(run)) {
+                firstBad = open ? firstBad : run.build();
+            } else if (!run.inconclusive()
+                    && failing.stream().noneMatch(failed -> failed.build().equals(run.build()))
+                    && failing.stream().anyMatch(failed -> open ? repeats(run, failed) : sameWorkload(run, failed))) {
+                lastGood = run.build();
+                firstBad = "";
+            }
+        }
+        return firstBad.isEmpty()
+                ? ""
+                : "first bad " + firstBad
+                        + (lastGood.isEmpty() ? "; no good build is known" : "; last good " + lastGood);
+    }
+
+    private static boolean sameWorkload(CampaignRun run, CampaignRun other) {
+        return Fingerprint.series(run.target()).equals(Fingerprint.series(other.target()))
+                && run.workload().equals(other.workload());
+    }
+
+    /** A pass on the same build is chance, and resolves nothing. */
     private static boolean repeats(CampaignRun run, CampaignRun earlier) {
-        return run.target().equals(earlier.target())
-                && run.workload().equals(earlier.workload())
+        return sameWorkload(run, earlier)
+                && (run.build().isEmpty() || !run.build().equals(earlier.build()))
                 && run.faults().equals(earlier.faults())
                 && run.seed().equals(earlier.seed());
     }

@@ -13,7 +13,9 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -21,15 +23,15 @@ import org.jspecify.annotations.Nullable;
  *
  * @param id the {@link Fingerprint}
  * @param failure the failure in the representative run
- * @param representative the representative run: preferably one whose report is about this failure, with a known cause
- *     and few faults
+ * @param representative the representative run: preferably one with a reproducer, whose report is about this
+ *     failure, with a known cause and few faults
  * @param workloads the workloads of the failing runs
  * @param times the number of failing runs
  * @param violations the number of violations in these runs
  * @param totalRuns the number of all runs of these workloads on this target
  * @param before the first campaign that found this failure, or empty if it is new in this campaign
- * @param command the command that repeats the failure
- * @param steps the steps to reproduce the failure manually, or empty
+ * @param card what every output shows of it
+ * @param reproducer the link to its schedule or its shrunk run, or empty
  * @param picture the diagram of the violation as a data URI, or empty
  * @param entry the entry in the baseline; null if there is none
  * @param decision the decision on the representative run
@@ -44,31 +46,29 @@ record FailureKind(
         long violations,
         long totalRuns,
         String before,
-        String command,
-        String steps,
+        Failure.Card card,
+        String reproducer,
         String picture,
         Baseline.@Nullable Entry entry,
         Baseline.Decision decision,
         boolean expired) {
-    /** The file with reproduction steps that {@code schism shrink} writes, relative to a run directory. */
-    private static final String STEPS = "shrunk/steps.md";
 
     private static final String PICTURE = "picture.svg";
 
-    /** Puts violations before exceeded limits, unexplained before known bugs, new before old, and accepted last. */
+    /** Puts violations before exceeded limits, unexplained before known bugs, new before old, earlier before later in a run, and accepted last. */
     private static final Comparator<FailureKind> URGENCY = Comparator.comparing(FailureKind::accepted)
             .thenComparing(kind -> kind.failure.exceedsLimit())
             .thenComparing(kind -> !kind.bug().isEmpty())
             .thenComparing(kind -> !kind.isNew())
+            .thenComparing(FailureKind::precedingFailures)
             .thenComparing(Comparator.comparingLong(FailureKind::times).reversed());
 
     /**
      * Groups the failures of the runs, most urgent first.
      *
-     * @param sightings the earlier campaigns that found each fingerprint
      */
-    static List<FailureKind> of(
-            Path directory, List<CampaignRun> runs, Map<String, List<String>> sightings, Gate gate) {
+    static List<FailureKind> of(Path directory, List<CampaignRun> runs, EarlierCampaigns earlier, Gate gate) {
+        Map<String, List<String>> sightings = earlier.sightings();
         record Key(String id, String target, boolean accepted) {}
         Map<Key, List<CampaignRun>> groups = new LinkedHashMap<>();
         runs.forEach(run -> gate.decide(run)
@@ -79,7 +79,9 @@ record FailureKind(
         groups.forEach((key, group) -> {
             String id = key.id();
             CampaignRun representative = group.stream()
-                    .min(Comparator.comparing((CampaignRun run) -> !leads(run, id))
+                    .min(Comparator.comparing((CampaignRun run) ->
+                                    reproducer(directory, run, id).isEmpty())
+                            .thenComparing(run -> !leads(run, id))
                             .thenComparing(run -> run.explanation().cause().isEmpty())
                             .thenComparing(run -> run.faults().size())
                             .thenComparing(CampaignRun::duration))
@@ -95,6 +97,7 @@ record FailureKind(
                     .count();
             Baseline.Decision decision = decisionOn(representative, id, gate);
             Baseline.Entry entry = gate.baseline().find(id).orElse(null);
+            Optional<Path> reproducer = reproducer(directory, representative, id);
             kinds.add(new FailureKind(
                     id,
                     decision.failure(),
@@ -107,10 +110,12 @@ record FailureKind(
                             .sum(),
                     totalRuns,
                     sightings.getOrDefault(id, List.of("")).get(0),
-                    CampaignReport.command(directory, representative),
-                    steps(
-                            directory,
-                            group.stream().filter(run -> isShrunkFor(run, id)).toList()),
+                    card(
+                            representative,
+                            decision,
+                            earlier.describeBuilds(id, runs),
+                            CampaignReport.command(directory, representative, reproducer)),
+                    reproducer.map(Path::toString).orElse(""),
                     leads(representative, id) ? picture(directory, representative) : "",
                     entry,
                     decision,
@@ -118,6 +123,37 @@ record FailureKind(
         });
         kinds.sort(URGENCY);
         return kinds;
+    }
+
+    /** Returns the card that the run has stored, with what only the campaign knows. */
+    private static Failure.Card card(CampaignRun run, Baseline.Decision decision, String builds, String command) {
+        Optional<Failure.Card> stored = run.explanation().cards().stream()
+                .filter(card -> card.id().equals(decision.id()))
+                .findFirst();
+        return new Failure.Card(
+                decision.id(),
+                stored.map(Failure.Card::violation).orElse(decision.failure().message()),
+                stored.map(Failure.Card::events).orElse(List.of()),
+                stored.map(Failure.Card::consequences).orElse(""),
+                builds.isEmpty()
+                        ? ""
+                        : run.build() + "; " + builds.replace("first bad " + run.build(), "the first bad one"),
+                CampaignReport.report(run),
+                command);
+    }
+
+    /** Returns the reproducer of a failure in a run, relative to the campaign's directory. */
+    private static Optional<Path> reproducer(Path directory, CampaignRun run, String id) {
+        return run.reproducer()
+                .or(() -> Optional.of(Path.of(run.directory(), CampaignRun.shrunkFile(id)))
+                        .filter(file -> !run.directory().isEmpty() && Files.isRegularFile(directory.resolve(file))));
+    }
+
+    /** Returns how many other failures of the representative run came first. This one may follow from them. */
+    private long precedingFailures() {
+        return representative.explanation().cards().stream()
+                .takeWhile(other -> !other.id().equals(id))
+                .count();
     }
 
     private static Baseline.Decision decisionOn(CampaignRun run, String id, Gate gate) {
@@ -133,12 +169,9 @@ record FailureKind(
 
     /** Returns whether this is the run's first failure, which its diagram and cause are about. */
     private static boolean leads(CampaignRun run, String id) {
-        return Fingerprint.of(run.target(), run.failures().get(0)).equals(id);
-    }
-
-    /** Returns whether this is the failure that shrinking the run reproduces. */
-    static boolean isShrunkFor(CampaignRun run, String id) {
-        return Fingerprint.of(run.target(), Failure.principal(run.failures())).equals(id);
+        return Fingerprint.group(run.target(), run.failures())
+                .getOrDefault(id, List.of())
+                .contains(run.failures().get(0));
     }
 
     boolean isNew() {
@@ -150,8 +183,9 @@ record FailureKind(
         return failure.bug();
     }
 
+    /** Returns the cause, unless the card has it. */
     String cause() {
-        return leads(representative, id) && !failure.exceedsLimit()
+        return card.events().isEmpty() && leads(representative, id) && !failure.exceedsLimit()
                 ? representative.explanation().cause()
                 : "";
     }
@@ -164,12 +198,12 @@ record FailureKind(
                 + ". See docs/reference/bugs.md#" + bug() + ".";
     }
 
-    /** Returns {@code accepted}, {@code expired}, {@code new} or {@code recurring}. */
+    /** Returns {@code accepted}, {@code expired}, {@code new} or {@code ongoing}. */
     String status() {
         if (accepted() || expired) {
             return accepted() ? "accepted" : "expired";
         }
-        return isNew() ? "new" : "recurring";
+        return isNew() ? "new" : "ongoing";
     }
 
     /** Describes the entry in the baseline; empty if there is none. */
@@ -193,6 +227,11 @@ record FailureKind(
                 + (failure.exceedsLimit() ? " limit" : "");
     }
 
+    /** Returns the line above the card. */
+    String title() {
+        return status().toUpperCase(Locale.ROOT) + "  " + id + "  " + heading();
+    }
+
     String frequency() {
         return Formats.count(violations, "violation") + " in " + times + " of " + Formats.count(totalRuns, "run")
                 + " with " + String.join(" or ", workloads) + " on this target; first seen in "
@@ -200,12 +239,7 @@ record FailureKind(
     }
 
     String reason() {
-        return failure.message();
-    }
-
-    /** Returns the link to the schedule that replays the failure; empty if there is none. */
-    String reproducer() {
-        return representative.reproducer().map(Path::toString).orElse("");
+        return card.violation();
     }
 
     String acceptCommand() {
@@ -214,23 +248,6 @@ record FailureKind(
 
     String report() {
         return CampaignReport.report(representative);
-    }
-
-    /**
-     * Returns the reproduction steps that {@code schism shrink} found for a run in the group; empty if none was shrunk.
-     */
-    private static String steps(Path directory, List<CampaignRun> group) {
-        for (CampaignRun run : group) {
-            Path steps = directory.resolve(run.directory()).resolve(STEPS);
-            if (!run.directory().isEmpty() && Files.isRegularFile(steps)) {
-                try {
-                    return Files.readString(steps).replaceFirst("^# .*\\R+", "").strip();
-                } catch (IOException e) {
-                    return "The steps in " + steps + " cannot be read: " + e.getMessage();
-                }
-            }
-        }
-        return "";
     }
 
     /** Returns the diagram of the violation as a data URI; empty if there is none. */

@@ -4,13 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
 import io.schism.core.spi.plugin.Plugins;
-import io.schism.results.spi.store.RunStore;
+import io.schism.core.spi.run.Replayer;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -19,17 +20,12 @@ import org.junit.jupiter.api.io.TempDir;
 /** Bisects against a script that stands in for Schism. The name of a binary decides what its runs find. */
 @Timeout(300)
 class BisectIT {
-    private static final String FAKE_SCHISM = """
-            for last; do :; done
+    private static final String BEHAVIOR = """
             case "$*" in
-              */binary-bad*) verdict=invalid checker=replay;;
-              */binary-other*) verdict=invalid checker=lease;;
+              */binary-bad*) anomaly=stale-read;;
+              */binary-other*) anomaly=lease-expired-early;;
               */binary-broken*) echo "schism: no leader" >&2; exit 70;;
-              *) verdict=valid checker=replay;;
             esac
-            run="$last/store/$$"; mkdir -p "$run"; echo '{}' > "$run/run.json"
-            printf '{"verdict": "%s", "checkers": [{"checker": "%s", "verdict": "%s"}]}' $verdict $checker $verdict > "$run/verdict.json"
-            printf '{"verdict": "%s", "directory": "%s"}' $verdict "$run"
             """;
 
     @TempDir
@@ -37,18 +33,19 @@ class BisectIT {
 
     private final List<String> progress = new ArrayList<>();
 
+    private Replayer.Recording recording;
+
     @BeforeEach
-    void createInvalidRun() throws IOException {
-        Files.writeString(directory.resolve("run.json"), """
-                {"system": "etcd", "started": "2026-12-17T20:00:00Z", "configuration": {"system": "etcd", "nodes": 3}}
-                """);
-        Files.writeString(directory.resolve("verdict.json"), """
-                {"verdict": "invalid", "checkers": [{"checker": "replay", "verdict": "invalid"}]}
-                """);
-        Files.writeString(directory.resolve("faults.jsonl"), """
-                {"event":"planned","id":1,"at":"1s","hold":"4s","fault":"kill","variant":"one","seed":1,"parameters":{}}
-                """);
-        Files.writeString(directory.resolve("schism"), FAKE_SCHISM);
+    void storeRun() throws IOException {
+        ScriptedRuns scripted = new ScriptedRuns(directory);
+        recording = Replayer.open(
+                scripted.run,
+                new Replayer.Options(
+                        Plugins.installed(),
+                        scripted.schism(BEHAVIOR),
+                        Map.of(),
+                        List.of(),
+                        directory.resolve("runs")));
     }
 
     @Test
@@ -92,8 +89,7 @@ class BisectIT {
     }
 
     private Bisect bisect(List<String> binaries) {
-        List<String> schism = List.of("sh", directory.resolve("schism").toString());
-        return new Bisect(
-                Plugins.installed(), schism, RunStore.open(directory), binaries, Duration.ofHours(1), progress::add);
+
+        return new Bisect(Plugins.installed(), recording, directory, binaries, Duration.ofHours(1), progress::add);
     }
 }

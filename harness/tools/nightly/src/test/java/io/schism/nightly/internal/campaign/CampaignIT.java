@@ -2,6 +2,7 @@ package io.schism.nightly.internal.campaign;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.tuple;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.schism.checkers.Verdict;
@@ -11,6 +12,7 @@ import io.schism.nightly.internal.report.CampaignDirectory;
 import io.schism.nightly.internal.report.CampaignReport;
 import io.schism.nightly.internal.report.CampaignRun;
 import io.schism.results.spi.store.Json;
+import io.schism.results.spi.store.RunStore;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -60,6 +62,8 @@ class CampaignIT {
     Path runs;
 
     private Path matrix;
+    private Optional<Path> regressions = Optional.empty();
+    private Baseline baseline = Baseline.EMPTY;
     private PlanOptions planOptions = PlanOptions.shard(1, 1);
     private final List<String> lines = new ArrayList<>();
     private final AtomicLong clock = new AtomicLong();
@@ -212,7 +216,7 @@ class CampaignIT {
                         Plugins.installed(),
                         directory(),
                         BUDGET,
-                        Optional.of(matrix),
+                        MatrixOptions.of(Optional.of(matrix)),
                         PlanOptions.shard(1, 1),
                         Baseline.EMPTY,
                         lines::add))
@@ -239,11 +243,11 @@ class CampaignIT {
                         Plugins.installed(),
                         directory(),
                         BUDGET,
-                        Optional.of(matrix),
+                        MatrixOptions.of(Optional.of(matrix)),
                         PlanOptions.shard(1, 1),
                         Baseline.EMPTY,
                         lines::add))
-                .anyMatch(line -> line.startsWith("etcd " + program + ", local: "))
+                .anyMatch(line -> line.startsWith("etcd custom, local: "))
                 .anyMatch(line -> line.startsWith("ratis, ssh: "));
         assertThat(lines).filteredOn(line -> line.contains("was not probed")).hasSize(3);
         assertThat(marker).doesNotExist();
@@ -257,7 +261,7 @@ class CampaignIT {
     void previewExploresOnlyLocalTargetsThatSupportItAndThatTheMatrixLeavesOpen() throws IOException {
         String etcd = "targets: [{system: etcd, version: /absent/etcd}]\n";
 
-        assertThat(preview(etcd)).anyMatch(line -> line.matches(" +3 +etcd /absent/etcd, lock-step +explore"));
+        assertThat(preview(etcd)).anyMatch(line -> line.matches(" +3 +etcd custom, lock-step +explore"));
         assertThat(preview(etcd + "faults: [kill]\nexplore: true")).anyMatch(line -> line.endsWith(" explore"));
         for (String yaml : List.of(
                 etcd + "explore: false",
@@ -274,7 +278,7 @@ class CampaignIT {
                 Plugins.installed(),
                 directory(),
                 BUDGET,
-                Optional.of(Files.writeString(matrix, yaml)),
+                MatrixOptions.of(Optional.of(Files.writeString(matrix, yaml))),
                 PlanOptions.shard(1, 1),
                 Baseline.EMPTY,
                 lines::add);
@@ -417,6 +421,67 @@ class CampaignIT {
     }
 
     @Test
+    void replaysTheRegressionFilesOfItsSystemFirst() throws IOException {
+        String file = Json.line(
+                new RecordedIncident(Plugins.installed(), RunStore.open(new ScriptedRuns(runs).run), Optional.empty())
+                        .whole());
+        Path files = Files.createDirectories(runs.resolve("regressions"));
+        Files.writeString(files.resolve("a.json"), file.replace("etcd", "ratis").replace("serializable", "stale"));
+        Files.writeString(files.resolve("b.json"), file);
+        regressions = Optional.of(files);
+        String failsReplays = FAKE_SCHISM
+                .replace(
+                        "for last; do :; done",
+                        "for argument; do [ \"$previous\" != --runs ] || last=$argument; previous=$argument; done")
+                .formatted("$([ $1 = replay ] && echo invalid || echo valid)", "invalid");
+
+        CampaignReport report = fullCampaign(failsReplays, BUDGET.multipliedBy(2));
+
+        assertThat(directory().runs()).extracting(CampaignRun::number).startsWith(0, -1, 1);
+        assertThat(report.verdict()).isEqualTo(Verdict.INVALID);
+        assertThat(report.consoleLines()).anyMatch(line -> line.matches("NEW  \\w+  replay a.json on ratis.*"));
+        assertThat(lines).anyMatch(line -> line.endsWith("b.json: it is for etcd, which this campaign does not test"));
+
+        Files.writeString(files.resolve("c.json"), file.substring(0, 100));
+        assertThatThrownBy(() -> fullCampaign(failsReplays, BUDGET)).hasMessageContaining("c.json: it is damaged");
+    }
+
+    @Test
+    void letsRunsFailFastAtWhatTheBaselineDoesNotAccept() throws IOException {
+        baseline = new Baseline(List.of(new Baseline.Entry("3fa9c2d1", "reported", "", "", false)));
+
+        fullCampaign("echo \"$*\" >> \"$0.calls\"\n" + FAKE_SCHISM.formatted("valid", "invalid"), BUDGET);
+
+        assertThat(Files.readAllLines(runs.resolve("schism.calls")).get(1))
+                .contains("--target-name=ratis 3.3.0, local", "--baseline ", "--fail-fast");
+    }
+
+    @Test
+    void namesABuildWithoutItsPath() throws IOException {
+        MatrixOptions unnamed = new MatrixOptions(
+                Optional.empty(), Optional.of("etcd"), Optional.of("/builds/7/etcd"), Optional.empty());
+        MatrixOptions named =
+                new MatrixOptions(Optional.of(matrix), unnamed.system(), unnamed.binary(), Optional.of("our-fork"));
+
+        assertThat(CampaignTarget.preview(unnamed.read(Plugins.installed()), lines::add))
+                .extracting(
+                        CampaignTarget::name,
+                        target -> target.option("--binary").orElseThrow())
+                .containsExactly(tuple("etcd custom, local", "/builds/7/etcd"));
+        assertThat(named.read(Plugins.installed()).faults()).containsExactly("kill", "pause");
+        assertThat(CampaignTarget.preview(named.read(Plugins.installed()), lines::add))
+                .extracting(CampaignTarget::name)
+                .containsExactly("our-fork, local");
+    }
+
+    @Test
+    void previewProbesNoContainers() throws IOException {
+        preview("targets: [{system: ratis, environment: docker}]");
+
+        assertThat(lines).singleElement().asString().contains("ratis, docker was not probed");
+    }
+
+    @Test
     void resumesAfterInterruption() throws IOException {
         campaign(FAKE_SCHISM.formatted("valid", "invalid"), 3, 1, 1);
         List<CampaignRun> before = directory().runs();
@@ -447,7 +512,7 @@ class CampaignIT {
         List<String> command =
                 new ArrayList<>(List.of("sh", runs.resolve("schism").toString()));
         command.addAll(third.arguments());
-        command.addAll(List.of("--fail-fast", "--no-keep-data"));
+        command.addAll(List.of("--target-name=" + third.target(), "--fail-fast", "--no-keep-data"));
         command.addAll(
                 List.of("--json", "--runs", directory().path().resolve("runs").toString()));
         Files.writeString(
@@ -580,23 +645,24 @@ class CampaignIT {
     /** Runs a campaign to the end of its budget, with a fake clock on which every run takes twenty minutes. */
     private CampaignReport fullCampaign(String program, Duration budget) throws IOException {
         Path file = Files.writeString(runs.resolve("schism"), program);
-        return new Campaign(
-                        Plugins.installed(),
-                        List.of("sh", file.toString()),
-                        directory(),
-                        budget,
-                        Optional.of(matrix),
-                        planOptions,
-                        Baseline.EMPTY,
-                        Long.MAX_VALUE,
-                        line -> {
-                            lines.add(line);
-                            if (line.endsWith("min left)")) {
-                                clock.addAndGet(Duration.ofMinutes(20).toNanos());
-                            }
-                        },
-                        clock::get)
-                .run();
+        Campaign campaign = new Campaign(
+                Plugins.installed(),
+                List.of("sh", file.toString()),
+                directory(),
+                budget,
+                MatrixOptions.of(Optional.of(matrix)),
+                planOptions,
+                baseline,
+                Long.MAX_VALUE,
+                line -> {
+                    lines.add(line);
+                    if (line.endsWith("min left)")) {
+                        clock.addAndGet(Duration.ofMinutes(20).toNanos());
+                    }
+                },
+                clock::get);
+        regressions.ifPresent(campaign::replayFirst);
+        return campaign.run();
     }
 
     /** Runs a campaign and stops it after the given number of runs, including canaries. */
@@ -614,7 +680,7 @@ class CampaignIT {
                 List.of("sh", file.toString()),
                 directory(),
                 Duration.ofHours(1),
-                Optional.of(matrix),
+                MatrixOptions.of(Optional.of(matrix)),
                 PlanOptions.shard(shard, shards),
                 Baseline.EMPTY,
                 Long.MAX_VALUE,

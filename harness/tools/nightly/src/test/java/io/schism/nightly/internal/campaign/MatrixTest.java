@@ -35,6 +35,7 @@ class MatrixTest {
 
         assertThat(matrix.targets())
                 .containsExactly(new Entry(
+                        Optional.empty(),
                         "etcd",
                         "local",
                         List.of(),
@@ -68,7 +69,7 @@ class MatrixTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
-            targets:\\n  - system: ratis\\n    sett: {a: b} | 3: 'sett' is not a known key; expected one of client, compose, environment, hosts, image, nodes, set, system, time-limit, version, weight
+            targets:\\n  - system: ratis\\n    sett: {a: b} | 3: 'sett' is not a known key; expected one of client, compose, environment, hosts, image, name, nodes, set, system, time-limit, version, weight
             targets: [{system: etcd, compose: a.yaml, nodes: 3}] | 1: compose defines the nodes
             targets: [{system: etcd, image: a, environment: local}] | 1: compose and image need containers
             targets: [{system: etcd, time-limit: soon}] | 1: time-limit (soon) is not a duration
@@ -89,7 +90,6 @@ class MatrixTest {
             limits: {p99: fast}                        | 1: limit p99 (fast) is not a duration
             limits:\\n  p99: 1s\\n  errors: few         | 3: limit errors (few) is not a percentage
             max-unknown: 150%                          | 1: max-unknown (150%) is not a percentage
-            accept:\\n  - no-such-bug                  | 2: there is no bug no-such-bug
             faults: [kill]\\nfaults: [pause]           | 2: Duplicate field 'faults'
             faults: [kill                              | 1: while parsing a flow sequence: expected
             """)

@@ -3,7 +3,7 @@ package io.schism.nightly.internal.campaign;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.within;
 
-import io.schism.nightly.internal.campaign.NoisyBisection.Trial;
+import io.schism.core.spi.run.Replayer.Finding;
 import java.util.Random;
 import java.util.function.IntFunction;
 import org.junit.jupiter.api.Test;
@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 class NoisyBisectionTest {
     @Test
     void confidenceMatchesTheClosedForm() {
-        NoisyBisection search = search(2, version -> version == 1 ? Trial.FAILED : Trial.PASSED);
+        NoisyBisection search = search(2, version -> version == 1 ? Finding.FAILED : Finding.PASSED);
 
         // After one failure and five passes, the odds that the older version is bad are B(2, 6) / B(2, 1) = 1 / 21.
         assertThat(search.passed(0)).isEqualTo(5);
@@ -27,7 +27,7 @@ class NoisyBisectionTest {
             int firstBad = random.nextInt(8);
             double rate = random.nextDouble();
             NoisyBisection search = search(
-                    8, version -> version >= firstBad && random.nextDouble() < rate ? Trial.FAILED : Trial.PASSED);
+                    8, version -> version >= firstBad && random.nextDouble() < rate ? Finding.FAILED : Finding.PASSED);
             answers += search.oldestBad().isPresent() ? 1 : 0;
             right += search.oldestBad().orElse(-1) == firstBad ? 1 : 0;
         }
@@ -38,8 +38,8 @@ class NoisyBisectionTest {
 
     @Test
     void neverCountsAnInconclusiveRunAsAPass() {
-        NoisyBisection search =
-                search(4, version -> version == 3 ? Trial.FAILED : version == 2 ? Trial.INCONCLUSIVE : Trial.PASSED);
+        NoisyBisection search = search(
+                4, version -> version == 3 ? Finding.FAILED : version == 2 ? Finding.INCONCLUSIVE : Finding.PASSED);
 
         assertThat(search.oldestBad()).hasValue(3);
         assertThat(search.oldestSuspect()).isEqualTo(2);
@@ -47,10 +47,10 @@ class NoisyBisectionTest {
 
     @Test
     void givesUpIfTheNewestVersionNeverFails() {
-        assertThat(search(3, version -> Trial.PASSED).oldestBad()).isEmpty();
+        assertThat(search(3, version -> Finding.PASSED).oldestBad()).isEmpty();
     }
 
-    private static NoisyBisection search(int versions, IntFunction<Trial> run) {
+    private static NoisyBisection search(int versions, IntFunction<Finding> run) {
         NoisyBisection search = new NoisyBisection(versions);
         while (search.next().isPresent()) {
             int version = search.next().getAsInt();

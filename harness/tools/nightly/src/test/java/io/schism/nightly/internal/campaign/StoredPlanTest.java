@@ -94,29 +94,6 @@ class StoredPlanTest {
         assertThat(plan("tonight", Optional.empty()).reruns()).isEmpty();
     }
 
-    @Test
-    void shrinksWithTheProgramsAndSettingsOfTheMatrix() {
-        CampaignTarget target = new CampaignTarget(
-                "ratis",
-                List.of("--system", "ratis", "--set", "read=logged"),
-                List.of("set"),
-                List.of("kill@all"),
-                1,
-                Map.of(),
-                "");
-        PlannedRun planned = PlannedRun.of(Plugins.installed(), target, "set", List.of("kill@all"), 7);
-        Setup recorded = new Setup(
-                List.of(),
-                Map.of("system", "other", "binary", "/bin/true", "image", "other", "hosts", "other", "nodes", "5"),
-                Map.of("upgrade-to", "/bin/true"));
-
-        assertThat(String.join(" ", recorded.confinedTo(planned, target).arguments(Path.of("plan"))))
-                .isEqualTo(
-                        "test --system ratis --workload set --time-limit 20s --nodes 5 --set read=logged --faults none");
-        assertThatThrownBy(() -> recorded.with("rate", "@file").confinedTo(planned, target))
-                .hasMessageContaining("malformed rate");
-    }
-
     private void addFailure(String target, String workload, String fault, String seed) {
         CampaignDirectory.named(runs, "earlier").write("campaign.jsonl", """
                 {"number":1,"target":"%s","workload":"%s","faults":["%s"],"verdict":"invalid",\

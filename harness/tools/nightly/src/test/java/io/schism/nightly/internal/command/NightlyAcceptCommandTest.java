@@ -44,7 +44,7 @@ class NightlyAcceptCommandTest {
 
         CommandRun accept = accept(id + " --reason reported --issue https://example.com/7 --until 2999-01-01");
 
-        assertThat(accept.out()).as(accept.err()).contains("replay: lost-write on etcd 3.7, local");
+        assertThat(accept.out()).as(accept.err()).contains("durability on etcd 3.7, local");
         assertThat(merge("--baseline", baseline.toString()).exit()).isOne();
         assertThat(merge("--baseline", baseline.toString(), "--baseline", "builtin:known-bugs")
                         .exit())
@@ -53,7 +53,7 @@ class NightlyAcceptCommandTest {
 
     @Test
     void boundsWhatAnEntryAccepts() {
-        accept("78cd5661 --reason x");
+        accept("ceeb4b8d --reason x");
         assertThat(baseline).content().as("a fingerprint expires by default").contains("until: ");
 
         accept("etcd-leases-after-pause --reason x --max-violations 2");

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.schism.api.environment.EnvironmentException;
 import io.schism.core.spi.plugin.Plugins;
 import io.schism.core.spi.verdict.Baseline;
+import io.schism.nightly.internal.campaign.MatrixOptions;
 import io.schism.nightly.internal.campaign.PlanOptions;
 import io.schism.nightly.internal.campaign.RemoteShards;
 import io.schism.nightly.internal.report.CampaignDirectory;
@@ -160,7 +161,12 @@ class KubernetesCampaignTest {
                 "typo:1", 1, "", "", false, "2", "4Gi", Optional.empty(), Duration.ZERO, Duration.ofHours(1));
         CampaignDirectory first = CampaignDirectory.named(directory.resolve("runs"), "tonight");
         try (RemoteShards shards = RemoteShards.open(
-                Plugins.installed(), first, Optional.empty(), PlanOptions.shard(1, 1), Baseline.EMPTY, "")) {
+                Plugins.installed(),
+                first,
+                MatrixOptions.of(Optional.empty()),
+                PlanOptions.shard(1, 1),
+                Baseline.EMPTY,
+                "")) {
             KubernetesCampaign campaign = new KubernetesCampaign(
                     kubectl, new Manifests(options), shards, new PortableCommand(), 1, line -> {});
             if (stopped) {

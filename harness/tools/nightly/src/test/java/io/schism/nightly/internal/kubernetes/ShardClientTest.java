@@ -7,6 +7,7 @@ import io.schism.checkers.Verdict;
 import io.schism.core.spi.plugin.Plugins;
 import io.schism.core.spi.verdict.Baseline;
 import io.schism.nemesis.spi.thread.DaemonThread;
+import io.schism.nightly.internal.campaign.MatrixOptions;
 import io.schism.nightly.internal.campaign.PlanOptions;
 import io.schism.nightly.internal.campaign.RemoteShards;
 import io.schism.nightly.internal.report.CampaignDirectory;
@@ -143,7 +144,13 @@ class ShardClientTest {
 
     private RemoteShards open(Optional<Path> matrix, String settings) {
         CampaignDirectory first = CampaignDirectory.named(directory.resolve("runs"), "tonight");
-        return RemoteShards.open(Plugins.installed(), first, matrix, PlanOptions.shard(1, 2), Baseline.EMPTY, settings);
+        return RemoteShards.open(
+                Plugins.installed(),
+                first,
+                MatrixOptions.of(matrix),
+                PlanOptions.shard(1, 2),
+                Baseline.EMPTY,
+                settings);
     }
 
     /** Lets a pod record runs and exit, and returns its working directory. */

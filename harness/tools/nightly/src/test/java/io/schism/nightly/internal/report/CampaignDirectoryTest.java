@@ -85,7 +85,7 @@ class CampaignDirectoryTest {
                 "runs/store-1",
                 Map.of("okPerSecond", 420.5, "outageMs", 7.0),
                 List.of("kill@one"),
-                new CampaignRun.Explanation("n1 led on", "stale", "the symptoms match", "read on"));
+                new CampaignRun.Explanation("n1 led on", "stale", "the symptoms match", "read on", "", List.of()));
         assertThat(runs).hasSize(2).startsWith(broken);
         assertThat(broken.duration()).isEqualTo(Duration.ofMillis(61_500));
         assertThat(runs.get(1).verdict()).isNull();

@@ -48,7 +48,7 @@ class CampaignReportTest {
         assertThat(report.html())
                 .containsOnlyOnce("store on etcd, local: stale-read")
                 .contains("2 of 4 runs")
-                .contains("--faults partition@leader");
+                .containsPattern("replay \\S*runs/store/2");
     }
 
     @Test
@@ -85,8 +85,58 @@ class CampaignReportTest {
         add("store", Verdict.INVALID, STALE, "kill@one");
 
         assertThat(report().verdict()).as("it stays red").isEqualTo(Verdict.INVALID);
-        assertThat(report().kinds()).extracting(FailureKind::status).containsExactly("recurring");
+        assertThat(report().kinds()).extracting(FailureKind::status).containsExactly("ongoing");
         assertThat(report().html()).contains("first seen in campaign 2026-12-14");
+    }
+
+    @Test
+    void followsOneIdFromNewToFixedWithTheSameCardEverywhere() {
+        assertThat(night(18, "A", false).kinds()).isEmpty();
+        FailureKind first = night(19, "B", true).kinds().get(0);
+        assertThat(first.status()).isEqualTo("new");
+        assertThat(first.card().build()).isEqualTo("B; the first bad one; last good A");
+
+        CampaignReport ongoing = night(20, "C", true);
+        assertThat(ongoing.kinds())
+                .extracting(FailureKind::title)
+                .singleElement()
+                .asString()
+                .startsWith("ONGOING  " + first.id());
+        assertThat(List.of(
+                        String.join("\n", ongoing.consoleLines()),
+                        CampaignExports.markdown(ongoing),
+                        CampaignJunit.of(ongoing),
+                        ongoing.html()))
+                .allSatisfy(text -> assertThat(text)
+                        .contains(
+                                "Stale read on n3",
+                                "n3 was isolated",
+                                "wrong-list",
+                                "C; first bad B; last good A",
+                                "runs/store/1/report.html",
+                                " replay "));
+
+        assertThat(night(21, "C", false).fixed())
+                .as("the same build passed by chance")
+                .isEmpty();
+        assertThat(night(22, "D", false).consoleLines())
+                .contains("FIXED  " + first.id()
+                        + "  linearizability on etcd, local: its run passed on D; last bad build C");
+        assertThat(night(23, "E", false).fixed()).isEmpty();
+        assertThat(night(24, "F", true).kinds().get(0).card().build()).isEqualTo("F; the first bad one; last good E");
+    }
+
+    /** Runs a campaign of one run on a day of December. */
+    private CampaignReport night(int day, String build, boolean fails) {
+        campaign = CampaignDirectory.named(runs, "2026-12-" + day);
+        CampaignRun run =
+                run(1, "store", fails ? Verdict.INVALID : Verdict.VALID, fails ? STALE : "", List.of("kill@one"), "");
+        List<Failure.Card> cards = run.fingerprints().stream()
+                .map(id -> new Failure.Card(
+                        id, "Stale read on n3", List.of("n3 was isolated"), "wrong-list × 2", build, "", ""))
+                .toList();
+        campaign.add(explained(run, new CampaignRun.Explanation("", "", "", "", build, cards)));
+        return report();
     }
 
     @Test
@@ -173,7 +223,12 @@ class CampaignReportTest {
         campaign.add(explained(
                 known,
                 new CampaignRun.Explanation(
-                        "n3 was partitioned.", "stale-reads", "the symptoms match", "disable the option")));
+                        "n3 was partitioned.",
+                        "stale-reads",
+                        "the symptoms match",
+                        "disable the option",
+                        "",
+                        List.of())));
         Path picture = campaign.path().resolve(known.directory()).resolve("picture.svg");
         Files.createDirectories(picture.getParent());
         Files.writeString(picture, "<svg xmlns=\"http://www.w3.org/2000/svg\"/>");
@@ -195,7 +250,9 @@ class CampaignReportTest {
     void reportsNewFailureDespiteAcceptedBugWithSameAnomaly() {
         CampaignRun known = run(1, "register", Verdict.INVALID, STALE, List.of("kill@one"), "because");
         campaign.add(explained(
-                known, new CampaignRun.Explanation("", "stale-reads", "the symptoms match", "disable the option")));
+                known,
+                new CampaignRun.Explanation(
+                        "", "stale-reads", "the symptoms match", "disable the option", "", List.of())));
         add("register", Verdict.INVALID, STALE, "kill@one");
 
         CampaignReport accepting = report(Optional.empty(), "stale-reads");
@@ -269,16 +326,15 @@ class CampaignReportTest {
     }
 
     @Test
-    void showsTheStepsThatWereFoundForAKind() throws IOException {
+    void replaysTheReproducerOfAKindOnceThereIsOne() throws IOException {
         add("store", Verdict.INVALID, STALE, "kill@one");
         assertThat(report().toShrink()).hasSize(1);
-        Path steps = campaign.path().resolve("runs/store/1/shrunk/steps.md");
-        Files.createDirectories(steps.getParent());
-        Files.writeString(steps, "# Steps to reproduce\n\n1. Start 3 nodes of <etcd>.\n");
+        String file =
+                "runs/store/1/" + CampaignRun.shrunkFile(report().kinds().get(0).id());
+        Files.createDirectories(campaign.path().resolve(file).getParent());
+        Files.writeString(campaign.path().resolve(file), "{}");
 
-        assertThat(report().html())
-                .contains("1. Start 3 nodes of &lt;etcd&gt;.")
-                .doesNotContain("# Steps");
+        assertThat(report().html()).contains("href=\"" + file + "\"").containsPattern("replay \\S*" + file);
         assertThat(report().toShrink()).isEmpty();
     }
 

@@ -31,7 +31,7 @@ class GateDecisionTest {
         assertThat(gate.decide(run(1, "", LEASE, LOST)))
                 .containsExactly(
                         new Decision("lease-bug", LEASE, true, "reported"),
-                        new Decision("78cd5661", LOST, false, "not in the baseline"));
+                        new Decision("ceeb4b8d", LOST, false, "not in the baseline"));
         assertThat(gate.decide(run(0, "", LOST))).as("the canary").isEmpty();
     }
 

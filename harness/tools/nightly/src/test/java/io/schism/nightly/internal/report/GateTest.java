@@ -45,7 +45,7 @@ class GateTest {
 
     @Test
     void fingerprintSurvivesPatchUpgradesButNotOtherSettings() {
-        assertThat(LOST_ID).as("users have committed this value").isEqualTo("78cd5661");
+        assertThat(LOST_ID).as("users have committed this value").isEqualTo("ceeb4b8d");
         assertThat(Fingerprint.of("etcd 3.7.6, local", new Failure("replay", "lost-write", "", 9, "Other text.")))
                 .isEqualTo(LOST_ID);
         assertThat(List.of("etcd 3.6.5, local", "etcd 3.7.5 unsafe-no-fsync=on, local", "ratis 3.7.5, local"))

@@ -1,0 +1,134 @@
+package io.schism.cli;
+
+import io.schism.cli.spi.console.BaselineReader;
+import io.schism.cli.spi.console.ExitCode;
+import io.schism.cli.spi.console.HelpPosition;
+import io.schism.cli.spi.console.Interrupts;
+import io.schism.cli.spi.console.Subcommand;
+import io.schism.cli.spi.console.UsageException;
+import io.schism.core.spi.run.Replayer;
+import io.schism.core.spi.verdict.Baseline;
+import io.schism.results.spi.report.CommandLine;
+import io.schism.results.spi.store.Json;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Consumer;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.ParentCommand;
+
+/** {@code schism replay}: plays a run or a reproducer again, on one build or alternately on two. */
+@Command(
+        name = "replay",
+        abbreviateSynopsis = true,
+        description = {
+            "Play a run or a reproducer again, on the same or another build.",
+            "A schedule of explore is played step by step. Otherwise, the same faults hit the same roles, with the same"
+                    + " settings and seed. A replay that does not reach the bug's condition is unknown, unless it has a violation."
+        },
+        footer = {"", "Exit codes: 0 valid, 1 invalid, 2 unknown, 64 usage error, 70 harness error."})
+@HelpPosition(group = HelpPosition.Group.INVESTIGATE, value = 55)
+final class ReplayCommand extends Subcommand {
+    private static final int DEFAULT_COMPARISONS = 10;
+
+    @Parameters(
+            index = "0",
+            paramLabel = "FILE|RUN",
+            description = "A reproducer of explore or shrink, or a run directory.")
+    private Path path = Path.of("");
+
+    @Parameters(
+            index = "1..*",
+            paramLabel = "TEST_OPTION",
+            description = "After --, options of schism test that override the recorded ones, such as --hosts a,b,c.")
+    private List<String> testOptions = List.of();
+
+    @Option(
+            names = "--binary",
+            paramLabel = "PATH",
+            description = "Program that nodes run: a path, or a version of the system (3.7).")
+    private Optional<String> binary = Optional.empty();
+
+    @Option(
+            names = "--against",
+            paramLabel = "PATH",
+            description = "Prove a fix: alternate with this old build, which must fail while --binary does not.")
+    private Optional<String> against = Optional.empty();
+
+    @Option(
+            names = "--repeat",
+            paramLabel = "N",
+            description = "Play it until N runs per build were conclusive (default: 1, or " + DEFAULT_COMPARISONS
+                    + " with --against).")
+    private Optional<Integer> repeat = Optional.empty();
+
+    @Option(
+            names = "--set",
+            paramLabel = "KEY=VALUE",
+            description = "A setting that overrides the recorded one; repeatable.")
+    private Map<String, String> settings = new LinkedHashMap<>();
+
+    @Option(
+            names = "--baseline",
+            paramLabel = "FILE",
+            description = "Failures that do not fail the run, as for test; repeatable.")
+    private List<String> baselines = List.of();
+
+    @Option(
+            names = "--target-name",
+            paramLabel = "NAME",
+            description = "Name from which the ids of failures are derived.")
+    private Optional<String> targetName = Optional.empty();
+
+    @Option(names = "--runs", paramLabel = "DIR", description = "Directory for runs (default: ./runs).")
+    private Path runs = Path.of("runs");
+
+    @Option(names = "--json", description = "Print the result as one JSON object.")
+    private boolean json;
+
+    @ParentCommand
+    @SuppressWarnings("NullAway.Init") // picocli sets it
+    private Main main;
+
+    @Override
+    public Integer call() {
+        int times = repeat.orElse(against.isPresent() ? DEFAULT_COMPARISONS : 1);
+        if (times < 1) {
+            throw new UsageException("--repeat (" + times + ") must be at least 1");
+        }
+        if (against.isPresent() && (binary.isEmpty() || binary.equals(against))) {
+            throw new UsageException("--against needs another build to compare with; name the fixed one with --binary");
+        }
+        Replayer.Recording recording = UsageException.ifInvalid(() -> Replayer.open(path, options()));
+        Replays replays = new Replays(recording, binary, against, times);
+        try (Interrupts interrupts = Interrupts.handledBy(replays::stop)) {
+            Consumer<String> progress = json || (times == 1 && against.isEmpty()) ? line -> {} : out()::println;
+            Replays.Result result = UsageException.ifInvalid(() -> replays.run(progress));
+            (json ? List.of(Json.line(result.json())) : result.lines()).forEach(out()::println);
+            out().flush();
+            return ExitCode.of(result.verdict()).number();
+        }
+    }
+
+    private Replayer.Options options() {
+        List<String> command = new ArrayList<>(List.of(CommandLine.launcher()));
+        command.addAll(spec.commandLine().getParent().getParseResult().originalArgs());
+        Baseline baseline = BaselineReader.load(plugins(), baselines, json ? line -> {} : err()::println)
+                .orElse(Baseline.EMPTY);
+        return new Replayer.Options(
+                plugins(),
+                main.relaunchCommand(),
+                settings,
+                testOptions,
+                targetName,
+                baseline,
+                baselines,
+                runs,
+                command);
+    }
+}

@@ -1,0 +1,151 @@
+package io.schism.core.spi.run;
+
+import io.schism.checkers.Verdict;
+import io.schism.core.spi.plugin.Plugins;
+import io.schism.core.spi.verdict.Baseline;
+import io.schism.results.spi.store.RunStore;
+import io.schism.results.spi.store.RunStoreException;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.ServiceLoader;
+
+/**
+ * Plays one kind of recording again, for {@code replay}, {@code bisect} and the regression files of a campaign. A module
+ * adds a kind by listing a public implementation in {@code META-INF/services/io.schism.core.spi.run.Replayer}.
+ *
+ * <p>A recording is untrusted data. Whatever could name a program, a file or a host must come from the {@link Options}.
+ */
+public interface Replayer {
+    /** The size of the largest file that is read as a recording. */
+    long MAX_FILE_BYTES = 16 << 20;
+
+    /**
+     * Reads a recording, without running anything.
+     *
+     * @param path a run directory, or a regular file of at most {@link #MAX_FILE_BYTES}
+     * @return empty if it is of another kind
+     * @throws IllegalArgumentException if it is damaged, or needs something that the options lack
+     */
+    Optional<Recording> read(Path path, Options options) throws IOException;
+
+    /**
+     * Reads a recording with the installed replayer of its kind.
+     *
+     * @throws IllegalArgumentException if that fails; the message is one line that starts with the path
+     */
+    static Recording open(Path given, Options options) {
+        Path path = RunStore.directoryOf(given);
+        try {
+            if (Files.isDirectory(path) || (Files.isRegularFile(path) && Files.size(path) <= MAX_FILE_BYTES)) {
+                for (Replayer replayer : ServiceLoader.load(Replayer.class)) {
+                    Optional<Recording> recording = replayer.read(path, options);
+                    if (recording.isPresent()) {
+                        return recording.get();
+                    }
+                }
+            }
+        } catch (IOException e) {
+            throw new IllegalArgumentException(path + " cannot be read (" + e + "); check its permissions", e);
+        } catch (IllegalArgumentException | RunStoreException e) {
+            throw new IllegalArgumentException(path + ": " + e.getMessage(), e);
+        }
+        throw new IllegalArgumentException(path + " is nothing that this Schism can replay; specify a run directory,"
+                + " or a reproducer that explore or shrink has written");
+    }
+
+    /**
+     * What the user says about a replay.
+     *
+     * @param schism the command that starts Schism, without a subcommand
+     * @param settings the values of {@code --set}, which override those of the recording
+     * @param testOptions further options of {@code schism test}, which override those of the recording
+     * @param baselineSources the values of {@code --baseline}, which yield {@code baseline}
+     * @param runs the directory for runs
+     * @param commandLine the user's command
+     */
+    record Options(
+            Plugins plugins,
+            List<String> schism,
+            Map<String, String> settings,
+            List<String> testOptions,
+            Optional<String> targetName,
+            Baseline baseline,
+            List<String> baselineSources,
+            Path runs,
+            List<String> commandLine) {
+        /** Creates options without a baseline. */
+        public Options(
+                Plugins plugins,
+                List<String> schism,
+                Map<String, String> settings,
+                List<String> testOptions,
+                Path runs) {
+            this(plugins, schism, settings, testOptions, Optional.empty(), Baseline.EMPTY, List.of(), runs, List.of());
+        }
+    }
+
+    /** A run or a reproducer that has been read. Only {@link #stop} is thread-safe. */
+    interface Recording {
+        /** Returns the name of the system, as for {@code --system}. */
+        String system();
+
+        /** Returns whether it is played in lock-step, so that its outcome on one build does not depend on chance. */
+        boolean lockStep();
+
+        /**
+         * Plays it once, and stores that run.
+         *
+         * @param binary the value of {@code --binary}
+         * @throws IllegalArgumentException if the binary, a setting or an option is rejected
+         */
+        Trial play(Optional<String> binary);
+
+        /** Ends the current trial early. */
+        void stop();
+    }
+
+    /** What a trial says about the recorded bug. */
+    enum Finding {
+        /** The build has it. */
+        FAILED,
+        /** The run reached the bug's condition, and the bug did not show. It may have had another failure. */
+        PASSED,
+        /** The run did not reach that condition, or was not checked completely. */
+        INCONCLUSIVE
+    }
+
+    /**
+     * One play of a recording.
+     *
+     * @param verdict the verdict of the run under the baseline; never valid if the finding is inconclusive
+     * @param divergence the first difference from the recording
+     * @param directory the run directory; empty if the run did not get that far
+     * @param summary describes the run for the console
+     * @param details further members for {@code --json}
+     */
+    record Trial(
+            Finding finding,
+            Verdict verdict,
+            String reason,
+            Optional<String> divergence,
+            Optional<Path> directory,
+            List<String> summary,
+            Map<String, Object> details) {
+        /** Describes the trial in one line. */
+        public String describe() {
+            return switch (finding) {
+                case FAILED -> "failed: " + reason;
+                case PASSED ->
+                    (verdict == Verdict.INVALID ? "passed, but had another failure: " + reason : "passed")
+                            + divergence
+                                    .map(difference -> " (" + difference + ")")
+                                    .orElse("");
+                case INCONCLUSIVE -> "inconclusive: " + reason;
+            };
+        }
+    }
+}

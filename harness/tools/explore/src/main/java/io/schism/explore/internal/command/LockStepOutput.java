@@ -1,0 +1,47 @@
+package io.schism.explore.internal.command;
+
+import io.schism.core.spi.verdict.RunOutcome;
+import io.schism.explore.internal.run.FailureStory;
+import io.schism.results.RunInfo;
+import java.io.PrintWriter;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/** Prints the results of {@code explore} and of the replay of a schedule. */
+record LockStepOutput(PrintWriter out) {
+    /** The words that fit into a line of 80 columns after a label, or one word that does not. */
+    private static final Pattern LINE = Pattern.compile("\\S.{0,71}(?= |$)|\\S+");
+
+    /** Prints the verdict, and the story of the failure or else the reason. */
+    void headline(RunOutcome outcome, String suffix, Optional<FailureStory> story) {
+        RunInfo info = outcome.record().info();
+        out.println();
+        out.println(outcome.verdict().status().toUpperCase(Locale.ROOT) + "  " + info.workload() + " on "
+                + info.software() + suffix);
+        out.println();
+        if (story.isPresent()) {
+            row("", story.get().violation());
+            story.get().rule().ifPresent(rule -> row("", rule));
+            out.println();
+            row("story", String.join(" ", story.get().events()));
+        } else {
+            row("", FailureStory.inSteps(outcome.verdict().reason()));
+            out.println();
+        }
+    }
+
+    /** Prints a label and a text, which is wrapped. */
+    void row(String label, String text) {
+        Matcher line = LINE.matcher(text);
+        for (String prefix = label; line.find(); prefix = "") {
+            command(prefix, line.group());
+        }
+    }
+
+    /** Prints a label and a command or a path, which stays on one line. */
+    void command(String label, String text) {
+        out.println("%-7s %s".formatted(label, text));
+    }
+}

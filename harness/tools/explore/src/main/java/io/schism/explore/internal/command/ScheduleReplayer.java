@@ -1,0 +1,128 @@
+package io.schism.explore.internal.command;
+
+import io.schism.api.environment.EnvironmentException;
+import io.schism.api.system.DatabaseProvider;
+import io.schism.checkers.CheckResult;
+import io.schism.checkers.Verdict;
+import io.schism.core.spi.run.Replayer;
+import io.schism.core.spi.verdict.RunOutcome;
+import io.schism.explore.internal.engine.Episode;
+import io.schism.explore.internal.run.FailureStory;
+import io.schism.explore.internal.run.LockStepTarget;
+import io.schism.explore.internal.run.Replaying;
+import io.schism.explore.internal.schedule.Reproducer;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/** Replays the schedules of {@code explore} in lock-step. */
+public final class ScheduleReplayer implements Replayer {
+    @Override
+    public Optional<Recording> read(Path path, Options options) throws IOException {
+        Path file = Files.isDirectory(path) ? path.resolve("reproducer.schedule") : path;
+        if (!Files.isRegularFile(file) || Files.size(file) > MAX_FILE_BYTES) {
+            return Optional.empty();
+        }
+        String text = new String(Files.readAllBytes(file), StandardCharsets.UTF_8);
+        if (text.stripLeading().startsWith("{")) {
+            return Optional.empty(); // a reproducer of shrink
+        }
+        if (!options.testOptions().isEmpty()) {
+            throw new IllegalArgumentException("a schedule takes no options of schism test; remove "
+                    + options.testOptions().get(0));
+        }
+        return Optional.of(new RecordedSchedule(Reproducer.parse(text), options));
+    }
+
+    private record RecordedSchedule(Reproducer schedule, Options options) implements Recording {
+        @Override
+        public String system() {
+            return schedule.system();
+        }
+
+        @Override
+        public boolean lockStep() {
+            return true;
+        }
+
+        @Override
+        public Trial play(Optional<String> binary) {
+            DatabaseProvider system = options.plugins().system(schedule.system());
+            LockStepCommand.requireLockStep(options.plugins(), system);
+            LockStepTarget target = new LockStepTarget(
+                    system,
+                    binary,
+                    options.settings(),
+                    options.targetName(),
+                    options.baseline(),
+                    options.runs(),
+                    options.commandLine());
+            try {
+                return trial(new Replaying(target, schedule).execute(1));
+            } catch (IOException e) {
+                throw new EnvironmentException("the replay could not be stored: " + e.getMessage(), e);
+            }
+        }
+
+        /** Does nothing, because an episode is short. */
+        @Override
+        public void stop() {}
+
+        private Trial trial(Replaying.Result result) {
+            RunOutcome outcome = result.outcome();
+            Map<String, Object> details = new LinkedHashMap<>();
+            details.put(
+                    "steps",
+                    result.episode().map(episode -> episode.lines().size()).orElse(0));
+            details.put("elections", result.episode().map(Episode::elections).orElse(0));
+            result.divergence().ifPresent(divergence -> details.put("divergedAt", divergence.step()));
+            return new Trial(
+                    finding(result),
+                    outcome.verdict().verdict(),
+                    result.story()
+                            .map(FailureStory::violation)
+                            .orElse(outcome.verdict().reason()),
+                    result.divergence().map(Replaying.Divergence::description),
+                    Optional.of(outcome.directory()),
+                    summary(result),
+                    details);
+        }
+
+        /** A fixed build must react differently, so it has met the bug's condition if it took every step. */
+        private Finding finding(Replaying.Result result) {
+            Verdict verdict = result.outcome().verdict().verdict();
+            if (verdict == Verdict.INVALID) {
+                return Finding.FAILED;
+            }
+            boolean tookEveryStep = result.episode()
+                    .filter(episode -> episode.result().verdict() == Verdict.VALID)
+                    .filter(episode ->
+                            episode.lines().size() == schedule.lines().size())
+                    .isPresent();
+            return verdict == Verdict.VALID || tookEveryStep ? Finding.PASSED : Finding.INCONCLUSIVE;
+        }
+
+        private static List<String> summary(Replaying.Result result) {
+            StringWriter text = new StringWriter();
+            LockStepOutput output = new LockStepOutput(new PrintWriter(text));
+            output.headline(result.outcome(), "", result.story());
+            if (result.story().isPresent()) {
+                result.divergence().ifPresent(divergence -> output.row("differs", divergence.description()));
+            } else if (result.episode().isPresent()) {
+                CheckResult protocol = result.episode().get().result().parts().get(0);
+                output.row("rules", FailureStory.inSteps(protocol.reason()));
+            }
+            output.command(
+                    "report",
+                    result.outcome().directory().resolve("report.html").toString());
+            return text.toString().lines().toList();
+        }
+    }
+}

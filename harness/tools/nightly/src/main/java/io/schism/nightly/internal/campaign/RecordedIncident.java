@@ -1,0 +1,355 @@
+package io.schism.nightly.internal.campaign;
+
+import io.schism.api.environment.provider.Placement;
+import io.schism.api.system.TestDefaults;
+import io.schism.checkers.CheckResult;
+import io.schism.checkers.Evidence;
+import io.schism.checkers.history.Operation;
+import io.schism.core.spi.plugin.Plugins;
+import io.schism.core.spi.verdict.Fingerprint;
+import io.schism.nemesis.Coverage;
+import io.schism.nemesis.schedule.PlannedFault;
+import io.schism.results.Failure;
+import io.schism.results.RoleChange;
+import io.schism.results.RunInfo;
+import io.schism.results.spi.CoverageSummary;
+import io.schism.results.spi.report.CommandLine;
+import io.schism.results.spi.store.RoleLog;
+import io.schism.results.spi.store.RunDirectory;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.EnumSet;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import java.util.function.LongUnaryOperator;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** A stored real-time run and one of its failures, from which reproducers of any size are derived. Immutable. */
+final class RecordedIncident {
+    /**
+     * The conditions that a replay must meet again. They describe what the cluster was put through, so a fix does not
+     * remove them.
+     */
+    private static final Set<Coverage> CONDITIONS = EnumSet.of(
+            Coverage.LEADER_CHANGE,
+            Coverage.SNAPSHOT_INSTALLED,
+            Coverage.ISOLATED_NODE_READ,
+            Coverage.STALE_LEADER_READ,
+            Coverage.WRITE_BEFORE_POWER_FAILURE);
+
+    private static final long SECOND = TimeUnit.SECONDS.toNanos(1);
+
+    /** The load that precedes the first fault of an excerpt. */
+    private static final long LEAD_IN = 2 * SECOND;
+
+    /** The longest time for which an excerpt waits for the violation after its last fault. */
+    private static final long MAX_TAIL = 4 * SECOND;
+
+    /** A fault that followed an election within this time waits for that election in a replay. */
+    private static final long REACTION_TIME = 2 * SECOND;
+
+    /** The number of faults before the violation that a replay must repeat faithfully. */
+    private static final int REQUIRED_FAULTS = 3;
+
+    private final RunInfo info;
+    private final String target;
+    private final List<InjectedFault> faults;
+    private final List<Long> elections;
+    private final RunReproducer.Expected expected;
+    private final Optional<Evidence> evidence;
+    private final String id;
+    private final long timeLimit;
+    private final long violation;
+    private final boolean failedFast;
+
+    /**
+     * A part of the incident.
+     *
+     * @param faults its faults, in their original order
+     * @param excerpt whether the time before them is left out
+     * @param holdDivisor by how much they and the times between them are shortened
+     * @param rounds how often they are injected
+     * @param options the options that differ from the original ones
+     */
+    record Selection(
+            List<InjectedFault> faults, boolean excerpt, int holdDivisor, int rounds, Map<String, String> options) {
+        Selection withFaults(List<InjectedFault> others) {
+            return new Selection(others, true, holdDivisor, rounds, options);
+        }
+
+        Selection withHalvedHolds() {
+            return new Selection(faults, excerpt, 2 * holdDivisor, rounds, options);
+        }
+
+        Selection withRounds(int times) {
+            return new Selection(faults, excerpt, holdDivisor, times, options);
+        }
+
+        Selection withOptions(Map<String, String> changes) {
+            Map<String, String> all = new HashMap<>(options);
+            all.putAll(changes);
+            return new Selection(faults, excerpt, holdDivisor, rounds, all);
+        }
+    }
+
+    /**
+     * Reads a run.
+     *
+     * @param sought the id of a failure; empty for the earliest one that no known bug explains, if there is any
+     * @throws IllegalArgumentException if the run is damaged
+     */
+    RecordedIncident(Plugins plugins, RunDirectory run, Optional<String> sought) {
+        this.info = run.readInfo()
+                .filter(found -> found.configuration().containsKey(RunReproducer.WORKLOAD))
+                .orElseThrow(() -> new IllegalArgumentException(
+                        "its run.json is missing or damaged, or is not that of schism test; choose another run"));
+        this.target = Fingerprint.target(
+                info,
+                plugins.findSystem(system())
+                        .map(system -> TestDefaults.of(system).selfCheckSettings())
+                        .orElse(Map.of()));
+        this.faults = InjectedFault.in(run, info);
+        boolean reportsRolesLive = plugins.environments().stream()
+                .anyMatch(environment -> environment.name().equals(info.environment())
+                        && environment.placement() == Placement.PROCESSES);
+        this.elections = RoleLog.read(run.rolesFile()).stream()
+                .filter(change -> reportsRolesLive && change.role() == RoleChange.Role.LEADER)
+                .map(RoleChange::time)
+                .toList();
+        this.timeLimit = RunReproducer.timeLimit(options()).toNanos();
+        this.failedFast = run.failedFast();
+        CheckResult result = run.readVerdict().orElseGet(() -> CheckResult.unknown("run", "no verdict"));
+        Optional<Map.Entry<String, List<Failure>>> group =
+                Fingerprint.group(target, Failure.chronological(run.readFailures(), result)).entrySet().stream()
+                        .filter(entry -> sought.map(entry.getKey()::equals).orElse(true))
+                        .min(Comparator.comparing(
+                                entry -> !entry.getValue().get(0).bug().isEmpty()));
+        Optional<Failure> failure = group.map(entry -> entry.getValue().get(0));
+        this.id = group.map(Map.Entry::getKey).orElse("");
+        this.evidence = failure.flatMap(found -> found.evidenceIn(result));
+        this.violation = group.stream()
+                .flatMap(entry -> entry.getValue().stream())
+                .mapToLong(found -> found.timeIn(result))
+                .reduce(timeLimit, Math::min);
+        this.expected = new RunReproducer.Expected(
+                failure.map(Fingerprint::guarantee).orElse(""),
+                failure.map(Failure::bug).orElse(""),
+                failure.map(Failure::message).orElse(""),
+                info.build(),
+                failure.isPresent() ? 1 : 0,
+                1,
+                failure.isPresent() ? conditionsIn(result) : List.of());
+    }
+
+    /** Returns the ids of the conditions that a run has met, among those that a replay must meet again. */
+    static List<String> conditionsIn(CheckResult run) {
+        Map<Coverage, @Nullable Long> counts = CoverageSummary.counts(run);
+        return CONDITIONS.stream()
+                .filter(condition -> Objects.requireNonNullElse(counts.get(condition), 0L) > 0)
+                .map(Coverage::id)
+                .toList();
+    }
+
+    RunInfo info() {
+        return info;
+    }
+
+    /** Returns the id of the failure; empty if the run has none. */
+    String id() {
+        return id;
+    }
+
+    /** Returns the value of {@code --system}. */
+    String system() {
+        return Objects.toString(info.configuration().get("system"), info.system());
+    }
+
+    /** Returns the faults that began before the violation was observed. */
+    List<InjectedFault> faultsBeforeViolation() {
+        return faults.stream()
+                .filter(fault -> fault.period().from() <= violation)
+                .toList();
+    }
+
+    /** Returns the node whose response completed the violation, or else the nodes that its description names. */
+    List<String> failingNodes() {
+        Optional<String> responder = evidence.flatMap(found -> found.operations().stream()
+                        .filter(operation -> operation.ofClient()
+                                && operation.time() == found.completedAt().orElse(-1))
+                        .findFirst())
+                .map(operation -> info.nodeOf(operation.process()))
+                .filter(node -> !node.isEmpty());
+        List<String> words = List.of(expected.violation().split("\\W+"));
+        return responder
+                .map(List::of)
+                .orElseGet(() -> info.nodes().stream().filter(words::contains).toList());
+    }
+
+    /** Returns the kinds of request in the counterexample. */
+    Set<String> functions() {
+        return evidence.stream()
+                .flatMap(found -> found.operations().stream())
+                .filter(Operation::ofClient)
+                .map(Operation::f)
+                .collect(Collectors.toSet());
+    }
+
+    /** Returns the recorded options that a reproducer may have. */
+    Map<String, String> options() {
+        Map<String, String> options = new TreeMap<>();
+        Stream.concat(RunReproducer.CHOICES.stream(), RunReproducer.QUANTITIES.stream())
+                .forEach(name -> Optional.ofNullable(info.configuration().get(name))
+                        .ifPresent(value -> options.put(name, String.valueOf(value))));
+        options.remove("ops-per-key", "0");
+        needs().forEach(options::remove);
+        return options;
+    }
+
+    private List<String> needs() {
+        List<String> needs = new ArrayList<>(CommandLine.placement(info).keySet());
+        if (info.configuration().get(RunReproducer.BINARY) instanceof String binary && !CommandLine.isPlain(binary)) {
+            needs.add(RunReproducer.BINARY);
+        }
+        return needs;
+    }
+
+    /** Returns the whole run, as far as it got. */
+    RunReproducer whole() {
+        long end = faults.stream().mapToLong(fault -> fault.period().to()).reduce(violation, Math::max);
+        return reproducer(
+                steps(
+                        faults,
+                        LongUnaryOperator.identity(),
+                        0,
+                        fault -> fault.planned().hold(),
+                        true),
+                failedFast ? Math.min(timeLimit, end + 2 * SECOND) : timeLimit,
+                Map.of(),
+                expected);
+    }
+
+    /** Returns a part of the run, which ends soon after the time of the violation. Its failure rate is not known. */
+    RunReproducer part(Selection selection) {
+        // The recorded nodes do not all exist in a smaller cluster, so the seed chooses again.
+        List<InjectedFault> kept = selection.options().containsKey(RunReproducer.NODES)
+                ? selection.faults().stream().map(InjectedFault::withoutChoice).toList()
+                : selection.faults();
+        Function<InjectedFault, Duration> hold = fault -> shortenedHold(fault, selection.holdDivisor());
+        long start = kept.stream().mapToLong(InjectedFault::due).min().orElse(violation);
+        long skipped = selection.excerpt() ? Math.max(0, start - LEAD_IN) : 0;
+        long healed = kept.stream().mapToLong(fault -> fault.period().to()).reduce(start, Math::max);
+        // Shorter faults also follow each other sooner, so that they still overlap.
+        LongUnaryOperator compress = time -> start + (time - start) / selection.holdDivisor();
+        long end = kept.stream()
+                .mapToLong(fault -> compress.applyAsLong(fault.period().start())
+                        + Math.min(
+                                fault.period().to() - fault.period().start(),
+                                hold.apply(fault).toNanos()))
+                .reduce(start, Math::max);
+        long tail = Math.max(0, Math.min(violation - healed, selection.excerpt() ? MAX_TAIL : timeLimit));
+        long round = end + tail + SECOND - skipped;
+        int lastId =
+                faults.stream().mapToInt(fault -> fault.planned().id()).max().orElse(0);
+        List<RunReproducer.Step> steps = new ArrayList<>();
+        for (int i = 0; i < selection.rounds(); i++) {
+            long shift = i * round - skipped;
+            steps.addAll(steps(kept, compress.andThen(time -> time + shift), i * lastId, hold, i == 0));
+        }
+        return reproducer(steps, selection.rounds() * round, selection.options(), expected.measured(0, 0, List.of()));
+    }
+
+    /** Ends a fault a second after the violation at the latest. One of less than a second is not shortened. */
+    private Duration shortenedHold(InjectedFault fault, int divisor) {
+        long planned = fault.planned().hold().toNanos();
+        long needed = Math.min(planned, violation + SECOND - fault.period().from());
+        return Duration.ofNanos(Math.max(needed / divisor, Math.min(planned, SECOND)));
+    }
+
+    private List<RunReproducer.Step> steps(
+            List<InjectedFault> kept,
+            LongUnaryOperator retime,
+            int idOffset,
+            Function<InjectedFault, Duration> hold,
+            boolean requireLast) {
+        List<InjectedFault> relevant = kept.stream()
+                .filter(fault -> requireLast
+                        && fault.tookEffect()
+                        && !fault.background()
+                        && fault.period().from() <= violation)
+                .toList();
+        List<InjectedFault> required =
+                relevant.subList(Math.max(0, relevant.size() - REQUIRED_FAULTS), relevant.size());
+        return kept.stream()
+                .map(fault -> {
+                    PlannedFault timed = afterSameEvent(fault, kept, retime);
+                    return RunReproducer.Step.of(
+                            timed.withHold(hold.apply(fault)).withId(timed.id() + idOffset),
+                            fault.expectedHits(),
+                            required.contains(fault));
+                })
+                .toList();
+    }
+
+    /**
+     * Returns the entry that starts a fault when it really started or, if it closely followed an election that an earlier
+     * fault had forced, as long after that election.
+     */
+    private PlannedFault afterSameEvent(InjectedFault fault, List<InjectedFault> kept, LongUnaryOperator retime) {
+        PlannedFault entry = fault.byRole();
+        long due = fault.due();
+        Optional<PlannedFault.Trigger> on = entry.on();
+        for (InjectedFault cause : kept.subList(0, kept.indexOf(fault))) {
+            long election = elections.stream()
+                    .filter(time -> time > cause.period().from())
+                    .findFirst()
+                    .orElse(Long.MAX_VALUE);
+            long delay = fault.due() - election;
+            if (entry.on().isEmpty()
+                    && !fault.background()
+                    && cause.deposesLeader()
+                    && election <= cause.period().to()
+                    && delay >= 0
+                    && delay <= REACTION_TIME) {
+                due = cause.due();
+                on = Optional.of(PlannedFault.Trigger.of(Map.of(
+                        "event",
+                        "role",
+                        "role",
+                        "leader",
+                        "after",
+                        TimeUnit.NANOSECONDS.toMillis(delay) + "ms",
+                        "within",
+                        TimeUnit.NANOSECONDS.toMillis(election - due + REACTION_TIME) + "ms")));
+            }
+        }
+        return new PlannedFault(
+                entry.id(),
+                Duration.ofNanos(retime.applyAsLong(due)),
+                entry.hold(),
+                entry.fault(),
+                entry.variant(),
+                entry.seed(),
+                entry.parameters(),
+                on,
+                entry.until());
+    }
+
+    private RunReproducer reproducer(
+            List<RunReproducer.Step> steps, long nanos, Map<String, String> changes, RunReproducer.Expected failure) {
+        Map<String, String> options = options();
+        options.putAll(changes);
+        options.put(RunReproducer.TIME_LIMIT, (nanos + SECOND - 1) / SECOND + "s");
+        return new RunReproducer(
+                RunReproducer.FORMAT_VERSION, system(), target, failure, needs(), options, info.settings(), steps);
+    }
+}

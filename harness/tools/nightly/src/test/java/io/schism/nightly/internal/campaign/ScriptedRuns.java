@@ -1,0 +1,92 @@
+package io.schism.nightly.internal.campaign;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+
+/**
+ * A stored failing run, and a script that stands in for {@code schism test}. The run has six faults, one every three
+ * seconds. The fifth isolates the leader n2, and a read on n2 is stale during the sixth, which kills n3.
+ */
+final class ScriptedRuns {
+    /** Injects the plan, with n1 as the leader. {@code %s} is a shell command that may change {@code $anomaly} and so on. */
+    private static final String SCRIPT = """
+            for runs; do :; done
+            echo "$*" >> "$0.calls"
+            call=$(wc -l < "$0.calls")
+            plan=/dev/null
+            for argument; do [ "$previous" = --plan ] && plan=$argument; previous=$argument; done
+            partitions=$(grep -c partition "$plan")
+            anomaly= verdict=valid isolated=n1
+            %s
+            [ -z "$anomaly" ] || verdict=invalid
+            run="$runs/store/$call"; mkdir -p "$run"
+            echo '{"nodes": ["n1", "n2", "n3"]}' > "$run/run.json"
+            echo '{"time":0,"node":"n1","role":"leader","term":1}' > "$run/roles.jsonl"
+            cp "$plan" "$run/faults.jsonl"
+            sed 's/.*"id":\\([0-9]*\\).*"fault":"\\([a-z]*\\)".*/\\1 \\2/' "$plan" | while read -r id fault; do
+              [ "$fault" = partition ] && node=$isolated || node=n3
+              for event in begun evidence; do
+                printf '{"event":"%%s","id":%%s,"time":5,"fault":"%%s","targets":["%%s"],"verified":true}\\n' $event $id $fault $node
+              done
+            done >> "$run/faults.jsonl"
+            printf '{"verdict":"%%s","checkers":[{"checker":"replay","verdict":"%%s","reason":"scripted"}],"failures":[%%s]}' \\
+              $verdict $verdict "${anomaly:+{\\"checker\\":\\"replay\\",\\"anomaly\\":\\"$anomaly\\",\\"message\\":\\"$anomaly\\"\\}}" > "$run/verdict.json"
+            printf '{"verdict": "%%s", "reason": "scripted", "directory": "%%s"}' $verdict "$run"
+            """;
+
+    private final Path directory;
+    final Path run;
+
+    ScriptedRuns(Path directory) throws IOException {
+        this.directory = directory;
+        this.run = Files.createDirectories(directory.resolve("invalid-run"));
+        Files.writeString(run.resolve("run.json"), """
+                {"workload": "store", "system": "etcd", "environment": "local", "nodes": ["n1", "n2", "n3"], "concurrency": 96,
+                 "configuration": {"system": "etcd", "env": "local", "nodes": 3, "workload": "store", "time-limit": "30s",
+                                   "seed": 7, "concurrency": 96, "binary": "/builds/1/etcd", "set": {"read": "serializable"}}}
+                """);
+        Files.writeString(run.resolve("verdict.json"), """
+                {"verdict": "invalid", "checkers": [{"checker": "replay", "verdict": "invalid", "evidence": [
+                  {"title": "stale-read", "message": "Stale read", "operations": [
+                    {"index": 1, "time": 18500000000, "process": 1, "type": "ok", "f": "get", "value": 1}]}]}]}
+                """);
+        Files.writeString(run.resolve("roles.jsonl"), """
+                {"time":0,"node":"n2","role":"leader","term":1}
+                {"time":17500000000,"node":"n1","role":"leader","term":2}
+                """);
+        StringBuilder faults = new StringBuilder();
+        for (int id = 1; id <= 6; id++) {
+            String what = id == 5
+                    ? "\"fault\":\"partition\",\"variant\":\"one\",\"targets\":[\"n2\"],\"cut\":[[\"n2\",\"n1\"]]"
+                    : "\"fault\":\"kill\",\"variant\":\"one\",\"targets\":[\"n3\"]";
+            faults.append("""
+                    {"event":"planned","id":%1$d,"time":0,"at":%2$d,"hold":4000000000,"seed":1,%4$s}
+                    {"event":"begun","id":%1$d,"time":%2$d,"chosen":[%5$s],%4$s}
+                    {"event":"evidence","id":%1$d,"time":%2$d,"verified":true,%4$s}
+                    {"event":"healed","id":%1$d,"time":%3$d,%4$s}
+                    """.formatted(
+                            id,
+                            id * 3_000_000_000L,
+                            id * 3_000_000_000L + 4_000_000_000L,
+                            what,
+                            id == 5 ? "\"n2\",\"n3\",\"n1\"" : "\"n3\""));
+        }
+        Files.writeString(run.resolve("faults.jsonl"), faults);
+    }
+
+    /** Returns the command of the script, whose runs behave as a line of shell says. */
+    List<String> schism(String behavior) throws IOException {
+        return List.of(
+                "sh",
+                Files.writeString(directory.resolve("schism"), SCRIPT.formatted(behavior))
+                        .toString());
+    }
+
+    /** Returns the arguments of each call of the script. */
+    List<String> calls() throws IOException {
+        Path calls = directory.resolve("schism.calls");
+        return Files.exists(calls) ? Files.readAllLines(calls) : List.of();
+    }
+}
