@@ -1,6 +1,7 @@
 package io.schism.api.system;
 
 import io.schism.api.environment.LaunchSpec;
+import io.schism.checkers.raft.RaftEvent;
 import io.schism.checkers.raft.RaftMessage;
 import io.schism.nemesis.control.Node;
 import java.io.IOException;
@@ -129,6 +130,16 @@ public interface LockStep {
 
         /** Returns the members, including learners, in the configuration that a running node has applied. */
         Set<Node> members(Node node) throws IOException;
+
+        /**
+         * Asks a running node for its applied index and its voters, which are compared with those of its peers. Empty
+         * by default, and if the node does not respond.
+         *
+         * @param time the time for the event
+         */
+        default Optional<RaftEvent.Configured> configuration(Node node, long time) throws IOException {
+            return Optional.empty();
+        }
 
         @Override
         void close() throws IOException;

@@ -11,6 +11,7 @@ import io.schism.api.system.LockStep.Message;
 import io.schism.api.system.LockStep.Request;
 import io.schism.api.system.LockStep.Response;
 import io.schism.api.system.RaftProtocol;
+import io.schism.checkers.raft.RaftEvent;
 import io.schism.etcd.internal.raft.UnixSockets.Connection;
 import io.schism.nemesis.control.Link;
 import io.schism.nemesis.control.Node;
@@ -168,15 +169,38 @@ public final class EtcdDriver implements LockStep.Driver {
         return membersIn(memberList(node));
     }
 
+    @Override
+    public Optional<RaftEvent.Configured> configuration(Node node, long time) throws IOException {
+        byte[] request = PlainHttp.request("POST", "/v3/maintenance/status", Map.of(), NO_BODY);
+        long applied = GatewayCall.JSON
+                .readTree(ask(node, "client", request))
+                .path("raftAppliedIndex")
+                .asLong();
+        List<String> names = new ArrayList<>();
+        for (JsonNode member : GatewayCall.JSON.readTree(memberList(node))) {
+            if (!member.path("isLearner").asBoolean()) {
+                nodeIn(member.path("peerURLs").toString()).ifPresent(voter -> names.add(voter.name()));
+            }
+        }
+        return applied == 0 || names.isEmpty()
+                ? Optional.empty()
+                : Optional.of(new RaftEvent.Configured(time, node.name(), applied, names, List.of()));
+    }
+
     private String memberList(Node node) throws IOException {
-        StringBuilder list = new StringBuilder();
+        return ask(node, "raft", PlainHttp.request("GET", "/members", Map.of(), NO_BODY));
+    }
+
+    /** Returns the body of the response that a node gives without any other input, or an empty string. */
+    private String ask(Node node, String purpose, byte[] request) throws IOException {
+        StringBuilder response = new StringBuilder();
         sockets.connect(
                 node,
-                socket("raft", node),
-                PlainHttp.request("GET", "/members", Map.of(), NO_BODY),
-                PlainHttp.responseReceiver((ok, body) -> list.append(ok ? body : "")));
+                socket(purpose, node),
+                request,
+                PlainHttp.responseReceiver((ok, body) -> response.append(ok ? body : "")));
         host.settle(node);
-        return list.toString();
+        return response.toString();
     }
 
     private static Set<Node> membersIn(String list) throws IOException {

@@ -16,8 +16,9 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * The step {@code heal}. In each round, every node gets one tick, and all messages are delivered; without a leader, the nodes take turns to time out. The cluster has
- * recovered when it has acknowledged a new write, and every member has returned that write. Not thread-safe.
+ * The step {@code heal}. In each round, every node gets one tick, and all messages are delivered; without a leader, the
+ * nodes take turns to time out. The cluster has recovered when it has acknowledged a new write, and every member has
+ * returned that write. The members then report their configurations. Not thread-safe.
  */
 final class FinalHeal {
     /** At least 15 election timeouts. */
@@ -33,6 +34,7 @@ final class FinalHeal {
     private final SteppedCluster cluster;
     private final List<Invocation> writes = new ArrayList<>();
     private final List<Invocation> reads = new ArrayList<>();
+    private final Set<Node> members = new TreeSet<>();
     private final Set<Node> behind = new TreeSet<>();
     private Optional<Invocation> acknowledged = Optional.empty();
 
@@ -59,6 +61,11 @@ final class FinalHeal {
                 attempt(round / ROUNDS_PER_ATTEMPT);
             }
             if (recovered()) {
+                for (SteppedNode node : stepper.running()) {
+                    if (members.contains(node.name())) {
+                        cluster.recordConfiguration(node.name());
+                    }
+                }
                 return;
             }
         }
@@ -101,7 +108,8 @@ final class FinalHeal {
         SteppedNode writer = cluster.find(write.get().node).orElseThrow();
         if (acknowledged.isEmpty()) {
             acknowledged = write;
-            behind.addAll(cluster.members(writer));
+            members.addAll(cluster.members(writer));
+            behind.addAll(members);
         }
         for (SteppedNode node : stepper.running()) {
             if (behind.contains(node.name())) {

@@ -202,6 +202,11 @@ final class SteppedCluster implements LockStep.Host, AutoCloseable {
         return call;
     }
 
+    /** Adds the configuration that a node reports to the trace. */
+    void recordConfiguration(Node node) throws IOException {
+        driver.configuration(node, log.now()).ifPresent(log.trace::add);
+    }
+
     Set<Node> members(SteppedNode node) throws IOException {
         return driver.members(node.name());
     }
