@@ -14,7 +14,6 @@ import java.util.function.Predicate;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Spec;
 
 /** The options of {@code nightly --on kubernetes}, and the command lines that it derives for pods. */
 final class KubernetesOptions {
@@ -91,16 +90,17 @@ final class KubernetesOptions {
             description = "Schedule of the CronJob that --dry-run prints (default: \"0 20 * * *\").")
     private String schedule = "0 20 * * *";
 
-    @Spec
-    @SuppressWarnings("NullAway.Init") // picocli sets it
+    @SuppressWarnings("NullAway.Init") // selected sets it
     private CommandSpec nightly;
 
     /**
-     * Returns whether the campaign runs on Kubernetes.
+     * Returns whether the campaign runs on Kubernetes. Call this first: picocli tells a group its command only if
+     * one of its options is given.
      *
      * @throws UsageException if an option does not suit the platform
      */
-    boolean selected() {
+    boolean selected(CommandSpec command) {
+        nightly = command;
         if (platform == Platform.LOCAL) {
             reject(name -> isOwn(name) && !name.equals("--on"), "needs --on kubernetes");
             return false;

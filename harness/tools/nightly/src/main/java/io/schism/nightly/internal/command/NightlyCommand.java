@@ -157,7 +157,7 @@ public final class NightlyCommand extends Subcommand {
     @Override
     public Integer call() {
         PrintWriter out = out();
-        boolean onKubernetes = kubernetes.selected();
+        boolean onKubernetes = kubernetes.selected(spec);
         PlanOptions planOptions = planOptions(onKubernetes ? "1/" + kubernetes.shards() : shard);
         CampaignDirectory directory = UsageException.ifInvalid(() -> CampaignDirectory.named(
                 runs,

@@ -1,0 +1,53 @@
+package io.schism.nightly.internal.command;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.schism.cli.CommandRun;
+import java.nio.file.Path;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class NightlyCommandTest {
+    @Test
+    void listsOnlyTheGivenBuildAndWritesNothing(@TempDir Path directory) {
+        CommandRun run =
+                CommandRun.of("nightly", "--system=etcd", "--binary=/builds/7/etcd", "--list", "--runs=" + directory);
+
+        assertThat(run.exit()).as(run.err()).isZero();
+        assertThat(run.out())
+                .contains("etcd custom, local: --system etcd --env local --binary /builds/7/etcd")
+                .doesNotContain("ratis");
+        assertThat(directory).isEmptyDirectory();
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            --binary=bin/etcd                        | need a system; add --system
+            --system=etdc                            | schism: system (etdc) is unknown
+            --system=etcd --target-name=a,b          | schism: name (a,b) must be
+            --shards=2                               | --shards needs --on kubernetes
+            --on=kubernetes --image=a --regressions=b | pods cannot replay
+            """)
+    void rejectsOptionsInOneLine(String options, String message) {
+        CommandRun run = CommandRun.of(("nightly " + options).split(" "));
+
+        assertThat(run.exit()).isEqualTo(64);
+        assertThat(run.err()).contains(message).hasLineCount(1);
+    }
+
+    @Test
+    void printsAJobThatTestsTheGivenBuild() {
+        CommandRun run = CommandRun.of(
+                "nightly",
+                "--on=kubernetes",
+                "--image=a",
+                "--shards=2",
+                "--dry-run",
+                "--system=etcd",
+                "--binary=/opt/etcd");
+
+        assertThat(run.out()).as(run.err()).contains("--binary=/opt/etcd", "--shards=2");
+    }
+}
