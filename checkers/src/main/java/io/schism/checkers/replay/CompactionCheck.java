@@ -5,6 +5,7 @@ import io.schism.checkers.history.Operation;
 import io.schism.checkers.replay.StoreRequest.Changes;
 import io.schism.checkers.replay.StoreRequest.Compact;
 import io.schism.checkers.replay.StoreRequest.Get;
+import io.schism.checkers.replay.StoreRequest.Txn;
 import java.util.HashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -68,7 +69,11 @@ final class CompactionCheck {
 
     void completed(StoreCall call, Operation completion) {
         boolean ok = completion.type() == Operation.Type.OK;
-        if (call.request() instanceof Compact compact) {
+        if (completion.errorKind() == ErrorKind.COMPACTED && readsLatestByNegativeRevision(call.request())) {
+            String message = "Latest revision rejected: " + call + " failed as compacted" + Witnesses.time(completion)
+                    + ", although a negative revision means the latest";
+            violations.add(PendingViolation.of("latest-revision-rejected", call, message, null, call.known()));
+        } else if (call.request() instanceof Compact compact) {
             inFlight.remove(call);
             if (!call.failed() || completion.errorKind() == ErrorKind.COMPACTED) {
                 compacted = Math.max(compacted, compact.at());
@@ -94,6 +99,16 @@ final class CompactionCheck {
                 && value.get(Replay.COMPACT_REVISION) instanceof Long revision) {
             cancelled(call, watch, revision);
         }
+    }
+
+    /** A stream does not count: a compaction may overtake the revision at which it began. */
+    private static boolean readsLatestByNegativeRevision(StoreRequest request) {
+        if (request instanceof Txn txn) {
+            return txn.otherwise().isEmpty()
+                    && !txn.then().isEmpty()
+                    && txn.then().stream().allMatch(CompactionCheck::readsLatestByNegativeRevision);
+        }
+        return request instanceof Get get && get.at() < 0 && !get.streamed();
     }
 
     private void rejected(StoreCall call, long revision) {

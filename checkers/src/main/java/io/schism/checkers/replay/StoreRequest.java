@@ -138,7 +138,7 @@ public sealed interface StoreRequest {
     /**
      * Reads a key or a range.
      *
-     * @param at the revision to read at, or 0 for the latest
+     * @param at the revision to read at; 0 or less for the latest
      * @param limit the maximum number of entries, or 0 for no limit
      * @param order the sort order, or null to sort by key
      * @param part what to return for each key

@@ -69,6 +69,10 @@ class RequestOptionsTest {
                 1 invoke changes {"key":"a","to":"c","from":1,"only":"deletes"}
                 1 ok changes {"at":3,"changes":[%s]}
                 """, "", "[\"b\",3,\"y\",1,3]", "Unexpected event at revision 3"),
+        NEGATIVE_REVISION_IN_A_TRANSACTION(WRITES + COMPACTION + """
+                1 invoke txn {"then":[["get",{"key":"a","at":%s}]]}
+                1 fail txn null
+                """, "1", "-1", "Latest revision rejected"),
         COMPACTION_REVISION(WRITES + """
                 1 invoke get {"key":"a","at":%s}
                 1 fail get null

@@ -131,7 +131,7 @@ public final class RequestInterpreter {
                     "revision " + get.at() + " is a future revision; the current revision is " + revision,
                     null);
         }
-        List<Entry> all = get.at() == 0
+        List<Entry> all = get.at() <= 0
                 ? keys.range(get.keys())
                 : keys.rangeAt(get.keys(), get.at())
                         .orElseThrow(() -> new StoreException(

@@ -72,7 +72,13 @@ public interface RevisionedStore {
          * Requests that must have no effect: a transaction that puts one key twice, a grant of an ID that is in use,
          * and a resign with an outdated key.
          */
-        INVALID_REQUESTS
+        INVALID_REQUESTS,
+        /**
+         * Reads with {@link #COMBINED_OPTIONS} that etcd gets wrong: a negative revision in a stream or a transaction,
+         * and an ascending stream without a limit. Without this feature, clients send only a few of them, from the
+         * second to the fifth minute of a run.
+         */
+        BOUNDARY_READS
     }
 
     /** Executes any supported request except {@link StoreRequest.Changes}, without retries. */

@@ -13,7 +13,6 @@ import io.schism.checkers.replay.StoreRequest.Revoke;
 import io.schism.checkers.replay.StoreRequest.Txn;
 import io.schism.workloads.WorkloadOptions;
 import io.schism.workloads.client.RevisionedStore.Feature;
-import io.schism.workloads.client.RevisionedStore.StreamingStore;
 import io.schism.workloads.internal.store.KnownState.LeasePool;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -30,7 +29,8 @@ import java.util.random.RandomGenerator;
  *
  * @param client the client that sends the requests; its {@link LeasePool} holds its leases, oldest first
  */
-record ColdKeys(KnownState known, int client, RandomGenerator random, WorkloadOptions options) {
+record ColdKeys(
+        KnownState known, int client, RandomGenerator random, WorkloadOptions options, RandomRequests requests) {
     private static final String PREFIX = "cold";
     private static final int KEYS = 300;
     private static final int LEASES_PER_NODE = 4;
@@ -39,6 +39,16 @@ record ColdKeys(KnownState known, int client, RandomGenerator random, WorkloadOp
 
     /** Only the first of these grants may succeed. A node that has lost the lease would grant it again. */
     private static final Grant FIXED_GRANT = new Grant(TimeUnit.DAYS.toSeconds(365), 7);
+
+    private static final KeyRange ALL_KEYS = KeyRange.from("\0");
+
+    /**
+     * When a store without {@link Feature#BOUNDARY_READS} gets them anyway. A short run then stays valid, and a long one
+     * has few enough violations to attribute each to its known bug.
+     */
+    private static final long BOUNDARIES_FROM_NANOS = TimeUnit.MINUTES.toNanos(1);
+
+    private static final long BOUNDARIES_UNTIL_NANOS = TimeUnit.MINUTES.toNanos(5);
 
     private static final List<String> BINARY_SUFFIXES = List.of("\\xff", "\\xff\\x00", "\\xff\\x80", "\\xff\\xff");
 
@@ -50,6 +60,12 @@ record ColdKeys(KnownState known, int client, RandomGenerator random, WorkloadOp
         }
         if (leases.length == 0 || time - known.clients[client].granted() > GRANT_INTERVAL_NANOS) {
             return GRANT;
+        }
+        if (has(Feature.COMBINED_OPTIONS)
+                && time > BOUNDARIES_FROM_NANOS
+                && time < BOUNDARIES_UNTIL_NANOS
+                && random.nextInt(10) == 0) {
+            return requests.boundaryRead();
         }
         String key = has(Feature.BINARY_KEYS) && random.nextInt(20) == 0
                 ? PREFIX + BINARY_SUFFIXES.get(random.nextInt(BINARY_SUFFIXES.size()))
@@ -77,20 +93,20 @@ record ColdKeys(KnownState known, int client, RandomGenerator random, WorkloadOp
         return options.extras().contains(feature);
     }
 
-    /** Returns a read of all cold keys: at the latest revision, at the compaction revision, or just below that. */
-    Get read() {
+    /**
+     * Returns a read of all cold keys, or sometimes of all keys: at the latest revision, at the compaction revision, or
+     * just below that.
+     */
+    StoreRequest read() {
         boolean compacted = known.compacted > known.oldestWatchable() && random.nextBoolean();
-        boolean streamed =
-                has(Feature.COMBINED_OPTIONS) && options.supports(StreamingStore.class) && random.nextInt(3) == 0;
-        return new Get(
-                KeyRange.prefix(PREFIX),
-                compacted ? known.compacted - random.nextInt(2) : 0,
-                random.nextInt(4) == 0 ? ScaleParameters.logUniform(KEYS, random) : 0,
-                null,
-                streamed ? Part.values()[random.nextInt(Part.values().length)] : Part.ENTRIES,
-                random.nextInt(4) == 0,
-                null,
-                streamed);
+        long at = compacted ? known.compacted - random.nextInt(2) : 0;
+        KeyRange cold = KeyRange.prefix(PREFIX);
+        if (has(Feature.COMBINED_OPTIONS) && random.nextBoolean()) {
+            KeyRange keys = has(Feature.OPEN_RANGES) && random.nextInt(20) == 0 ? ALL_KEYS : cold;
+            return requests.combinedGet(keys, KEYS, at);
+        }
+        long limit = random.nextInt(4) == 0 ? ScaleParameters.logUniform(KEYS, random) : 0;
+        return new Get(cold, at, limit, null, Part.ENTRIES, random.nextInt(4) == 0);
     }
 
     /** Updates the client's leases after one of its requests has completed. */

@@ -19,12 +19,14 @@ import io.schism.checkers.replay.StoreRequest.Txn;
 import io.schism.checkers.replay.WatchOptions;
 import io.schism.workloads.WorkloadOptions;
 import io.schism.workloads.client.RevisionedStore.Feature;
+import io.schism.workloads.client.RevisionedStore.StreamingStore;
 import io.schism.workloads.internal.store.Swarm.Trait;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.random.RandomGenerator;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -287,20 +289,58 @@ final class RandomRequests {
         return draw == 14 && has(Feature.COMBINED_OPTIONS) ? combinedGet(key) : plainGet(key);
     }
 
-    /** Returns a range read whose options are drawn independently of each other. */
-    private Get combinedGet(int key) {
+    /** Returns one of the {@link Feature#BOUNDARY_READS} of the shared keys. */
+    StoreRequest boundaryRead() {
+        return Stream.generate(() -> anyGet(ALL, KnownState.KEYS, 0))
+                .filter(RandomRequests::isBoundaryRead)
+                .findFirst()
+                .orElseThrow();
+    }
+
+    private static boolean isBoundaryRead(StoreRequest request) {
+        if (request instanceof Txn txn) {
+            return ((Get) txn.then().get(0)).at() < 0;
+        }
+        Get get = (Get) request;
+        return get.streamed()
+                && (get.at() < 0 || (get.order() != null && !get.order().descending() && get.limit() == 0));
+    }
+
+    private StoreRequest combinedGet(int key) {
         KeyRange keys = has(Feature.OPEN_RANGES) && random.nextInt(4) == 0
                 ? KeyRange.from(KnownState.key(key))
                 : random.nextBoolean() ? ALL : smallRange(key);
-        return new Get(
+        return combinedGet(keys, KnownState.KEYS, random.nextBoolean() ? pastRevision() : 0);
+    }
+
+    /**
+     * Returns a range read with any options that the store is to be tested with.
+     *
+     * @param size about how many keys the range has
+     * @param at the revision to read, or 0 for the latest, which the request may spell as a negative revision
+     */
+    StoreRequest combinedGet(KeyRange keys, int size, long at) {
+        return Stream.generate(() -> anyGet(keys, size, at))
+                .filter(request -> has(Feature.BOUNDARY_READS) || !isBoundaryRead(request))
+                .findFirst()
+                .orElseThrow();
+    }
+
+    /**
+     * Draws the options of a read independently of each other, and of how it is sent: alone, as a stream, or in a
+     * transaction. All three must return the same.
+     */
+    private StoreRequest anyGet(KeyRange keys, int size, long at) {
+        Get get = new Get(
                 keys,
-                random.nextBoolean() ? pastRevision() : 0,
-                random.nextBoolean() ? 1 + random.nextInt(KnownState.KEYS) : 0,
+                at == 0 && random.nextBoolean() ? (random.nextBoolean() ? -1 : Long.MIN_VALUE) : at,
+                random.nextBoolean() ? 0 : random.nextInt(8) == 0 ? Long.MAX_VALUE : 1 + random.nextInt(size),
                 random.nextBoolean() ? order() : null,
                 PARTS.get(random.nextInt(PARTS.size())),
                 random.nextInt(4) == 0,
                 has(Feature.REVISION_FILTERS) && random.nextInt(3) == 0 ? filter() : null,
-                false);
+                options.supports(StreamingStore.class) && random.nextBoolean());
+        return !get.streamed() && at == 0 && random.nextInt(4) == 0 ? Txn.of(get) : get;
     }
 
     /**

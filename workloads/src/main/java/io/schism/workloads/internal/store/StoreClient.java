@@ -6,6 +6,7 @@ import io.schism.checkers.replay.Entry;
 import io.schism.checkers.replay.Replay;
 import io.schism.checkers.replay.StoreRequest;
 import io.schism.checkers.replay.StoreRequest.Changes;
+import io.schism.checkers.replay.StoreRequest.Get;
 import io.schism.checkers.replay.StoreRequest.Put;
 import io.schism.checkers.replay.StoreRequest.Txn;
 import io.schism.checkers.replay.StoreResponse;
@@ -106,7 +107,15 @@ final class StoreClient implements Client {
         if (duplicate.isPresent()) {
             return expectRejection(request, duplicate.get());
         }
-        StoreResponse response = store.execute(request);
+        StoreResponse response;
+        try {
+            response = store.execute(request);
+        } catch (StoreException e) {
+            if (e.kind() == StoreException.Kind.UNSUPPORTED && isStreamWithOptions(request)) {
+                return Outcome.fail("streams do not support these options");
+            }
+            throw e;
+        }
         if (request instanceof Txn txn && response instanceof TxnResult result) {
             int steps = (result.succeeded() ? txn.then() : txn.otherwise()).size();
             if (result.responses().size() != steps) {
@@ -116,6 +125,11 @@ final class StoreClient implements Client {
             }
         }
         return Outcome.ok(response.json());
+    }
+
+    /** A store may decline to sort or filter a stream. That does not make its reads untested. */
+    private static boolean isStreamWithOptions(StoreRequest request) {
+        return request instanceof Get get && get.streamed() && (get.order() != null || get.filter() != null);
     }
 
     private Outcome expectRejection(StoreRequest request, String duplicate) {

@@ -275,7 +275,7 @@ final class StoreGenerator implements Generator {
     }
 
     private StoreRequest audit(KnownState after, int client, long time, RandomGenerator random) {
-        ColdKeys cold = new ColdKeys(after, client, random, options);
+        ColdKeys cold = new ColdKeys(after, client, random, options, new RandomRequests(after, random, options, sizes));
         if (after.quiet.active()) {
             return after.quiet.ledBy(client % nodes) ? QuietPhase.request(after) : cold.read();
         }

@@ -52,15 +52,19 @@ class SwarmTest {
     }
 
     private static WorkloadOptions options(Set<Feature> features, long seed) {
+        return options(features, seed, 600, Duration.ofSeconds(26));
+    }
+
+    private static WorkloadOptions options(Set<Feature> features, long seed, int rate, Duration timeLimit) {
         return WorkloadOptions.builder()
                 .seed(seed)
                 .nodes(3)
                 .concurrency(3 * 4 * 20)
-                .rate(600)
+                .rate(rate)
                 .capabilities(Set.of(
                         MultiVersionStore.class, FilteredWatchStore.class, LockStore.class, StreamingStore.class))
                 .extras(features)
-                .timeLimit(Duration.ofSeconds(26))
+                .timeLimit(timeLimit)
                 .build();
     }
 
@@ -95,6 +99,29 @@ class SwarmTest {
                     .as(part)
                     .isTrue();
         }
+    }
+
+    @Test
+    void sendsBoundaryReadsOnlyFromTheSecondMinuteUnlessTheyAreEnabled() {
+        Set<Feature> features = EnumSet.complementOf(EnumSet.of(Feature.BOUNDARY_READS));
+        WorkloadOptions longer = options(features, 0, 200, Duration.ofSeconds(80));
+        History history = SimulatedRun.run(new StoreWorkload(), longer, MemoryCluster.with(Bug.NONE));
+
+        assertThat(negativeStreams(history))
+                .isNotEmpty()
+                .allMatch(time -> time > Duration.ofMinutes(1).toNanos());
+        assertThat(SimulatedRun.check(new StoreWorkload(), history).verdict()).isEqualTo(Verdict.VALID);
+        assertThat(negativeStreams(run(ALL, Bug.NONE))).isNotEmpty();
+    }
+
+    private static List<Long> negativeStreams(History history) {
+        return history.operations().stream()
+                .filter(operation -> operation.type() == Operation.Type.INVOKE
+                        && StoreRequest.of(operation.f(), operation.value()) instanceof StoreRequest.Get get
+                        && get.streamed()
+                        && get.at() < 0)
+                .map(Operation::time)
+                .toList();
     }
 
     @Test

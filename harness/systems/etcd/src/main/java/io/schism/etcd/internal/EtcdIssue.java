@@ -34,7 +34,9 @@ enum EtcdIssue {
     /** A watch on a future revision receives earlier events when its member catches up from a snapshot. */
     FUTURE_WATCHES("20221", "3.4.38 3.5.22 3.6.2", Feature.FUTURE_WATCHES),
     /** A {@code keys_only} range omits the leases of the keys. */
-    LEASES_OF_KEYS("22209", 7, "");
+    LEASES_OF_KEYS("22209", 7, ""),
+    /** Transactions and streams mishandle a negative revision, and streams a sort target without a sort order. */
+    RANGE_OPTIONS("range-options", "", Feature.BOUNDARY_READS);
 
     private static final ExemptionRule AVOIDED = new ExemptionRule(
             "avoided-bug", "clients avoid what triggers this known bug of etcd; see --set known-bugs");

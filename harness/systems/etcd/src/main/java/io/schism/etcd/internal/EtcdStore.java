@@ -83,7 +83,8 @@ final class EtcdStore implements MultiVersionStore, FilteredWatchStore, LockStor
             Feature.BINARY_KEYS,
             Feature.LEASE_LISTS,
             Feature.OBSERVED_LEADERS,
-            Feature.INVALID_REQUESTS);
+            Feature.INVALID_REQUESTS,
+            Feature.BOUNDARY_READS);
 
     private static final ByteString FIRST_KEY = ByteString.copyFrom(new byte[] {0});
     private static final ByteString KEYSPACE_END = FIRST_KEY;
@@ -299,14 +300,17 @@ final class EtcdStore implements MultiVersionStore, FilteredWatchStore, LockStor
                     .setMaxCreateRevision(filter.maxCreated());
         }
         if (get.order() != null) {
-            // A sort_target alone means ascending order, but etcd then applies a limit before it sorts.
-            RangeRequest.SortOrder ascending = get.limit() == 0 && get.filter() == null
-                    ? RangeRequest.SortOrder.NONE
-                    : RangeRequest.SortOrder.ASCEND;
+            RangeRequest.SortOrder ascending =
+                    omitsSortOrder(get) ? RangeRequest.SortOrder.NONE : RangeRequest.SortOrder.ASCEND;
             range.setSortOrder(get.order().descending() ? RangeRequest.SortOrder.DESCEND : ascending)
                     .setSortTarget(target(get.order().column()));
         }
         return range.build();
+    }
+
+    /** A sort_target alone means ascending order, but etcd then applies a limit before it sorts. */
+    static boolean omitsSortOrder(Get get) {
+        return get.order() != null && !get.order().descending() && get.limit() == 0 && get.filter() == null;
     }
 
     private static RangeRequest.SortTarget target(Column column) {

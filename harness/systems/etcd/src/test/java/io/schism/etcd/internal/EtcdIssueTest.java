@@ -38,7 +38,9 @@ class EtcdIssueTest {
 
         assertThat(EtcdIssue.avoided("store", checked))
                 .map(Guarantee::describe)
-                .containsExactly("etcd-22209: 0 checked, 1 excused by avoided-bug");
+                .containsExactly(
+                        "etcd-22209: 0 checked, 1 excused by avoided-bug",
+                        "etcd-range-options: 0 checked, 1 excused by avoided-bug");
         assertThat(EtcdIssue.avoided("register", checked)).isEmpty();
     }
 
