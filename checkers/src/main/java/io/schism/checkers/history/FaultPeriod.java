@@ -75,6 +75,7 @@ public record FaultPeriod(
         RESET,
         RESTART,
         RESTORE,
+        RETUNE,
         TERMINATE,
         UPGRADE,
         WIPE;

@@ -105,8 +105,8 @@ class PackageLayoutTest {
     }
 
     @Test
-    void exportsAtMost307Types() {
-        assertThat(SOURCES.stream().filter(Source::exported).count()).isLessThanOrEqualTo(307);
+    void exportsAtMost308Types() {
+        assertThat(SOURCES.stream().filter(Source::exported).count()).isLessThanOrEqualTo(308);
     }
 
     @Test

@@ -45,6 +45,10 @@ public record Control<P>(String description, Class<P> port) {
     public static final Control<UpgradeControl> VERSIONS =
             new Control<>("another version of the system", UpgradeControl.class);
 
+    /** Changes the settings of single nodes. */
+    public static final Control<SettingsControl> SETTINGS =
+            new Control<>("settings that may differ between nodes", SettingsControl.class);
+
     /** Restores nodes from a snapshot. */
     public static final Control<SnapshotControl> SNAPSHOTS = new Control<>("snapshot restore", SnapshotControl.class);
 

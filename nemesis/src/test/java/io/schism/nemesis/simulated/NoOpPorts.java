@@ -26,6 +26,7 @@ import io.schism.nemesis.control.NetworkControl.ActiveLinkImpairment;
 import io.schism.nemesis.control.Node;
 import io.schism.nemesis.control.ProcessControl;
 import io.schism.nemesis.control.ProcessControl.State;
+import io.schism.nemesis.control.SettingsControl;
 import io.schism.nemesis.control.SnapshotControl;
 import io.schism.nemesis.control.SnapshotControl.SavedSnapshot;
 import io.schism.nemesis.control.UpgradeControl;
@@ -57,6 +58,7 @@ public final class NoOpPorts {
                 .add(AdminControl.class, new Admin())
                 .add(UpgradeControl.class, new Upgrades())
                 .add(SnapshotControl.class, new Snapshots())
+                .add(SettingsControl.class, cluster.settings())
                 .add(ClusterView.Services.class, new ClusterView.Services(List.of(SimulatedCluster.DATABASE)))
                 .build();
     }

@@ -12,6 +12,7 @@ import io.schism.nemesis.control.MemoryControl;
 import io.schism.nemesis.control.MessageControl;
 import io.schism.nemesis.control.Node;
 import io.schism.nemesis.control.ProcessControl.State;
+import io.schism.nemesis.control.SettingsControl;
 import io.schism.nemesis.control.SnapshotControl;
 import io.schism.nemesis.control.UpgradeControl;
 import io.schism.nemesis.family.Controls;
@@ -29,6 +30,7 @@ public final class SimulatedCluster implements ClusterView {
     /** A service beside the nodes. */
     public static final Node DATABASE = new Node("database");
 
+    private final SettingsControl settings = new SimulatedSettings();
     private final List<Node> nodes;
     private final SimulatedProcesses processes;
     private final SimulatedNetwork network;
@@ -119,6 +121,10 @@ public final class SimulatedCluster implements ClusterView {
         return allControlsBuilder().build();
     }
 
+    public SettingsControl settings() {
+        return settings;
+    }
+
     /** Returns a builder that has all controls, to which a test can add its own. */
     public Controls.Builder allControlsBuilder() {
         return Controls.builder(this, processes, network)
@@ -132,6 +138,7 @@ public final class SimulatedCluster implements ClusterView {
                 .add(AdminControl.class, operator)
                 .add(UpgradeControl.class, operator)
                 .add(SnapshotControl.class, operator)
+                .add(SettingsControl.class, settings)
                 .add(ClusterView.Services.class, new ClusterView.Services(List.of(DATABASE)));
     }
 

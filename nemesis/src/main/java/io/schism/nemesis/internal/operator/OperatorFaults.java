@@ -27,6 +27,7 @@ public final class OperatorFaults {
                         "upgrade",
                         "Upgrades or downgrades running nodes.",
                         List.of(RollingUpgrade.variant(), MixedVersions.variant())),
+                Retune.family(),
                 RestoreSnapshot.family());
     }
 }

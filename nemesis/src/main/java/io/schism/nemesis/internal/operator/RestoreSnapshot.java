@@ -192,10 +192,12 @@ record RestoreSnapshot(Duration age, long revisionBump, Controls controls, Snaps
                 revisionBump == 0 ? now < revisionBeforeRestore : now >= saved + revisionBump,
                 String.format(
                         Locale.ROOT,
-                        "restored all nodes from revision %,d to a snapshot at revision %,d; the revision is now %,d",
+                        "restored all nodes from revision %,d to a snapshot at revision %,d; the revision is now %,d, so up to %,d writes were lost, and %s",
                         revisionBeforeRestore,
                         saved,
-                        now),
+                        now,
+                        revisionBeforeRestore - saved,
+                        revisionBump == 0 ? "their revisions are used again" : "no revision is used again"),
                 Map.of("snapshot", saved, "before", revisionBeforeRestore, "after", now));
     }
 }

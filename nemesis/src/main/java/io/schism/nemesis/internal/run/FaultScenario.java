@@ -17,12 +17,16 @@ import java.util.function.IntUnaryOperator;
  * @param repeatFor for how long the scenario is started again once it is chosen, so that a quick system meets it more
  *     often
  * @param fallbackFor a scenario that replaces this one wherever it is supported
+ * @param notBefore the time in a run before which it is not chosen, unless the user has named it
+ * @param optional whether it is for some systems only, so that others do not report it as skipped
  */
 public record FaultScenario(
         String name,
         Set<Coverage> coverage,
         Duration repeatFor,
         Optional<String> fallbackFor,
+        Duration notBefore,
+        boolean optional,
         List<Template> templates) {
     public FaultScenario {
         coverage = Set.copyOf(coverage);
@@ -59,7 +63,12 @@ public record FaultScenario(
     }
 
     FaultScenario with(List<Template> others) {
-        return new FaultScenario(name, coverage, repeatFor, fallbackFor, others);
+        return new FaultScenario(name, coverage, repeatFor, fallbackFor, notBefore, optional, others);
+    }
+
+    /** Returns the scenario as it runs when the user has named it: at any time, and never skipped silently. */
+    FaultScenario required() {
+        return new FaultScenario(name, coverage, repeatFor, fallbackFor, Duration.ZERO, false, templates);
     }
 
     public List<Step> samples() {

@@ -172,9 +172,13 @@ final class ScenarioChooser {
                 .flatMap(step -> unsupportedReason(step).stream())
                 .findFirst()
                 .ifPresentOrElse(
-                        reason -> skipped.computeIfAbsent(reason, key -> new ArrayList<>())
-                                .add(scenario.name()),
-                        () -> candidates.add(new Candidate(scenario.with(usable))));
+                        reason -> skip(scenario, reason), () -> candidates.add(new Candidate(scenario.with(usable))));
+    }
+
+    private void skip(FaultScenario scenario, String reason) {
+        if (!scenario.optional()) {
+            skipped.computeIfAbsent(reason, key -> new ArrayList<>()).add(scenario.name());
+        }
     }
 
     private Optional<String> unsupportedReason(Step step) {
@@ -278,7 +282,8 @@ final class ScenarioChooser {
                 .toList();
         // Steps can run late, so only a scenario that would otherwise not run at all may use the last seconds.
         Duration deadline = timing.timeLimit().minus(candidate.turns == 0 ? Duration.ZERO : timing.margin());
-        boolean fits = steps.stream().allMatch(step -> latestEnd(step.fault()).compareTo(deadline) < 0);
+        boolean fits = start.compareTo(candidate.scenario.notBefore()) >= 0
+                && steps.stream().allMatch(step -> latestEnd(step.fault()).compareTo(deadline) < 0);
         return fits && !steps.isEmpty() ? Optional.of(new Attempt(candidate.scenario, steps)) : Optional.empty();
     }
 

@@ -34,7 +34,8 @@ public final class ScenarioParser {
     private static final JsonMapper JSON =
             JsonMapper.builder().enable(JsonReadFeature.ALLOW_YAML_COMMENTS).build();
 
-    private static final List<String> SCENARIO_KEYS = List.of("scenario", "coverage", "repeatFor", "fallbackFor");
+    private static final List<String> SCENARIO_KEYS =
+            List.of("scenario", "coverage", "repeatFor", "fallbackFor", "notBefore", "optional");
     private static final List<String> STEP_KEYS = List.of(
             "at", "on", "hold", "until", "fault", "variant", "parameters", "optional", "background", "ifMissing");
 
@@ -93,6 +94,8 @@ public final class ScenarioParser {
                 coverage,
                 duration("repeatFor").parse(object.path("repeatFor").asText("0s")),
                 Optional.ofNullable(object.path("fallbackFor").textValue()),
+                duration("notBefore").parse(object.path("notBefore").asText("0s")),
+                object.path("optional").asBoolean(),
                 List.of());
     }
 

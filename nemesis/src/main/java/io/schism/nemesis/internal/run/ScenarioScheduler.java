@@ -54,7 +54,10 @@ public final class ScenarioScheduler implements FaultSource {
      * @param required whether the user has named the scenarios, so that each must be exercised
      */
     public ScenarioScheduler(Scenarios scenarios, FaultCatalog catalog, boolean required) {
-        this.scenarios = scenarios;
+        this.scenarios = required
+                ? new Scenarios(
+                        scenarios.all().stream().map(FaultScenario::required).toList())
+                : scenarios;
         this.catalog = catalog;
         this.required = required;
     }

@@ -287,6 +287,32 @@ class ScenarioChooserTest {
                 .containsExactly(260L, 300L, 310L);
     }
 
+    @Test
+    void choosesAScenarioOnlyFromItsTimeOn() throws IOException {
+        ScenarioChooser chooser = chooser("""
+                {"scenario": "late", "notBefore": "60s"}
+                {"hold": "1T", "fault": "kill", "variant": "leader"}
+                """, 1000);
+
+        assertThat(next(chooser, 59, FixedFeedback.ALL)).isEmpty();
+        assertThat(next(chooser, 60, FixedFeedback.ALL)).hasSize(1);
+    }
+
+    @Test
+    void reportsAnOptionalScenarioAsSkippedOnlyIfTheUserNamedIt() throws IOException {
+        FaultScenario scenario = ScenarioParser.parse("test", """
+                {"scenario": "own", "optional": true}
+                {"hold": "1T", "fault": "retune", "variant": "revert"}
+                """, catalog).get(0);
+
+        assertThat(List.of(scenario, scenario.required()))
+                .map(each -> new ScenarioChooser(
+                                new Scenarios(List.of(each)), catalog, cluster.controls(), timing(RUN, 1000), 1)
+                        .describeSkipped()
+                        .size())
+                .containsExactly(0, 1);
+    }
+
     private ScenarioChooser only(String name) {
         Scenarios scenarios = Scenarios.forCluster(catalog).only(List.of(name));
         return new ScenarioChooser(scenarios, catalog, cluster.allControls(), timing(RUN, 1000), 1);

@@ -32,15 +32,15 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /**
- * Runs each supported etcd version with one fault from every available family. The {@code restore} fault is excluded,
- * because {@link RestoredSnapshotIT} covers it.
+ * Runs each supported etcd version with one fault from every available family. The {@code restore} and
+ * {@code retune} faults make a run invalid; {@link RestoredSnapshotIT} and {@link OperatorFaultsIT} cover them.
  */
 @Timeout(600)
 class EtcdVersionsIT {
     private static final Duration FIRST_FAULT_TIME = Duration.ofSeconds(3);
     private static final Duration FAULT_INTERVAL = Duration.ofMillis(2500);
     private static final Duration FAULT_DURATION = Duration.ofMillis(1500);
-    private static final String EXCLUDED_FAMILY = "restore";
+    private static final List<String> EXCLUDED_FAMILIES = List.of("restore", "retune");
     private static final int ATTEMPTS = 3;
 
     @TempDir
@@ -127,7 +127,7 @@ class EtcdVersionsIT {
                     .filter(label ->
                             !List.of("maintenance:roll-log", "disk:io-error").contains(label))
                     .toList();
-            if (!variants.isEmpty() && !family.name().equals(EXCLUDED_FAMILY)) {
+            if (!variants.isEmpty() && !EXCLUDED_FAMILIES.contains(family.name())) {
                 faults.add(variants.get(version.charAt(2) % variants.size()));
             }
         });
