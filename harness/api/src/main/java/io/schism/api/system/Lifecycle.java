@@ -59,6 +59,12 @@ public interface Lifecycle {
     }
 
     /**
+     * Examines the cluster after all faults are healed and the final reads are done, for example to publish events for
+     * a checker of the system's own. Called at most once. Must not change any data, or wait long for a node.
+     */
+    default void inspect(Environment environment) {}
+
+    /**
      * Releases the system's resources and returns checkers to run in addition to the workload's. Called once, after all
      * nodes have stopped, even if the cluster never became ready.
      */

@@ -44,6 +44,38 @@ final class BugPage {
 
                 etcd 3.4 to 3.7. Truncated log entries can return after a restart. [The report](../found/etcd-resurrected-entries.md) has a schedule that reproduces it.
 
+                ## etcd-rejected-update-applied
+
+                etcd 3.7. A member update that was rejected takes effect on each member at its restart. See [the report](../found/etcd-rejected-update-applied.md).
+
+                ## etcd-learner-limits-diverge
+
+                etcd 3.6 and 3.7. Members with different values of `--max-learners` disagree on who is a member. See [the report](../found/etcd-learner-limits-diverge.md).
+
+                ## etcd-false-corruption-alarm
+
+                The periodic check raises `CORRUPT` while a store without keys is compacted. See [the report](../found/etcd-false-corruption-alarm.md).
+
+                ## etcd-dead-learner-promoted
+
+                A learner that is down is promoted, although that costs the quorum. See [the report](../found/etcd-dead-learner-promoted.md).
+
+                ## etcd-lease-ends-early-in-retune
+
+                While the election timeouts of members differ, a lease can end before its granted TTL. See [the report](../found/etcd-lease-ends-early-in-retune.md).
+
+                ## etcd-sorted-stream
+
+                etcd 3.7. `RangeStream` with a sort target but no order drops and repeats keys. See [the report](../found/etcd-sorted-stream.md).
+
+                ## etcd-unpinned-stream
+
+                etcd 3.7. `RangeStream` with a negative revision mixes revisions. See [the report](../found/etcd-unpinned-stream.md).
+
+                ## etcd-negative-revision-in-txn
+
+                A transaction rejects a negative revision as compacted. See [the report](../found/etcd-negative-revision-in-txn.md).
+
                 ## etcd-panic
 
                 etcd 3.7.5. A member exits with a nil pointer dereference. [The report](../found/etcd-panic.md) withholds the trigger.

@@ -1,5 +1,6 @@
 package io.schism.distribution.reference;
 
+import io.schism.core.spi.plugin.Plugins;
 import io.schism.nemesis.catalog.FaultCatalog;
 import io.schism.nemesis.control.Control;
 import io.schism.nemesis.family.EventSource;
@@ -105,7 +106,7 @@ final class FaultPage {
         Parameter<Boolean> keepQuorum = PlannedFault.KEEP_QUORUM;
         page.append(PLANS.replace("EVENTS", events())
                 .replace("KEEP_QUORUM", code(keepQuorum.name()) + ": `true` to " + keepQuorum.description()));
-        FaultCatalog.standard().families().forEach(family -> family(page, family));
+        Plugins.installed().faults().families().forEach(family -> family(page, family));
         return page.toString();
     }
 

@@ -122,6 +122,11 @@ public final class Deployment implements AutoCloseable {
         Lifecycle.of(system).warmUp(environment);
     }
 
+    /** Lets the system examine its recovered cluster. */
+    public void inspect() {
+        Lifecycle.of(system).inspect(environment());
+    }
+
     public Environment environment() {
         return Objects.requireNonNull(environment);
     }

@@ -169,6 +169,7 @@ public final class TestRun {
                 conclusion.compareReplicas();
             }
             if (!run.planning().interactive() && !failedFast()) {
+                deployment.inspect();
                 recovery.probeOutages(load.probe(environment));
             }
         } finally {

@@ -138,7 +138,13 @@ class StoreRunIT {
                         .settings(Map.of("snapshot-threshold", "7"))
                         .build()
                         .settings())
-                .containsOnlyKeys("snapshot-threshold", "catch-up-entries", "heartbeat", "election-timeout", "auth")
+                .containsOnlyKeys(
+                        "snapshot-threshold",
+                        "catch-up-entries",
+                        "heartbeat",
+                        "election-timeout",
+                        "auth",
+                        "corrupt-check")
                 .containsEntry("snapshot-threshold", "7");
         assertThat(store("etcd").settings(Map.of("heartbeat", "50ms")).build().settings())
                 .doesNotContainKey("election-timeout");

@@ -44,7 +44,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class EtcdAuth implements ClientInterceptor {
     private static final String ROOT = "root";
-    private static final String CLIENT = "client";
+    static final String CLIENT = "client";
     private static final Duration CALL_TIMEOUT = Duration.ofSeconds(3);
     private static final Duration SETUP_TIMEOUT = Duration.ofSeconds(30);
     private static final Duration RETRY_INTERVAL = Duration.ofMillis(100);
@@ -165,6 +165,7 @@ final class EtcdAuth implements ClientInterceptor {
 
     private static boolean needsRoot(MethodDescriptor<?, ?> method) {
         return MaintenanceGrpc.SERVICE_NAME.equals(method.getServiceName())
+                || AuthGrpc.SERVICE_NAME.equals(method.getServiceName())
                 || ClusterGrpc.SERVICE_NAME.equals(method.getServiceName())
                 || method.getFullMethodName().equals(KVGrpc.getCompactMethod().getFullMethodName());
     }

@@ -284,6 +284,42 @@ final class EtcdBugs {
             Signature.of(CrashSymptom.ETCD_NIL_POINTER, Map.of()).seenIn("3.7"),
             "give each member a supervisor that restarts it");
 
+    /** The bugs that targeted runs expose from their second minute on. {@code findings} has a script for each. */
+    static final List<Recognizable> OF_LONG_RUNS = List.of(
+            new Recognizable(
+                    "etcd-rejected-update-applied",
+                    Signature.of(OperatorSymptom.REJECTED_UPDATE, Map.of()).seenIn("3.7"),
+                    "after a rejected member update, send one with the member's current peer URLs"),
+            new Recognizable(
+                    "etcd-learner-limits-diverge",
+                    Signature.of(OperatorSymptom.LEARNER_LIMITS, Map.of()).seenIn("3.6", "3.7"),
+                    "add no learner while --max-learners differs between members"),
+            new Recognizable(
+                    "etcd-false-corruption-alarm",
+                    Signature.of(OperatorSymptom.EMPTY_STORE_ALARM, Map.of()).seenIn("3.4", "3.5", "3.6", "3.7"),
+                    "keep one key that is never deleted"),
+            new Recognizable(
+                    "etcd-dead-learner-promoted",
+                    Signature.of(OperatorSymptom.DEAD_LEARNER, Map.of()).seenIn("3.4", "3.5", "3.6", "3.7"),
+                    "check the learner and all voters just before a promotion"),
+            new Recognizable(
+                    "etcd-lease-ends-early-in-retune",
+                    Signature.of(OperatorSymptom.RAISED_TTL, Map.of()).seenIn("3.4", "3.5", "3.6", "3.7"),
+                    "ask for a TTL of at least 1.5 times the longest election timeout"),
+            new Recognizable(
+                    "etcd-sorted-stream",
+                    Signature.of(RangeSymptom.SORTED_STREAM, Map.of()).seenIn("3.7"),
+                    "set no sort_target in a RangeStream"),
+            new Recognizable(
+                    "etcd-unpinned-stream",
+                    Signature.of(RangeSymptom.UNPINNED_STREAM, Map.of()).seenIn("3.7"),
+                    "ask for the latest revision with 0"),
+            new Recognizable(
+                    "etcd-negative-revision-in-txn",
+                    Signature.of(RangeSymptom.NEGATIVE_REVISION_IN_TRANSACTION, Map.of())
+                            .seenIn("3.4", "3.5", "3.6", "3.7"),
+                    "ask for the latest revision with 0"));
+
     private EtcdBugs() {}
 
     private static Requirement onPath(String... versions) {

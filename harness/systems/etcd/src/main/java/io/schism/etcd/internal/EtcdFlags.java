@@ -18,6 +18,7 @@ final class EtcdFlags {
     static final String TOKEN = "schism";
 
     private static final EtcdVersion FIRST_WITH_CATCH_UP = new EtcdVersion(3, 5, "3.5.14");
+    private static final EtcdVersion FIRST_WITH_COMPACT_HASH_CHECK = new EtcdVersion(3, 5, "3.5.5");
 
     private static final Pattern FLAG = Pattern.compile("--?(?:experimental-)?([a-z0-9-]+)(?:=(.*))?");
 
@@ -96,6 +97,14 @@ final class EtcdFlags {
         }
         if (settings.get(EtcdSettings.UNSAFE_NO_FSYNC)) {
             flags.add("--unsafe-no-fsync");
+        }
+        long checkMillis = settings.get(EtcdSettings.CORRUPT_CHECK).toMillis();
+        if (checkMillis > 0) {
+            flags.add(translate(version, "--corrupt-check-time=" + checkMillis + "ms"));
+            if (version.compareTo(FIRST_WITH_COMPACT_HASH_CHECK) >= 0) {
+                flags.add(translate(version, "--compact-hash-check-enabled"));
+                flags.add(translate(version, "--compact-hash-check-time=" + checkMillis + "ms"));
+            }
         }
         // The version can change during a run, so pass only the gates that this version supports.
         EtcdFeature.parse(settings.get(EtcdSettings.FEATURE_GATES))

@@ -85,9 +85,7 @@ final class EtcdLeases implements Leases {
      */
     LeaseList list(long lease) {
         ResponseHeader before = EtcdMembers.readHeader(channel);
-        List<Long> leases = channel.call(LEASES, MemberListRequest.getDefaultInstance()).getMembersList().stream()
-                .map(Member::getID)
-                .toList();
+        List<Long> leases = ids();
         StatusResponse status = EtcdMembers.status(channel);
         List<String> keys = status.getLeader() == status.getHeader().getMemberId() ? keys(lease) : null;
         ResponseHeader after = EtcdMembers.readHeader(channel);
@@ -96,6 +94,13 @@ final class EtcdLeases implements Leases {
                 before.getRevision(),
                 leases,
                 before.getRaftTerm() == after.getRaftTerm() ? keys : null);
+    }
+
+    /** Returns the leases that the member has applied. */
+    List<Long> ids() {
+        return channel.call(LEASES, MemberListRequest.getDefaultInstance()).getMembersList().stream()
+                .map(Member::getID)
+                .toList();
     }
 
     private List<String> keys(long lease) {

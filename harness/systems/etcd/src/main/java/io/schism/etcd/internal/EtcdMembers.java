@@ -15,6 +15,7 @@ import io.schism.api.spi.admin.NodePoll;
 import io.schism.api.spi.admin.OperatorClient;
 import io.schism.grpc.spi.PinnedChannel;
 import io.schism.nemesis.control.Node;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -51,6 +52,19 @@ final class EtcdMembers {
                 && status(channel).getIsLearner();
     }
 
+    /** Returns whether the member has no key at a revision, or at its latest for 0. */
+    static boolean isEmpty(PinnedChannel channel, long revision) {
+        ByteString everything = ByteString.copyFrom(new byte[1]);
+        RangeRequest count = RangeRequest.newBuilder()
+                .setKey(everything)
+                .setRangeEnd(everything)
+                .setRevision(revision)
+                .setCountOnly(true)
+                .setSerializable(true)
+                .build();
+        return channel.call(KVGrpc.getRangeMethod(), count).getCount() == 0;
+    }
+
     /** Returns the member's status. */
     static StatusResponse status(PinnedChannel channel) {
         return channel.call(MaintenanceGrpc.getStatusMethod(), StatusRequest.getDefaultInstance());
@@ -67,7 +81,8 @@ final class EtcdMembers {
         return members.stream()
                 .filter(member -> member.getPeerURLsList().stream()
                         .anyMatch(url -> url.endsWith("://" + site.advertisedPeerAddress())))
-                .findFirst();
+                // A rejected update may have given the URL to a second member as well.
+                .min(Comparator.comparingInt(Member::getPeerURLsCount));
     }
 
     /**

@@ -25,7 +25,7 @@ import java.util.stream.Collectors;
  * after a member was disconnected, so each change is retried for longer than that.
  */
 final class EtcdMembership implements Learners {
-    private static final Duration CHANGE_TIMEOUT = Duration.ofSeconds(8);
+    static final Duration CHANGE_TIMEOUT = Duration.ofSeconds(8);
     /**
      * Timeout for promoting a learner to a voting member, which etcd allows once the learner has 90% of the leader's
      * log.

@@ -115,12 +115,17 @@ public final class EtcdProvider
                 EtcdSettings.ELECTION_TIMEOUT.name(), electionTimeout.toMillis() + "ms");
     }
 
-    /** Enables authentication in three runs of four, so that most runs also test the permission checks. */
+    /**
+     * Enables etcd's corruption checks in every run, and authentication in three runs of four, so that most runs also
+     * test the permission checks.
+     */
     @Override
     public Map<String, List<String>> variedSettings(Map<String, String> explicit) {
-        return EtcdSettings.allowsAuth(explicit)
-                ? Map.of(EtcdSettings.AUTH.name(), List.of("on", "on", "on", "off"))
-                : Map.of();
+        Map<String, List<String>> varied = new TreeMap<>(Map.of(EtcdSettings.CORRUPT_CHECK.name(), List.of("10s")));
+        if (EtcdSettings.allowsAuth(explicit)) {
+            varied.put(EtcdSettings.AUTH.name(), List.of("on", "on", "on", "off"));
+        }
+        return varied;
     }
 
     /**
@@ -330,7 +335,7 @@ public final class EtcdProvider
 
     @Override
     public Map<String, List<String>> standaloneReproductions() {
-        return Map.of(
+        Map<String, List<String>> programs = new TreeMap<>(Map.of(
                 "docs/found/etcd/leases.py",
                 List.of("etcd-leases-after-partition", "etcd-leases-after-pause", "etcd-renewed-after-revocation"),
                 "findings/etcd-first-event-lacks-previous-value.sh",
@@ -342,7 +347,9 @@ public final class EtcdProvider
                         "jetcd-two-lock-holders",
                         "jetcd-orphaned-lock-key",
                         "jetcd-watch-loses-backlog",
-                        "jetcd-watch-early-event"));
+                        "jetcd-watch-early-event")));
+        EtcdBugs.OF_LONG_RUNS.forEach(bug -> programs.put("findings/" + bug.id() + ".sh", List.of(bug.id())));
+        return programs;
     }
 
     @Override
@@ -366,13 +373,15 @@ public final class EtcdProvider
 
     @Override
     public List<Recognizable> recognizableBugs() {
-        return Stream.concat(
-                        KnownBugs.super.recognizableBugs().stream(),
-                        Stream.of(
+        return Stream.of(
+                        KnownBugs.super.recognizableBugs(),
+                        List.of(
                                 EtcdBugs.MISSING_PREV_KV,
                                 EtcdBugs.RENEWED_WHILE_EXPIRING,
                                 EtcdBugs.RESURRECTED_ENTRIES,
-                                EtcdBugs.PANIC))
+                                EtcdBugs.PANIC),
+                        EtcdBugs.OF_LONG_RUNS)
+                .flatMap(List::stream)
                 .map(JetcdBugs::withWorkaround)
                 .toList();
     }

@@ -14,6 +14,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import javax.net.ssl.SSLSocketFactory;
 
@@ -24,9 +25,16 @@ final class EtcdReplica implements Replica {
     private final PinnedChannel channel;
     private final InetSocketAddress address;
     private final Optional<SSLSocketFactory> socketFactory;
+    private final Consumer<StatusResponse> statuses;
     private final Map<Long, String> names = new HashMap<>();
 
-    EtcdReplica(PinnedChannel channel, InetSocketAddress address, Optional<SSLSocketFactory> socketFactory) {
+    /** Creates the inspector; {@code statuses} receives each response to {@link #status}. */
+    EtcdReplica(
+            PinnedChannel channel,
+            InetSocketAddress address,
+            Optional<SSLSocketFactory> socketFactory,
+            Consumer<StatusResponse> statuses) {
+        this.statuses = statuses;
         this.channel = channel;
         this.address = address;
         this.socketFactory = socketFactory;
@@ -36,6 +44,7 @@ final class EtcdReplica implements Replica {
     @Override
     public NodeStatus status() {
         StatusResponse status = EtcdMembers.status(channel);
+        statuses.accept(status);
         long self = status.getHeader().getMemberId();
         Optional<EtcdRaftStatus> raft = EtcdRaftStatus.of(address, socketFactory, channel.timeout());
         long leader = raft.map(EtcdRaftStatus::lead).orElse(status.getLeader());
@@ -100,10 +109,20 @@ final class EtcdReplica implements Replica {
 
     @Override
     public Optional<Digest> digest(long revision) {
+        return digest(channel, revision);
+    }
+
+    /**
+     * Returns the member's hash at a revision. That of a revision without keys covers whatever a compaction has yet to
+     * delete, so it changes over time and is replaced by 0.
+     */
+    static Optional<Digest> digest(PinnedChannel channel, long revision) {
         HashKVRequest request = HashKVRequest.newBuilder().setRevision(revision).build();
         try {
             HashKVResponse response = channel.call(MaintenanceGrpc.getHashKVMethod(), request);
-            return Optional.of(new Digest(revision, response.getCompactRevision(), response.getHash()));
+            long compacted = response.getCompactRevision();
+            boolean unstable = compacted > 0 && EtcdMembers.isEmpty(channel, revision);
+            return Optional.of(new Digest(revision, compacted, unstable ? 0 : response.getHash()));
         } catch (StoreException e) {
             // The revision is compacted, or this member has not reached it yet.
             if (e.kind() == Kind.COMPACTED || e.kind() == Kind.INVALID_REQUEST) {

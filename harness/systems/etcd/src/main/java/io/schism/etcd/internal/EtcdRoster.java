@@ -1,13 +1,22 @@
 package io.schism.etcd.internal;
 
 import io.schism.nemesis.control.Node;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 
-/** Tracks which release each member runs at its next start, and whether it joins an existing cluster. Thread-safe. */
+/**
+ * Tracks the release and the settings with which each member starts next, and whether it joins an existing cluster.
+ * Thread-safe.
+ */
 final class EtcdRoster {
+    /** Held to change the settings of a member, or to keep them from changing. */
+    final Object settingsLock = new Object();
+
+    private final Map<Node, Map<String, String>> changes = new ConcurrentHashMap<>();
+    private final Map<Node, List<String>> isolated = new ConcurrentHashMap<>();
     private final Map<Node, EtcdRelease> releases = new ConcurrentHashMap<>();
     private final Map<Node, Supplier<String>> joining = new ConcurrentHashMap<>();
     private volatile EtcdRelease defaultRelease;
@@ -51,9 +60,29 @@ final class EtcdRoster {
         return Optional.ofNullable(joining.get(node)).map(Supplier::get);
     }
 
+    /** Sets how the node's settings differ from those of the run; see {@link EtcdRetuning}. */
+    void retune(Node node, Map<String, String> settings) {
+        changes.put(node, Map.copyOf(settings));
+    }
+
+    Map<String, String> changes(Node node) {
+        return changes.getOrDefault(node, Map.of());
+    }
+
+    /** Makes a spare node start with further flags, and unable to connect to any peer. */
+    void isolate(Node node, List<String> flags) {
+        isolated.put(node, List.copyOf(flags));
+    }
+
+    /** Returns the further flags of an {@linkplain #isolate isolated} node, or empty for a member. */
+    Optional<List<String>> isolation(Node node) {
+        return Optional.ofNullable(isolated.get(node));
+    }
+
     /** Forgets an added node after its permanent removal. */
     void forget(Node node) {
         joining.remove(node);
         releases.remove(node);
+        isolated.remove(node);
     }
 }

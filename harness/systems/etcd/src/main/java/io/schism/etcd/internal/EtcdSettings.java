@@ -80,6 +80,12 @@ final class EtcdSettings {
             "verify",
             false,
             "Enable etcd's internal assertions, which stop a member when they fail (`ETCD_VERIFY=all`, as in etcd's own tests).");
+    static final Parameter<Duration> CORRUPT_CHECK = Parameter.duration(
+            "corrupt-check",
+            "0s",
+            Duration.ZERO,
+            Duration.ofHours(1),
+            "Interval of etcd's periodic and compaction hash checks, or `0s` for none. Each reads the whole store. Local targeted runs and sweeps use 10 s.");
     static final Parameter<String> FLAG = Parameter.text(
             "flag",
             "",
@@ -110,6 +116,7 @@ final class EtcdSettings {
             KNOWN_BUGS,
             FEATURE_GATES,
             VERIFY,
+            CORRUPT_CHECK,
             FLAG,
             PROXY,
             PREFIX);

@@ -6,6 +6,9 @@ import io.schism.api.environment.Environment;
 import io.schism.api.environment.EnvironmentException;
 import io.schism.api.environment.LaunchSpec;
 import io.schism.api.environment.NodeConfig;
+import io.schism.api.event.EventStream;
+import io.schism.api.event.RunEvent;
+import io.schism.api.event.RunExtension;
 import io.schism.api.spi.admin.NodePoll;
 import io.schism.api.spi.admin.OperatorClient;
 import io.schism.api.system.Administration;
@@ -16,6 +19,7 @@ import io.schism.api.system.DataFiles;
 import io.schism.api.system.DataLayout;
 import io.schism.api.system.Database;
 import io.schism.api.system.ElectionTimeout;
+import io.schism.api.system.FaultControls;
 import io.schism.api.system.Leadership;
 import io.schism.api.system.Lifecycle;
 import io.schism.api.system.LogPatterns;
@@ -40,8 +44,10 @@ import io.schism.nemesis.control.AdminControl;
 import io.schism.nemesis.control.MembershipControl;
 import io.schism.nemesis.control.Node;
 import io.schism.nemesis.control.ProcessExit;
+import io.schism.nemesis.control.SettingsControl;
 import io.schism.nemesis.control.SnapshotControl;
 import io.schism.nemesis.control.UpgradeControl;
+import io.schism.nemesis.family.Controls;
 import io.schism.results.RoleChange.Role;
 import io.schism.workloads.client.ClientLibrary;
 import io.schism.workloads.client.FilteredWatchStore;
@@ -78,6 +84,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** An etcd cluster under test: starts its members, opens client sessions and provides the fault controls. */
 final class EtcdSystem
@@ -95,6 +102,8 @@ final class EtcdSystem
                 Administration,
                 Snapshots,
                 Upgrades,
+                FaultControls,
+                RunExtension,
                 RaftProtocol {
     /** What Schism's own client offers with every version. */
     static final Set<Class<?>> CAPABILITIES = Set.of(
@@ -142,6 +151,9 @@ final class EtcdSystem
 
     /** Confines the workload if the user's cluster already has data. */
     private volatile Optional<Sandbox> sandbox = Optional.empty();
+
+    /** The events of the run, unless the system is used outside of one or the user has configured the members. */
+    private volatile @Nullable EventStream events;
 
     /** The jetcd release that the settings select, if any. */
     private final Optional<ReleasedJetcd> jetcd;
@@ -246,11 +258,15 @@ final class EtcdSystem
         EtcdRelease installed = roster.release(site.node());
         List<String> command = new ArrayList<>();
         command.add(installed.program());
-        command.addAll(EtcdFlags.of(installed.version(), settings, site, all, roster.existingCluster(site.node())));
+        Settings own = EtcdRetuning.apply(settings, roster.changes(site.node()));
+        command.addAll(EtcdFlags.of(installed.version(), own, site, all, roster.existingCluster(site.node())));
+        Optional<List<String>> isolation = roster.isolation(site.node());
+        isolation.ifPresent(command::addAll);
         Map<String, String> environment = new LinkedHashMap<>();
         site.forwardProxyPort().ifPresent(port -> {
             for (String name : List.of("HTTP_PROXY", "http_proxy", "HTTPS_PROXY", "https_proxy")) {
-                environment.put(name, "http://127.0.0.1:" + port);
+                environment.put(
+                        name, isolation.isPresent() ? EtcdOperator.unusedPeerUrl(1) : "http://127.0.0.1:" + port);
             }
             environment.put("NO_PROXY", "");
             environment.put("no_proxy", "");
@@ -372,6 +388,33 @@ final class EtcdSystem
     }
 
     @Override
+    public void attach(RunExtension.Run run) {
+        if (!configuredByUser) {
+            events = run.events();
+            run.events().addChecker(RunEvent.class, new OperatorCheck());
+        }
+    }
+
+    @Override
+    public void inspect(Environment environment) {
+        if (events != null) {
+            etcdOperator(environment).compareViews();
+        }
+    }
+
+    @Override
+    public void addControls(Environment environment, Controls.Builder controls) {
+        if (!configuredByUser) {
+            controls.add(SettingsControl.class, new EtcdRetuning(roster, settings, oldest))
+                    .add(EtcdOperator.class, etcdOperator(environment));
+        }
+    }
+
+    private EtcdOperator etcdOperator(Environment environment) {
+        return new EtcdOperator(operator(environment), roster, settings, () -> Objects.requireNonNull(events));
+    }
+
+    @Override
     public AdminControl admin(Environment environment) {
         return new EtcdMaintenance(operator(environment), electionTimeout());
     }
@@ -415,7 +458,11 @@ final class EtcdSystem
                 new Locks(keys),
                 store,
                 leases,
-                new EtcdReplica(channel, address, certificates.map(EtcdCertificates::socketFactory))));
+                new EtcdReplica(channel, address, certificates.map(EtcdCertificates::socketFactory), status -> {
+                    if (events != null) {
+                        etcdOperator(context.environment()).noticeAlarms(context.node(), status, channel);
+                    }
+                })));
         if (oldest.atLeast(3, 7) && !missing.contains(OptionalApi.RANGE_STREAM)) {
             abilities.add(new RangeStream(channel, store));
         }

@@ -9,6 +9,7 @@ import io.schism.results.RecordedCall;
 import io.schism.results.RunRecord;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.ToLongFunction;
 import java.util.stream.LongStream;
@@ -35,6 +36,17 @@ final class SkippedSnapshot implements Symptom {
         List<Damage> damages = damages(violation.run());
         if (violation.evidence().anomaly().equals("replicas-diverged")) {
             return othersAgree(violation.evidence().details(), damages);
+        }
+        Optional<OperatorViolation.Details> views =
+                OperatorViolation.details(violation, OperatorViolation.VIEWS_DIVERGED);
+        if (views.isPresent()) {
+            return othersAgree(views.get().states(), damages);
+        }
+        Optional<OperatorViolation.Details> alarm =
+                OperatorViolation.details(violation, OperatorViolation.CORRUPTION_ALARM);
+        if (alarm.isPresent()) {
+            long time = alarm.get().time();
+            return damages.stream().anyMatch(damage -> damage.from() <= time && time - UNSYNCED_NANOS <= damage.to());
         }
         return violation.evidence().operations().stream()
                 .filter(operation -> operation.ofClient() && operation.time() == violation.time())
