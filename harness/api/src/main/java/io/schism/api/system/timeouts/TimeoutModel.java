@@ -68,6 +68,14 @@ public interface TimeoutModel {
     Map<String, String> settings(Timeouts timeouts);
 
     /**
+     * Returns whether the system has a {@link io.schism.nemesis.control.SettingsControl} that accepts these
+     * {@link #settings}, so that a change can be rolled out member by member. False by default.
+     */
+    default boolean supportsRollout() {
+        return false;
+    }
+
+    /**
      * Extracts the timeouts from flags, environment variables or a configuration file, including every
      * {@linkplain #configuration snippet}. A timeout that the text omits has its default value.
      *

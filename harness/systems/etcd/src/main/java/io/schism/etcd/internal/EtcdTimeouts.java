@@ -132,6 +132,11 @@ final class EtcdTimeouts implements TimeoutModel {
     }
 
     @Override
+    public boolean supportsRollout() {
+        return true;
+    }
+
+    @Override
     public Optional<Timeouts> parse(String configuration) {
         Optional<Duration> heartbeat = DurationText.configured("heartbeat[-_]interval", configuration);
         Optional<Duration> election = DurationText.configured("election[-_]timeout", configuration);

@@ -239,7 +239,7 @@ public record Conditions(
     }
 
     /** Returns these timeouts, unless this is a plugin system, and the user's settings, which take precedence. */
-    private Map<String, String> settings(Timeouts timeouts) {
+    Map<String, String> settings(Timeouts timeouts) {
         Map<String, String> all =
                 new TreeMap<>(isPlugin() ? Map.of() : timeouts().settings(timeouts));
         all.putAll(settings);
@@ -253,7 +253,7 @@ public record Conditions(
                 .system(system)
                 .nodes(nodes())
                 .settings(settings(timeouts))
-                .faults("kill,terminate,pause,partition" + (machines.isEmpty() ? ",packet" : "")
+                .faults("kill,terminate,pause,partition,retune" + (machines.isEmpty() ? ",packet" : "")
                         + (fsyncStalls || !diskDelay.isZero() ? ",disk:slow-fsync" : ""))
                 .protocol(ProtocolMode.OFF) // tracing would add to the measured times
                 .readyTimeout(Duration.ofMinutes(2));

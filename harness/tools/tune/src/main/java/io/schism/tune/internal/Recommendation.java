@@ -10,15 +10,21 @@ import java.util.Optional;
  *
  * @param advisor the source of the advice, for further forecasts under the same conditions
  * @param measured the measurements in order; the first calibrated the simulation. Empty if nothing was measured.
+ * @param rollout the change to the recommended setting, with one failover half-way; empty if it was not tested
  */
-public record Recommendation(Conditions conditions, Advisor advisor, Advice advice, List<Measurement> measured) {
+public record Recommendation(
+        Conditions conditions,
+        Advisor advisor,
+        Advice advice,
+        List<Measurement> measured,
+        Optional<Measurement> rollout) {
     public Recommendation {
         measured = List.copyOf(measured);
     }
 
     /** Returns advice from the simulator alone. */
     public static Recommendation simulated(Conditions conditions, Advisor advisor) {
-        return new Recommendation(conditions, advisor, advisor.advise(), List.of());
+        return new Recommendation(conditions, advisor, advisor.advise(), List.of(), Optional.empty());
     }
 
     /** Returns the latest measurement of the recommended setting that has any failover. */
@@ -28,14 +34,23 @@ public record Recommendation(Conditions conditions, Advisor advisor, Advice advi
                 .reduce((first, last) -> last);
     }
 
+    /** Returns the measurement of the recommended setting or of its rollout that violated consistency, if any. */
+    public Optional<Measurement> violation() {
+        return confirmation()
+                .filter(Measurement::violatesConsistency)
+                .or(() -> rollout.filter(Measurement::violatesConsistency));
+    }
+
     /**
      * Returns invalid if no timeout helps, or if the recommended setting violated consistency. Otherwise returns valid,
      * unless measurements were made and do not confirm the recommended setting.
      */
     public Verdict verdict() {
-        if (advice.decision() == Advice.Decision.FIX_STALLS
-                || confirmation().filter(Measurement::violatesConsistency).isPresent()) {
+        if (advice.decision() == Advice.Decision.FIX_STALLS || violation().isPresent()) {
             return Verdict.INVALID;
+        }
+        if (rollout.flatMap(Measurement::problem).isPresent()) {
+            return Verdict.UNKNOWN;
         }
         return measured.isEmpty()
                         || confirmation().filter(Recommendation::confirms).isPresent()

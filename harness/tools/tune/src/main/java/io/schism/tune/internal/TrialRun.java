@@ -40,6 +40,7 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 
 /** An {@linkplain TestRun#interactive interactive} run under given conditions, driven by a script. Not thread-safe. */
 final class TrialRun {
@@ -198,6 +199,15 @@ final class TrialRun {
                 <= time.toNanos() * 5 / 4 + timeouts.heartbeat().toNanos();
     }
 
+    /** Restarts some nodes with other timeouts. Healing restarts the rest with them. */
+    Injected retune(List<Node> first, Timeouts other) {
+        String settings = conditions.settings(other).entrySet().stream()
+                .filter(setting -> !conditions.settings(timeouts).entrySet().contains(setting))
+                .map(Object::toString)
+                .collect(Collectors.joining(","));
+        return inject("retune", "rolling", first, Map.of("set", settings));
+    }
+
     private Injected delaySyncs(List<Node> nodes, Duration delay) {
         return inject("disk", "slow-fsync", nodes, Map.of("delay", Durations.format(delay)));
     }
@@ -225,7 +235,7 @@ final class TrialRun {
         return new Injected(begun.id(), begun.time() - latency.toNanos(), begun.time());
     }
 
-    private void heal(Injected fault) {
+    void heal(Injected fault) {
         if (!healAndVerify(fault)) {
             throw new EnvironmentException(eventsOf(fault.id).element().name() + " had no measurable effect");
         }

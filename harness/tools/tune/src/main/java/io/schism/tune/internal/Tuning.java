@@ -17,12 +17,13 @@ import java.util.function.Consumer;
 
 /**
  * Tests the {@link Advisor}'s decision on a real cluster: measures the current setting, calibrates the simulator with
- * it, decides, and measures the proposed setting, if any. Not thread-safe.
+ * it, decides, and measures the proposed setting, if any, and its rollout. Not thread-safe.
  * An interrupt stops the cluster, and the next search in the same directory resumes.
  */
 public final class Tuning {
     private static final int MAX_FAILOVERS = 40;
     private static final int CALIBRATION_TRIALS = 300;
+    private static final Duration MIN_ROLLOUT_TIME = Duration.ofSeconds(10);
     private static final Duration MAX_DISK_LATENCY = Duration.ofMillis(100);
 
     private final Conditions conditions;
@@ -97,7 +98,30 @@ public final class Tuning {
         if (advice.decision() == Decision.CHANGE) {
             advice = confirm(advice, advisor, calibration);
         }
-        return new Recommendation(conditions, advisor, advice, measured);
+        return new Recommendation(conditions, advisor, advice, measured, rollOut(first, advice));
+    }
+
+    /** Tests the change to the proposed setting, if there is one, the system supports that, and time is left. */
+    private Optional<Measurement> rollOut(Timeouts from, Advice advice) {
+        Timeouts to = advice.proposed().timeouts();
+        if (advice.decision() != Decision.CHANGE
+                || to.equals(from)
+                || !conditions.timeouts().supportsRollout()
+                || conditions.nodes() < 3
+                || remaining().compareTo(MIN_ROLLOUT_TIME) < 0) {
+            return Optional.empty();
+        }
+        progress.accept("rolling out " + conditions.describe(to) + timeLeftSuffix());
+        Measurement rollout =
+                new RolloutTrial(conditions, from, to, way, seed).measure(outputDirectory.resolve("rollout"));
+        requireNoInterrupt();
+        return Optional.of(rollout);
+    }
+
+    private void requireNoInterrupt() {
+        if (Thread.currentThread().isInterrupted()) {
+            throw new EnvironmentException("interrupted; run the same command to resume (" + outputDirectory + ")");
+        }
     }
 
     /**
@@ -194,9 +218,7 @@ public final class Tuning {
                 throw e;
             }
         }
-        if (Thread.currentThread().isInterrupted()) {
-            throw new EnvironmentException("interrupted; run the same command to resume (" + outputDirectory + ")");
-        }
+        requireNoInterrupt();
         measured.add(measurement);
         return measurement;
     }

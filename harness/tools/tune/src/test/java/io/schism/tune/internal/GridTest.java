@@ -137,7 +137,8 @@ class GridTest {
                 CONDITIONS,
                 new Advisor(CONDITIONS, goals, FailoverStatistics.Way.KILL, Duration.ofMillis(2), 1),
                 new Advice(goals, Advice.Reason.FASTER_FAILOVER, SLOW, BEST, PAUSE, List.of(), GRID),
-                List.of(calibration, confirmation));
+                List.of(calibration, confirmation),
+                Optional.empty());
     }
 
     private static Forecast forecast(int heartbeat, int election, int median, int toleratedPause) {

@@ -80,7 +80,7 @@ final class TuneReport {
         Optional<Objection> decisive = objections.stream()
                 .filter(objection -> objection.rulesOut(advice))
                 .findFirst();
-        Optional<Measurement> violation = recommendation.confirmation().filter(Measurement::violatesConsistency);
+        Optional<Measurement> violation = recommendation.violation();
         withheld = violation
                 .map(measured -> describeConsistency(List.of(measured)))
                 .or(() -> decisive.map(objection -> "No setting can be approved: " + objection.text()));
@@ -218,7 +218,19 @@ final class TuneReport {
         if (measured.lost().size() < Check.MIN_FAILOVERS) {
             sentences.add("The sample is too small to confirm the setting; increase --budget.");
         }
+        if (advice.decision() == Decision.CHANGE) {
+            sentences.add(
+                    recommendation.rollout().map(TuneReport::describeRollout).orElse("The rollout was not tested."));
+        }
         return sentences;
+    }
+
+    private static String describeRollout(Measurement rollout) {
+        return rollout.problem()
+                .map(problem -> "The rollout was aborted: " + problem + ".")
+                .orElseGet(() -> "Rolled out member by member, with a failover of "
+                        + Timeouts.format(rollout.outages().median()) + " half-way, the run was "
+                        + rollout.consistency().verdict().id() + ".");
     }
 
     /** Returns the ways to configure the recommended setting; empty if nothing is to change. */

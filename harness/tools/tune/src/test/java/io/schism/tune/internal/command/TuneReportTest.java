@@ -149,7 +149,7 @@ class TuneReportTest {
                 new Grid(List.of(chosen, current)));
         Advisor advisor = new Advisor(conditions, goals, Way.KILL, Duration.ofMillis(2), 1);
         return new TuneReport(
-                new Recommendation(conditions, advisor, advice, List.of(measured)),
+                new Recommendation(conditions, advisor, advice, List.of(measured), Optional.empty()),
                 new Diagnosis(Observations.NONE, false),
                 Way.KILL,
                 "the system 1.2.3",
