@@ -50,7 +50,7 @@ public record Signature(
         return of(violation -> false, settings);
     }
 
-    /** Restricts the bug to the versions or release series in which it has been observed. */
+    /** Restricts the bug to the versions or release series in which it has been observed, and to later {@code -SNAPSHOT} builds. */
     public Signature seenIn(String... versions) {
         return new Signature(symptom, settings, List.of(versions), fixed, deviations, ceiling);
     }
@@ -92,8 +92,16 @@ public record Signature(
     }
 
     boolean affects(String version) {
-        return (releases.isEmpty() || releases.stream().anyMatch(release -> (version + ".").startsWith(release + ".")))
+        return (releases.isEmpty() || releases.stream().anyMatch(release -> includes(release, version)))
                 && (fixed.isEmpty() || beforeFix(version));
+    }
+
+    /** A development build has the bugs of the releases before it, until a fix is recorded. */
+    private static boolean includes(String release, String version) {
+        return (version + ".").startsWith(release + ".")
+                || (version.matches("\\d+\\.\\d+\\.\\d+-SNAPSHOT")
+                        && release.matches("\\d+\\.\\d+\\.\\d+")
+                        && Version.parse(version.replace("-SNAPSHOT", "")).compareTo(Version.parse(release)) >= 0);
     }
 
     private boolean beforeFix(String version) {

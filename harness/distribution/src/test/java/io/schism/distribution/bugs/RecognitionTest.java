@@ -61,6 +61,7 @@ class RecognitionTest extends RecognitionFixture {
     @ParameterizedTest
     @CsvSource({
         "ratis, 3.3.0,  linearizable, partition, ratis-linearizable-reads",
+        "ratis, 3.4.0-SNAPSHOT, linearizable, partition, ratis-linearizable-reads",
         "ratis, 3.3.0,  default,      partition, ratis-default-reads",
         "ratis, 3.3.0,  logged,       partition, none",
         "ratis, 3.4.0,  linearizable, partition, resembles ratis-linearizable-reads",
@@ -349,7 +350,6 @@ class RecognitionTest extends RecognitionFixture {
                 .containsExactlyInAnyOrder(
                         "ratis-linearizable-reads",
                         "ratis-unsynced-snapshot",
-                        "ratis-stuck-after-snapshot",
                         "ratis-stuck-first-leader",
                         "ratis-unwritten-acks",
                         "ratis-early-read-index",

@@ -106,6 +106,7 @@ final class BugPage {
                 ## ratis-stuck-after-snapshot
 
                 Apache Ratis 3.3.0. A follower installs a snapshot and never applies another entry. [The report](../found/ratis-snapshot-while-writing.md) withholds the reproduction.
+                The nodes work around it, so a stuck server counts as this bug only with `--set snapshot-install=plain`.
 
                 ## ratis-stuck-first-leader
 

@@ -60,7 +60,7 @@ final class RatisBugs {
                                             Map.of("read", "linearizable or lease"))
                                     .deviates(Circumstance.CONFIRMED_EARLIER, RaftRule.READ_INDEX_CONFIRMED)
                                     .deviates(Circumstance.STALE_LEADER, RaftRule.READ_INDEX_CURRENT)
-                                    .seenIn("3.3.0"))
+                                    .seenIn("3.2.1", "3.3.0"))
                     .reproduction(DELAYED_RESPONSES)
                     .control(DELAYED_RESPONSES + " --set read=logged")
                     .reproduced(4, 5, 35),
@@ -128,7 +128,8 @@ final class RatisBugs {
                     "give the group an empty member in place of that server"),
             new KnownBugs.Recognizable(
                     "ratis-stuck-after-snapshot",
-                    Signature.of(StuckServer.AFTER_SNAPSHOT, Map.of()).seenIn("3.3.0"),
+                    Signature.of(StuckServer.AFTER_SNAPSHOT, Map.of("snapshot-install", "plain"))
+                            .seenIn("3.3.0"),
                     "give raft.server.log.purge.upto.snapshot.index its default value, false"),
             new KnownBugs.Recognizable(
                     "ratis-stuck-first-leader",

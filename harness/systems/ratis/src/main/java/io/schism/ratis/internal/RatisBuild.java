@@ -16,9 +16,9 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
@@ -32,16 +32,17 @@ import org.jspecify.annotations.Nullable;
  *
  * @param sha256 the digest of all jars and class files of Ratis, in the order of their names, since a patched build
  *     reports the version of its release
+ * @param isRelease whether it is known to be the unmodified release of its version
  * @param jars the jars that take the place of Schism's own; empty for those
  * @param classPath the class path of a node
  */
-record RatisBuild(String version, String sha256, List<Path> jars, String classPath) {
+record RatisBuild(String version, String sha256, boolean isRelease, List<Path> jars, String classPath) {
     /** Ratis 3.3.0. Before changing this, check which {@linkplain RatisBugs known bugs} are fixed. */
     private static final String RELEASE = "3d7bc9aa4dd603beb4819c1d77d697ce3e5d4c86547e425edea04808119c933b";
 
     private static final Duration LINK_TIMEOUT = Duration.ofMinutes(2);
-    /** The digests of the builds that link with the node. */
-    private static final Set<String> LINKED = ConcurrentHashMap.newKeySet();
+    /** The builds that link with the node, each with the class-data archive that its rehearsal may have left. */
+    private static final Map<RatisBuild, Path> LINKED = new ConcurrentHashMap<>();
 
     private static @Nullable RatisBuild current;
 
@@ -64,10 +65,7 @@ record RatisBuild(String version, String sha256, List<Path> jars, String classPa
             return current();
         }
         RatisBuild build = of(RatisJars.select(program.get(), progress));
-        if (!LINKED.contains(build.sha256())) {
-            build.requireLinks(program.get());
-            LINKED.add(build.sha256());
-        }
+        var unused = LINKED.computeIfAbsent(build, first -> first.link(program.get()));
         return build;
     }
 
@@ -80,7 +78,9 @@ record RatisBuild(String version, String sha256, List<Path> jars, String classPa
                 .map(Path::toString)
                 .collect(Collectors.joining(File.pathSeparator));
         try {
-            return new RatisBuild(selected.version(), digest(jars), jars, classPath);
+            String sha256 = digest(jars);
+            return new RatisBuild(
+                    selected.version(), sha256, selected.downloaded() || sha256.equals(RELEASE), jars, classPath);
         } catch (IOException e) {
             throw new IllegalArgumentException("--binary: cannot read a jar (" + e + ")", e);
         }
@@ -95,9 +95,11 @@ record RatisBuild(String version, String sha256, List<Path> jars, String classPa
                     below.filter(Files::isRegularFile).forEach(files::add);
                 }
             }
+            String sha256 = digest(files);
             return new RatisBuild(
                     Objects.requireNonNullElse(RaftServer.class.getPackage().getImplementationVersion(), "unknown"),
-                    digest(files),
+                    sha256,
+                    sha256.equals(RELEASE),
                     List.of(),
                     System.getProperty("java.class.path"));
         } catch (IOException | URISyntaxException e) {
@@ -114,25 +116,32 @@ record RatisBuild(String version, String sha256, List<Path> jars, String classPa
                 .toList());
     }
 
-    /** Returns whether this is the unmodified release that the known bugs were found in. */
-    boolean isKnownRelease() {
-        return sha256.equals(RELEASE);
+    /** Returns the options that speed up a local node's start. The launcher's archive fits only the bundled jars. */
+    List<String> classDataOptions() {
+        Path archive = LINKED.get(this);
+        return archive == null || archive.toFile().length() == 0
+                ? List.of()
+                : List.of("-XX:SharedArchiveFile=" + archive, "-Xlog:cds*=off");
     }
 
-    /** A node that cannot link would crash, which must not count against the build. */
-    private void requireLinks(String program) {
+    /** A node that cannot link would crash, which must not count against the build. Returns a class-data archive. */
+    private Path link(String program) {
         try {
+            Path archive = Files.createTempFile("schism-ratis", ".jsa");
+            archive.toFile().deleteOnExit();
             Path scratch = Files.createTempDirectory("schism-ratis");
             try {
                 List<String> command = new ArrayList<>(RatisSystem.JVM);
+                command.addAll(List.of("-XX:ArchiveClassesAtExit=" + archive, "-Xlog:cds*=off"));
                 command.addAll(List.of(Rehearsal.class.getName(), scratch.toString()));
                 ProcessBuilder builder = new ProcessBuilder(command).redirectErrorStream(true);
                 builder.environment().put("CLASSPATH", classPath);
                 Subprocess.Result result = Subprocess.run(LINK_TIMEOUT, builder);
-                if (result.exitCode() != 0) {
+                // A JVM that only cannot write the archive has no such line.
+                if (result.exitCode() != 0 && result.output().contains("java.lang.")) {
                     String reason = result.output()
                             .lines()
-                            .filter(line -> line.contains("Error"))
+                            .filter(line -> line.contains("java.lang."))
                             .map(line -> line.replaceFirst("^Exception in thread \\S+ ", ""))
                             .findFirst()
                             .orElse("exit status " + result.exitCode());
@@ -141,11 +150,12 @@ record RatisBuild(String version, String sha256, List<Path> jars, String classPa
                             + current().version()
                             + ", together with its ratis-thirdparty-misc jar");
                 }
+            } catch (Subprocess.TimedOutException e) {
+                // It has linked far enough to hang, which the run will show.
             } finally {
                 FileUtils.deleteFully(scratch);
             }
-        } catch (Subprocess.TimedOutException e) {
-            // It has linked far enough to hang, which the run will show.
+            return archive;
         } catch (IOException e) {
             throw new EnvironmentException("cannot try out " + program + " (" + e.getMessage() + ")", e);
         }

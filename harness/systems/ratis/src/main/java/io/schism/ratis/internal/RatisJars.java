@@ -25,8 +25,9 @@ import org.apache.ratis.util.FileUtils;
  * The jars that {@code --binary} selects: those below a directory, or those of a release.
  *
  * @param files the jar of each module
+ * @param downloaded whether they are those of a release
  */
-record RatisJars(String version, Map<String, Path> files) {
+record RatisJars(String version, Map<String, Path> files, boolean downloaded) {
     private static final Pattern RELEASE = Pattern.compile("\\d+\\.\\d+\\.\\d+");
     private static final Pattern JAR =
             Pattern.compile("ratis-([a-z-]+)-(\\d.*?)(?<!-tests|-sources|-javadoc|-shaded)\\.jar");
@@ -70,7 +71,7 @@ record RatisJars(String version, Map<String, Path> files) {
             progress.accept("downloading Ratis " + program + " with Maven");
             download(program, directory);
         }
-        return below(directory);
+        return new RatisJars(program, below(directory).files(), true);
     }
 
     /** Takes the jar of each module that is nearest to the directory, since a source tree has copies further down. */
@@ -103,7 +104,7 @@ record RatisJars(String version, Map<String, Path> files) {
                 throw ambiguous(directory, files.getOrDefault("server", file), file);
             }
         });
-        return new RatisJars(version, files);
+        return new RatisJars(version, files, false);
     }
 
     private static IllegalArgumentException ambiguous(Path directory, Path one, Path other) {

@@ -58,9 +58,12 @@ final class RatisMaintenance implements AdminControl {
                 .orElseThrow(() -> new FaultException(node + " knows no leader"));
         long index = operator.call(
                 new Node(leader), "reconfigure", channel -> NodeRpc.admin(channel, new Request.Reconfigure()));
-        return index < 0
-                ? leader + " refused the change, because another is in progress"
-                : String.format(Locale.ROOT, "%s appended a joint configuration at index %,d", leader, index);
+        if (index < 0) {
+            return leader + " refused the change, because another is in progress";
+        }
+        return index == 0
+                ? leader + " has appended the change, but not yet committed it"
+                : String.format(Locale.ROOT, "%s committed the change at index %,d", leader, index);
     }
 
     @Override

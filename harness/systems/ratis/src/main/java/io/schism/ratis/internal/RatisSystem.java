@@ -52,7 +52,6 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /** A cluster of the Ratis store. Each node is a JVM that uses the harness's class path. */
 final class RatisSystem
@@ -91,9 +90,6 @@ final class RatisSystem
             "-Dorg.slf4j.simpleLogger.defaultLogLevel=info",
             "-Dorg.slf4j.simpleLogger.showDateTime=true",
             "-Dorg.slf4j.simpleLogger.dateTimeFormat=yyyy-MM-dd'T'HH:mm:ss.SSS");
-
-    private static final List<String> JAVA_COMMAND =
-            Stream.concat(JVM.stream(), Stream.of(RatisNode.class.getName())).toList();
 
     private static final Pattern ROLE =
             Pattern.compile("changes role from +\\w+ to (LEADER|FOLLOWER|CANDIDATE) at term (\\d+)");
@@ -162,7 +158,7 @@ final class RatisSystem
 
     @Override
     public LaunchSpec launch(NodeConfig site, List<NodeConfig> all) {
-        List<String> command = new ArrayList<>(JAVA_COMMAND);
+        List<String> command = javaCommand();
         command.addAll(options(site, all).arguments());
         // Pass the class path in the environment; it would make the command line too long for the process table.
         return new LaunchSpec(command, Map.of("CLASSPATH", build.classPath()));
@@ -193,9 +189,16 @@ final class RatisSystem
                 RatisSettings.log(settings));
     }
 
+    private List<String> javaCommand() {
+        List<String> command = new ArrayList<>(JVM);
+        command.addAll(build.classDataOptions());
+        command.add(RatisNode.class.getName());
+        return command;
+    }
+
     @Override
     public List<String> spareCommand() {
-        return settings.get(RatisSettings.SPARES) ? JAVA_COMMAND : List.of();
+        return settings.get(RatisSettings.SPARES) ? javaCommand() : List.of();
     }
 
     @Override
@@ -207,7 +210,7 @@ final class RatisSystem
 
     @Override
     public List<Deviation> raftDeviations() {
-        return new RatisProvider().raftDeviations(description(), build.isKnownRelease());
+        return new RatisProvider().raftDeviations(description(), build.isRelease());
     }
 
     @Override

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 final class RatisBuildTest {
     @Test
     void excusesTheKnownBugsOfTheBundledRelease() {
-        assertThat(RatisBuild.current().isKnownRelease()).isTrue();
+        assertThat(RatisBuild.current().isRelease()).isTrue();
         assertThat(deviations(Map.of(), RatisBuild.current())).isNotEmpty().allMatch(Deviation::excused);
     }
 
@@ -70,7 +70,7 @@ final class RatisBuildTest {
         RatisBuild build = RatisBuild.of(jars);
 
         assertThat(build.version()).isEqualTo("4.0.0-SNAPSHOT");
-        assertThat(build.isKnownRelease()).isFalse();
+        assertThat(build.isRelease()).isFalse();
         assertThat(build.jars())
                 .hasSize(7)
                 .contains(tree.resolve("ratis-server/target/ratis-server-4.0.0-SNAPSHOT.jar"));
@@ -98,6 +98,6 @@ final class RatisBuildTest {
         Map<String, String> description =
                 new HashMap<>(RatisSettings.of(settings).all());
         description.put("version", "3.3.0");
-        return new RatisProvider().raftDeviations(description, build.isKnownRelease());
+        return new RatisProvider().raftDeviations(description, build.isRelease());
     }
 }

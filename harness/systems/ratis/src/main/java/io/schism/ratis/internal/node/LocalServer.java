@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -50,6 +51,8 @@ final class LocalServer {
     private static final long SNAPSHOT_TIMEOUT_MS = 6_000;
     /** Timeout for a leadership transfer, during which the leader rejects all requests. */
     private static final long TRANSFER_TIMEOUT_MS = 2_000;
+    /** How long an empty membership change is awaited. An isolated leader may never commit it. */
+    private static final long RECONFIGURE_WAIT_MS = 300;
     /** Two of this many attempts are submitted twice. */
     private static final int DUPLICATE_INTERVAL = 16;
     /** A no-op entry that confirms leadership, because a stale leader cannot commit it. */
@@ -205,26 +208,29 @@ final class LocalServer {
 
     /**
      * Raises the priority of all members alike, which changes nothing but takes joint consensus. Replies with the index of
-     * the joint configuration, or -1 if another change is in progress.
+     * the change, 0 if it was appended but is not committed soon, or -1 if another change is in progress.
      */
     CompletableFuture<Reply> reconfigure() throws IOException {
-        RaftConfiguration before = configuration();
+        RaftServer.Division division = server.getDivision(RatisConfiguration.GROUP);
+        RaftConfiguration before = division.getRaftConf();
         List<RaftPeer> current = List.copyOf(before.getCurrentPeers());
-        try {
-            CompletableFuture<Reply> reply = change(
-                    current,
-                    current.stream()
-                            .map(peer -> RaftPeer.newBuilder(peer)
-                                    .setPriority(peer.getPriority() + 1)
-                                    .build())
-                            .toList());
-            long index = configuration().getLogEntryIndex();
-            return index == before.getLogEntryIndex()
-                    ? reply
-                    : CompletableFuture.completedFuture(new Reply.Done(index));
-        } catch (ReconfigurationInProgressException e) {
-            return CompletableFuture.completedFuture(new Reply.Done(-1));
-        }
+        List<RaftPeer> raised = current.stream()
+                .map(peer -> RaftPeer.newBuilder(peer)
+                        .setPriority(peer.getPriority() + 1)
+                        .build())
+                .toList();
+        CompletableFuture<Reply> reply = change(current, raised)
+                .thenApply(
+                        outcome -> outcome instanceof Reply.Failure failure && failure.kind() == Kind.TOO_MANY_REQUESTS
+                                ? new Reply.Done(-1)
+                                : outcome);
+        CompletableFuture.delayedExecutor(RECONFIGURE_WAIT_MS, TimeUnit.MILLISECONDS)
+                .execute(() -> {
+                    if (division.getRaftConf().getLogEntryIndex() != before.getLogEntryIndex()) {
+                        reply.complete(new Reply.Done(0));
+                    }
+                });
+        return reply;
     }
 
     /** Changes the membership by compare-and-set, so that one of two concurrent changes fails. */
@@ -288,7 +294,8 @@ final class LocalServer {
         if (cause instanceof ServerNotReadyException && !proposed) {
             return Kind.NOT_LEADER;
         }
-        if (cause instanceof ResourceUnavailableException && !proposed) {
+        if ((cause instanceof ResourceUnavailableException || cause instanceof ReconfigurationInProgressException)
+                && !proposed) {
             return Kind.TOO_MANY_REQUESTS;
         }
         return proposed || leaderUnreachable(cause) ? Kind.UNAVAILABLE : Kind.OTHER;
