@@ -9,9 +9,12 @@ public enum ProtocolMode {
     OFF,
     /** Violations and gaps are shown, but leave the verdict alone. */
     ADVISORY,
-    /** A violation is invalid, unless it is a known deviation. What cannot be checked is shown. The default. */
+    /**
+     * A violation is invalid, unless it is a known deviation. Syncs are observed wherever FUSE works. What cannot be
+     * checked is shown. The default.
+     */
     AUTO,
-    /** Like {@link #AUTO}, but syncs are observed in every run. A gap is unknown, and so are syncs that are not seen. */
+    /** Like {@link #AUTO}, but a gap is unknown, and so are syncs that are not seen. */
     ENFORCE,
     /** Like {@link #ENFORCE}, but known deviations are invalid too. */
     STRICT;

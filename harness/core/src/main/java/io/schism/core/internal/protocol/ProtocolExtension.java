@@ -72,9 +72,10 @@ public final class ProtocolExtension implements RunExtension {
         return new MessageGate(protocol.raftUnsupportedReason());
     }
 
-    /** Returns whether the nodes need mounted disks, on which their syncs can be observed, even without disk faults. */
+    /** Returns whether the nodes get disks even without disk faults, so that their syncs are observed wherever FUSE works. */
     public static boolean needsDisks(ProtocolMode mode, Database system) {
-        return mode.requiresCheck()
+        return mode != ProtocolMode.OFF
+                && mode != ProtocolMode.ADVISORY
                 && system instanceof RaftProtocol protocol
                 && protocol.raftUnsupportedReason().isEmpty();
     }

@@ -285,7 +285,7 @@ public final class RunOptions {
             paramLabel = "MODE",
             description =
                     "Check Raft's rules on peer messages and fsyncs: off, advisory, auto (default; a violation fails the run), "
-                            + "enforce (so does a gap in the check; also observes syncs, which needs FUSE), or strict (so does a known deviation).")
+                            + "enforce (so does a gap in the check, such as syncs that no FUSE disk shows), or strict (so does a known deviation).")
     private String protocol = ProtocolMode.AUTO.id();
 
     @Option(names = "--runs", paramLabel = "DIR", description = "Directory for runs (default: ./runs).")

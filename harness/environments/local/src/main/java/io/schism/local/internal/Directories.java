@@ -34,11 +34,12 @@ final class Directories {
         layout.nodes().forEach(this::add);
     }
 
-    /** Creates the directories of an additional node. Idempotent. */
+    /** Creates the directories of an additional node, and its disk if the others have one. Idempotent. */
     void add(Node node) {
         create(logs(node));
         create(data(node));
         nodes.add(node);
+        disks.ifPresent(all -> all.add(node));
     }
 
     /**

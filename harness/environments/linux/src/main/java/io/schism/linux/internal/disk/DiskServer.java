@@ -34,6 +34,7 @@ import org.jspecify.annotations.Nullable;
  * {@code failed REASON}:
  *
  * <pre>
+ * mount NAME DATA MOUNT      mounts another disk; both directories are URL-encoded
  * impair NAME KIND NUMBER    activates an impairment; returns its identifier
  * affected NAME IDENTIFIER   returns the number of operations it has affected
  * heal NAME IDENTIFIER
@@ -62,15 +63,22 @@ public final class DiskServer {
 
     private final Map<String, Disk> disks = new LinkedHashMap<>();
     private final List<FuseDevice> mounts = new ArrayList<>();
+    private final ScheduledExecutorService writeBackTimer =
+            Executors.newSingleThreadScheduledExecutor(DaemonThread.named("schism-disk"));
+    private final boolean allowOther;
+    private final Path feedSocket;
     private @Nullable SharedJournal journal;
 
     private record Disk(Volume volume, FeedSender feed, ReportingVolume changes, VolumeFileSystem files) {}
 
-    private DiskServer() {}
+    private DiskServer(boolean allowOther, Path feedSocket) {
+        this.allowOther = allowOther;
+        this.feedSocket = feedSocket;
+    }
 
     /** Serves commands until stdin closes. */
     public static void main(String[] arguments) throws IOException {
-        DiskServer server = new DiskServer();
+        DiskServer server = new DiskServer(arguments[0].equals(ALLOW_OTHER), Path.of(arguments[1]));
         try (FileOutputStream out = new FileOutputStream(FileDescriptor.out)) {
             writeLine(
                     out,
@@ -86,7 +94,7 @@ public final class DiskServer {
                 disk.volume().healAll();
             }
             server.mounts.forEach(FuseDevice::unmount);
-            FeedReceiver.remove(Path.of(arguments[1]));
+            FeedReceiver.remove(server.feedSocket);
         }
         // A normal exit would wait a moment for the threads that are blocked on /dev/fuse.
         Runtime.getRuntime().halt(0);
@@ -99,32 +107,48 @@ public final class DiskServer {
 
     /** Mounts all disks. Returns the reason for a failure, or empty on success. */
     private Optional<String> mount(String[] arguments) {
-        ScheduledExecutorService writeBackTimer =
-                Executors.newSingleThreadScheduledExecutor(DaemonThread.named("schism-disk"));
-        for (int i = 2; i + 2 < arguments.length; i += 3) {
-            Volume volume = new Volume(Path.of(arguments[i + 1]));
-            FeedSender feed = new FeedSender(new Node(arguments[i]), Path.of(arguments[1]));
-            ReportingVolume changes = new ReportingVolume(volume, feed);
-            VolumeFileSystem files = new VolumeFileSystem(volume, changes);
-            disks.put(arguments[i], new Disk(volume, feed, changes, files));
-            var unused = writeBackTimer.scheduleWithFixedDelay(
-                    files::writeBack, WRITE_BACK_SECONDS, WRITE_BACK_SECONDS, TimeUnit.SECONDS);
-            try {
-                FuseDevice device = FuseDevice.mount(Path.of(arguments[i + 2]), arguments[0].equals(ALLOW_OTHER));
-                mounts.add(device);
-                FuseSession.start(device, files);
-            } catch (IOException e) {
-                return Optional.of(String.valueOf(e.getMessage()));
-            } catch (LinkageError e) {
-                return Optional.of(
-                        "cannot call the C library: " + String.valueOf(e).replace('\n', ' '));
+        try {
+            for (int i = 2; i + 2 < arguments.length; i += 3) {
+                mount(arguments[i], Path.of(arguments[i + 1]), Path.of(arguments[i + 2]));
             }
+            return Optional.empty();
+        } catch (IOException e) {
+            return Optional.of(String.valueOf(e.getMessage()));
+        } catch (LinkageError e) {
+            return Optional.of("cannot call the C library: " + String.valueOf(e).replace('\n', ' '));
         }
-        return Optional.empty();
+    }
+
+    private void mount(String name, Path data, Path mountPoint) throws IOException {
+        Volume volume = new Volume(data);
+        FeedSender feed = new FeedSender(new Node(name), feedSocket);
+        ReportingVolume changes = new ReportingVolume(volume, feed);
+        VolumeFileSystem files = new VolumeFileSystem(volume, changes);
+        disks.put(name, new Disk(volume, feed, changes, files));
+        var unused = writeBackTimer.scheduleWithFixedDelay(
+                files::writeBack, WRITE_BACK_SECONDS, WRITE_BACK_SECONDS, TimeUnit.SECONDS);
+        FuseDevice device = FuseDevice.mount(mountPoint, allowOther);
+        mounts.add(device);
+        FuseSession.start(device, files);
+    }
+
+    private String mountAnother(List<String> fields) {
+        try {
+            mount(
+                    fields.get(1),
+                    Path.of(URLDecoder.decode(fields.get(2), StandardCharsets.UTF_8)),
+                    Path.of(URLDecoder.decode(fields.get(3), StandardCharsets.UTF_8)));
+            return "ok 0";
+        } catch (IOException e) {
+            return "failed " + String.valueOf(e.getMessage()).replace('\n', ' ');
+        }
     }
 
     private String handle(String line) {
         List<String> fields = List.of(line.split(" "));
+        if (fields.get(0).equals("mount")) {
+            return mountAnother(fields);
+        }
         Disk disk = fields.size() < 2 ? null : disks.get(fields.get(1));
         if (disk == null) {
             return "failed no such disk: " + line;

@@ -28,6 +28,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -50,6 +51,9 @@ public final class NodeDisks implements DiskControl, AutoCloseable {
     private final Optional<String> refusal;
     private volatile DataFiles files = DataFiles.UNKNOWN;
     private volatile List<PathMatcher> logFiles = List.of();
+    /** The arguments of the commands that every disk gets, including one that is added later. */
+    private final Map<String, String> setup = new LinkedHashMap<>();
+
     private volatile long lastResponse = System.nanoTime();
 
     private NodeDisks(
@@ -58,8 +62,8 @@ public final class NodeDisks implements DiskControl, AutoCloseable {
             @Nullable DiskProcess process,
             Optional<String> mountUnsupportedReason,
             Optional<String> refusal) {
-        this.backingDirectories = backingDirectories;
-        this.mounts = mounts;
+        this.backingDirectories = new ConcurrentSkipListMap<>(backingDirectories);
+        this.mounts = new ConcurrentSkipListMap<>(mounts);
         this.process = process;
         this.mountUnsupportedReason = mountUnsupportedReason;
         this.refusal = refusal;
@@ -141,7 +145,38 @@ public final class NodeDisks implements DiskControl, AutoCloseable {
         String patterns = dataFiles.log().stream()
                 .map(pattern -> URLEncoder.encode(pattern, StandardCharsets.UTF_8))
                 .collect(Collectors.joining(" "));
-        mounts.keySet().forEach(node -> execute("log " + node + " " + patterns));
+        setUpAll("log", patterns);
+    }
+
+    private synchronized void setUpAll(String command, String arguments) {
+        setup.put(command, arguments);
+        mounts.keySet().forEach(node -> execute(command + " " + node + " " + arguments));
+    }
+
+    /**
+     * Gives a disk to a node that joins later, beside those of the others. Does nothing if it has one, or if they have
+     * none.
+     *
+     * @throws FaultException if the disk cannot be mounted
+     */
+    public synchronized void add(Node node) {
+        if (mounts.isEmpty() || mounts.containsKey(node)) {
+            return;
+        }
+        Path data = backingDirectories.values().iterator().next().resolveSibling(node.name());
+        Path mount = mounts.values().iterator().next().resolveSibling(node.name());
+        try {
+            Files.createDirectories(data);
+            Files.createDirectories(mount);
+            execute("mount " + node + " " + URLEncoder.encode(data.toString(), StandardCharsets.UTF_8) + " "
+                    + URLEncoder.encode(mount.toString(), StandardCharsets.UTF_8));
+        } catch (IOException | FaultException e) {
+            deleteIfEmpty(mount);
+            throw new FaultException("cannot mount a disk for " + node + ": " + e.getMessage(), e);
+        }
+        backingDirectories.put(node, data);
+        mounts.put(node, mount);
+        setup.forEach((command, arguments) -> execute(command + " " + node + " " + arguments));
     }
 
     @Override
@@ -199,7 +234,7 @@ public final class NodeDisks implements DiskControl, AutoCloseable {
             SharedJournal journal = SharedJournal.create(file, JOURNAL_MEBIBYTES_PER_NODE * mounts.size());
             String arguments = URLEncoder.encode(file.toString(), StandardCharsets.UTF_8) + " "
                     + URLEncoder.encode(paths.pattern(), StandardCharsets.UTF_8);
-            mounts.keySet().forEach(node -> execute("journal " + node + " " + arguments));
+            setUpAll("journal", arguments);
             return journal;
         } catch (FaultException e) {
             throw new IOException(e.getMessage(), e);
