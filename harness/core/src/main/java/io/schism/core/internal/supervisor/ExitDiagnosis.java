@@ -69,9 +69,27 @@ record ExitDiagnosis(ProcessExit exit, Optional<CrashReport> report) {
 
     /** Returns whether a bug, such as a nil dereference, ended the process. A JVM may also survive one in a thread. */
     boolean hitProgrammingError() {
+        return (failed() || severity() == Severity.FATAL) && mentions(PROGRAMMING_ERROR);
+    }
+
+    private boolean failed() {
         Integer status = exit.status();
-        boolean failed = status != null && status != 0 && !KILLED.contains(status);
-        return (failed || severity() == Severity.FATAL) && mentions(PROGRAMMING_ERROR);
+        return status != null && status != 0 && !KILLED.contains(status);
+    }
+
+    /** Returns whether the error that ended the process names a cause, or the process gave no reason for its exit. */
+    boolean mayStemFrom(Pattern cause) {
+        return switch (severity()) {
+            case FATAL -> mentions(cause);
+            // A logger prints its own message before the exception.
+            case ERROR -> !failed() || lines().stream().filter(line -> !line.startsWith(" ")).anyMatch(cause.asPredicate());
+            case NONE -> true;
+        };
+    }
+
+    /** Returns whether any of the last lines of the log matches. */
+    boolean logged(Pattern pattern) {
+        return exit.log().stream().anyMatch(pattern.asPredicate());
     }
 
     /** Returns whether the process gave up waiting, which an overloaded machine can explain. */

@@ -10,6 +10,7 @@ import io.schism.nemesis.family.Hazards;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.regex.Pattern;
 
 /** Decides whether a fault excuses a node for stopping. Thread-safe. */
 final class StopExemptions {
@@ -18,6 +19,17 @@ final class StopExemptions {
 
     private static final ExemptionRule LATE_REMOVAL =
             new ExemptionRule("indeterminate-removal", "a failed request to remove the node may have taken effect");
+
+    /** The errors that an injected disk fault returns, as C libraries, Go and SQLite print them. */
+    private static final Pattern ERRNO = Pattern.compile(
+            "(?i)input/output error|i/o error|no space left|read-only file system|disk is full|\\bE(IO|NOSPC|ROFS)\\b");
+
+    private static final String WAITED = "time(d )?out|deadline|stall|too (long|slow)";
+    private static final Pattern IO_FAILURE =
+            Pattern.compile("(?i)IOException|disk|storage|file|director|write|sync|flush|" + WAITED);
+    private static final Pattern NO_MEMORY = Pattern.compile("(?i)memory|heap|allocat|mmap|new (OS|native) thread|" + WAITED);
+    private static final Pattern MEMBERSHIP = Pattern.compile(
+            "(?i)member|cluster|peer|remov|join|config|group|leader|quorum|bootstrap|discovery|address|" + WAITED);
 
     private final Controls controls;
     private final long origin;
@@ -35,7 +47,7 @@ final class StopExemptions {
         if (!exit.companion().isEmpty()) {
             return Optional.empty();
         }
-        if (!controls.nodes().contains(node) && !diagnosis.panicked()) {
+        if (!controls.nodes().contains(node) && explains(Hazard.MEMBERSHIP_CHANGE, diagnosis)) {
             // The node exists only for a membership fault, which adds and removes it.
             return Optional.of(rule(Hazard.MEMBERSHIP_CHANGE)
                     .on(List.of(node.name()), exit.startedAt() - origin, exit.noticedAt() - origin));
@@ -53,8 +65,13 @@ final class StopExemptions {
             // A program that reads corrupt data can fail in any way.
             case CORRUPTION -> true;
             // A panic is a common way to stop on a failed system call, but a nil dereference is not.
-            case IO_ERROR, MEMORY_LIMIT -> !diagnosis.hitProgrammingError();
-            case IO_STALL, MEMBERSHIP_CHANGE -> !diagnosis.panicked();
+            // The error that ends the process may be a later one, so the failed call counts anywhere in the log.
+            case IO_ERROR ->
+                !diagnosis.hitProgrammingError() && (diagnosis.mayStemFrom(IO_FAILURE) || diagnosis.logged(ERRNO));
+            case MEMORY_LIMIT ->
+                !diagnosis.hitProgrammingError() && (diagnosis.exit().oomKilled() || diagnosis.mayStemFrom(NO_MEMORY));
+            case IO_STALL -> !diagnosis.panicked() && diagnosis.mayStemFrom(IO_FAILURE);
+            case MEMBERSHIP_CHANGE -> !diagnosis.panicked() && diagnosis.mayStemFrom(MEMBERSHIP);
         };
     }
 

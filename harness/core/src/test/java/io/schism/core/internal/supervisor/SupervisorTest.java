@@ -29,7 +29,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 class SupervisorTest implements RecoveryCheck.Run {
     private static final String CRASH = "crash (panic: entry _ is missing)";
-    private static final String REFUSAL = "level=fatal msg=\"cannot continue\"";
+    private static final String REFUSAL = "level=fatal msg=\"timed out\"";
 
     private final ScriptedCluster cluster = new ScriptedCluster();
     private final Hazards hazards = cluster.controls.hazards();
@@ -109,6 +109,14 @@ class SupervisorTest implements RecoveryCheck.Run {
         "MEMBERSHIP_CHANGE, 2, panic: bug, INVALID",
         "MEMBERSHIP_CHANGE, 139, serving, INVALID",
         "MEMBERSHIP_CHANGE, 0, removed, VALID",
+        "MEMBERSHIP_CHANGE, 1, level=fatal msg=\"member has already been bootstrapped\", VALID",
+        "MEMBERSHIP_CHANGE, 1, level=fatal msg=\"applied index is ahead of the commit\", INVALID",
+        "MEMBERSHIP_CHANGE, 1, Exception in thread main java.lang.IllegalStateException: gap in the log, INVALID",
+        "IO_STALL, 1, level=fatal msg=\"disk stall detected\", VALID",
+        "IO_STALL, 1, level=fatal msg=\"applied index is ahead of the commit\", INVALID",
+        "IO_ERROR, 1, level=fatal msg=\"failed to commit\" error=\"input/output error\", VALID",
+        "IO_ERROR, 2, panic: applied index is ahead of the commit, INVALID",
+        "MEMORY_LIMIT, 1, level=fatal msg=\"applied index is ahead of the commit\", INVALID",
         "IO_STALL, 2, panic: bug, INVALID",
         "IO_STALL, 1, Exception in thread main java.lang.NullPointerException, INVALID",
         "IO_STALL, 1, Exception in thread main java.io.IOException: timed out, VALID",
@@ -121,7 +129,7 @@ class SupervisorTest implements RecoveryCheck.Run {
         "CORRUPTION, 2, panic: wrong checksum, VALID",
         "MEMORY_LIMIT, 2, fatal error: out of memory, VALID"
     })
-    void onlyAnInjectedErrorExcusesAPanic(Hazard hazard, int status, String log, Verdict expected) {
+    void aHazardExcusesOnlyTheErrorsThatItCauses(Hazard hazard, int status, String log, Verdict expected) {
         hazards.begin(1, hazard, List.of(N2));
         cluster.remove(N2);
         cluster.exit(N2, status, false, log);
@@ -202,7 +210,7 @@ class SupervisorTest implements RecoveryCheck.Run {
         hazards.end(1, true);
         cluster.exit(N2, 1, false, REFUSAL);
 
-        assertThat(anomalies()).containsExactly("crash (cannot continue)");
+        assertThat(anomalies()).containsExactly("crash (timed out)");
     }
 
     @ParameterizedTest
