@@ -14,6 +14,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /** Determines which faults of a {@link FaultSelection} are available. Single-use and not thread-safe. */
 final class AvailableFaultsBuilder {
@@ -22,6 +23,7 @@ final class AvailableFaultsBuilder {
     private final Controls controls;
     private final Intensity intensity;
     private final boolean keepQuorum;
+    private final Optional<String> noRoles;
     private final Map<Item, Map<String, AvailableFaults.Variant>> included = new LinkedHashMap<>();
     private final List<SkippedVariant> skipped = new ArrayList<>();
 
@@ -36,10 +38,16 @@ final class AvailableFaultsBuilder {
         this.controls = controls;
         this.intensity = intensity;
         this.keepQuorum = keepQuorum;
+        this.noRoles = controls.cluster().rolesUnsupportedReason();
     }
 
     AvailableFaults build() {
         for (Item item : selection.items()) {
+            if (noRoles.isPresent()
+                    && Stream.concat(item.target().stream(), selection.targets().stream())
+                            .anyMatch(Target::isRole)) {
+                throw unsupported(item, noRoles.get());
+            }
             FaultFamily family = catalog.family(item.fault());
             item.variant()
                     .ifPresentOrElse(
@@ -111,7 +119,7 @@ final class AvailableFaultsBuilder {
         if (variant.target().isPresent() && !selection.targets().isEmpty()) {
             return selection.targets().contains(variant.target().get());
         }
-        return intensity.includes(variant.intensity());
+        return intensity.includes(variant.intensity()) && (!variant.aimsAtRole() || noRoles.isEmpty());
     }
 
     /** Adds the variant, or returns false if none of its targets is allowed. */
@@ -138,6 +146,7 @@ final class AvailableFaultsBuilder {
                 .filter(target -> selection.targets().isEmpty()
                         ? intensity.includes(target.intensity())
                         : selection.targets().contains(target))
+                .filter(target -> !target.isRole() || noRoles.isEmpty())
                 .filter(target -> !(keepQuorum && target.canBreakQuorum()))
                 .filter(target -> controls.nodes().size() >= target.minNodes())
                 .toList();

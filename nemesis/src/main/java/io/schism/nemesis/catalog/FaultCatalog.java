@@ -194,9 +194,12 @@ public final class FaultCatalog {
     public void check(Plan plan, Controls controls) {
         check(plan);
         for (PlannedFault fault : plan.faults()) {
-            variant(fault.fault(), fault.variant()).unsupportedReason(controls).ifPresent(reason -> {
-                throw new IllegalArgumentException("fault " + fault.label() + " is not supported here: " + reason);
-            });
+            variant(fault.fault(), fault.variant())
+                    .unsupportedReason(fault, controls)
+                    .ifPresent(reason -> {
+                        throw new IllegalArgumentException(
+                                "fault " + fault.label() + " is not supported here: " + reason);
+                    });
             TriggerValidation.checkSupported(fault, this, controls);
         }
     }

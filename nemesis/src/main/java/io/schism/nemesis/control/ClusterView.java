@@ -12,6 +12,11 @@ public interface ClusterView {
     /** Returns the leader according to a majority, or empty if there is none. Uses a short timeout. */
     Optional<Node> leader();
 
+    /** Returns why no fault can be aimed at the leader or a follower, with a hint, or empty if one can. */
+    default Optional<String> rolesUnsupportedReason() {
+        return Optional.empty();
+    }
+
     /** Returns how long a follower waits for its leader before it starts an election, or empty if that is unknown. */
     default Optional<Duration> electionTimeout() {
         return Optional.empty();

@@ -124,6 +124,9 @@ public final class Controls {
     public Node leaderFor(PlannedFault planned) {
         Node leader = leader().orElseThrow(() -> new FaultSkippedException(
                 "it is aimed at a role, but no leader was known for " + Durations.format(LEADER_TIMEOUT)));
+        cluster.rolesUnsupportedReason().ifPresent(reason -> {
+            throw new FaultSkippedException(reason); // that leader is only a stand-in
+        });
         assumedLeaders.put(planned.id(), leader);
         return leader;
     }

@@ -38,6 +38,7 @@ public final class FaultVariant {
     private final Intensity intensity;
     private final boolean instantaneous;
     private final boolean forcesElection;
+    private final boolean aimsAtRole;
     private final Optional<String> onlyOnDemand;
     private final int minNodes;
     private final Optional<Target> target;
@@ -56,6 +57,8 @@ public final class FaultVariant {
                 .orElse(description.intensity);
         this.instantaneous = description.instantaneous;
         this.forcesElection = description.forcesElection || target.equals(Optional.of(Target.LEADER));
+        this.aimsAtRole =
+                description.aimsAtRole || target.filter(Target::isRole).isPresent();
         this.onlyOnDemand = description.onlyOnDemand;
         this.minNodes =
                 Math.max(description.minNodes, target.map(Target::minNodes).orElse(1));
@@ -99,6 +102,11 @@ public final class FaultVariant {
     /** Returns whether the fault takes the leader out of service and forces an election. */
     public boolean forcesElection() {
         return forcesElection;
+    }
+
+    /** Returns whether the fault always chooses its nodes by their Raft roles. */
+    public boolean aimsAtRole() {
+        return aimsAtRole;
     }
 
     /** Returns why {@code --faults all} excludes this variant, or empty if it includes it. */
@@ -155,7 +163,14 @@ public final class FaultVariant {
         }
         return needs.values().stream()
                 .flatMap(need -> need.apply(controls).stream())
-                .findFirst();
+                .findFirst()
+                .or(() -> controls.cluster().rolesUnsupportedReason().filter(reason -> aimsAtRole));
+    }
+
+    /** Like {@link #unsupportedReason(Controls)}, for a planned fault, which may name a role. */
+    public Optional<String> unsupportedReason(PlannedFault planned, Controls controls) {
+        return unsupportedReason(controls)
+                .or(() -> controls.cluster().rolesUnsupportedReason().filter(reason -> planned.namesRole()));
     }
 
     /**
@@ -220,6 +235,7 @@ public final class FaultVariant {
         private Intensity intensity = Intensity.LOW;
         private boolean instantaneous;
         private boolean forcesElection;
+        private boolean aimsAtRole;
         private Optional<String> onlyOnDemand = Optional.empty();
         private int minNodes = 1;
         private List<Target> targets = List.of();
@@ -250,6 +266,12 @@ public final class FaultVariant {
         /** Sets whether the fault forces an election. Always true for variants that target {@link Target#LEADER}. */
         public Builder forcesElection(boolean always) {
             forcesElection = always;
+            return this;
+        }
+
+        /** Sets whether the fault chooses nodes by their Raft roles. Always true if its target is a role. */
+        public Builder aimsAtRole(boolean always) {
+            aimsAtRole = always;
             return this;
         }
 

@@ -91,6 +91,14 @@ public record PlannedFault(
         this(id, at, hold, fault, variant, seed, parameters, Optional.empty(), Optional.empty());
     }
 
+    /** Returns whether the target parameter or a trigger selects nodes by their Raft role. */
+    public boolean namesRole() {
+        return Stream.concat(
+                        Stream.ofNullable(parameters.get(TARGET)),
+                        triggers().stream().map(trigger -> trigger.get(Trigger.NODE)))
+                .anyMatch(selector -> selector.equals(Target.LEADER.id()) || selector.equals(Target.FOLLOWER.id()));
+    }
+
     /** Returns {@link #on} and {@link #until}, where present. */
     public List<Trigger> triggers() {
         return Stream.concat(on.stream(), until.stream()).toList();

@@ -57,6 +57,11 @@ public enum Target {
         return minNodes;
     }
 
+    /** Returns whether the nodes are chosen by their Raft role. */
+    public boolean isRole() {
+        return this == LEADER || this == FOLLOWER;
+    }
+
     /** Returns whether losing the targeted nodes can break the quorum. */
     public boolean canBreakQuorum() {
         return this == RANDOM || this == MAJORITY || this == ALL;

@@ -18,11 +18,18 @@ public interface Leadership {
     Optional<Node> leader(Environment environment, Duration timeout);
 
     /**
-     * Returns whether the nodes report their leader; true by default. If false, {@link #leader} is a guess that is used
-     * only to choose the targets of faults.
+     * Returns whether the nodes report their leader; true by default. If false, {@link #leader} is a guess or a stand-in.
      */
     default boolean knowsLeader() {
         return true;
+    }
+
+    /**
+     * Returns whether {@link #leader} rests on evidence, so that faults can be aimed at the leader or a follower. By
+     * default, it does if the nodes {@linkplain #knowsLeader report} their leader. Also called before the nodes start.
+     */
+    default boolean findsLeader() {
+        return knowsLeader();
     }
 
     /** Returns the database's implementation, or one that substitutes the first ready node for the leader. */
@@ -30,7 +37,7 @@ public interface Leadership {
         return database instanceof Leadership leadership ? leadership : firstReadyNode(database);
     }
 
-    /** Returns an implementation for a system without a known leader, which guesses the first ready node. */
+    /** Returns an implementation for a system without a known leader, in which the first ready node stands in for it. */
     static Leadership firstReadyNode(Database database) {
         return new Leadership() {
             @Override

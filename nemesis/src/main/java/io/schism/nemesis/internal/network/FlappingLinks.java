@@ -49,6 +49,7 @@ record FlappingLinks(Cut cut, Duration period, NetworkControl network) implement
                 .verifiedBy("the amount of traffic blocked")
                 .minIntensity(shape.intensity())
                 .minNodes(shape.minNodes())
+                .aimsAtRole(shape.aimsAtRole())
                 .needs(Control.LINKS, links -> links.unsupportedReason(new Drop()))
                 .parameters(PERIOD, PlannedFault.NODES)
                 .named(

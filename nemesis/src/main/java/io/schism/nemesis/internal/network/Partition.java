@@ -45,6 +45,7 @@ record Partition(Cut cut, NetworkControl network) implements Fault {
                 .verifiedBy("the amount of traffic blocked; where probes are supported, all must fail")
                 .minIntensity(shape.intensity())
                 .minNodes(shape.minNodes())
+                .aimsAtRole(shape.aimsAtRole())
                 .forcesElection(shape.forcesElection())
                 .needs(Control.LINKS, links -> links.unsupportedReason(new Drop()))
                 .parameters(PlannedFault.NODES)
@@ -61,7 +62,7 @@ record Partition(Cut cut, NetworkControl network) implements Fault {
         if (shape.order() != Order.BY_NAME) {
             Collections.shuffle(nodes, random);
         }
-        if (shape.order() == Order.LEADER_FIRST || shape.order() == Order.FOLLOWER_FIRST) {
+        if (shape.aimsAtRole()) {
             Optional<Node> leader = named.isEmpty() ? Optional.of(controls.leaderFor(planned)) : controls.leader();
             if (leader.filter(nodes::remove).isPresent()) {
                 nodes.add(shape.order() == Order.LEADER_FIRST ? 0 : nodes.size(), leader.get());

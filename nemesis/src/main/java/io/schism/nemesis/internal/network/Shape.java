@@ -210,6 +210,10 @@ enum Shape {
         return intensity;
     }
 
+    boolean aimsAtRole() {
+        return order == Order.LEADER_FIRST || order == Order.FOLLOWER_FIRST;
+    }
+
     Order order() {
         return order;
     }

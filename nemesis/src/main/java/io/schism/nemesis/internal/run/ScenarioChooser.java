@@ -184,7 +184,7 @@ final class ScenarioChooser {
     private Optional<String> unsupportedReason(Step step) {
         PlannedFault fault = step.fault();
         return catalog.variant(fault.fault(), fault.variant())
-                .unsupportedReason(controls)
+                .unsupportedReason(fault, controls)
                 .or(() -> fault.on().flatMap(this::unsupportedReason));
     }
 

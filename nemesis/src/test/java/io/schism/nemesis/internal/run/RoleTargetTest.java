@@ -1,9 +1,11 @@
 package io.schism.nemesis.internal.run;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.schism.nemesis.ActiveFault;
 import io.schism.nemesis.Fault;
+import io.schism.nemesis.FaultSkippedException;
 import io.schism.nemesis.Impact;
 import io.schism.nemesis.Polling;
 import io.schism.nemesis.Verification;
@@ -15,6 +17,8 @@ import io.schism.nemesis.event.FaultEvent;
 import io.schism.nemesis.family.Controls;
 import io.schism.nemesis.family.FaultFamily;
 import io.schism.nemesis.family.FaultVariant;
+import io.schism.nemesis.schedule.AvailableFaults;
+import io.schism.nemesis.schedule.Intensity;
 import io.schism.nemesis.schedule.Plan;
 import io.schism.nemesis.schedule.PlannedFault;
 import io.schism.nemesis.schedule.Target;
@@ -23,13 +27,16 @@ import io.schism.nemesis.spi.run.Nemesis;
 import io.schism.nemesis.spi.run.NemesisSummary;
 import java.time.Duration;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -39,6 +46,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 class RoleTargetTest {
     private final SimulatedCluster cluster = new SimulatedCluster(3);
     private final List<FaultEvent> events = new CopyOnWriteArrayList<>();
+    private Optional<String> noRoles = Optional.empty();
 
     @ParameterizedTest
     @CsvSource({"kill, leader", "pause, follower", "partition, leader", "flap, leader", "partition, one-link"})
@@ -123,7 +131,39 @@ class RoleTargetTest {
         assertThat(summary.skipped()).isEqualTo(1 - injected);
     }
 
+    @Test
+    void neverAimsAtAStandInForTheLeader() {
+        noRoles = Optional.of("no leader is reported");
+        Controls controls = controls(() -> Optional.of(cluster.node(1)));
+        FaultCatalog catalog = FaultCatalog.standard();
+        Function<String, AvailableFaults> available =
+                faults -> catalog.availableFaults(catalog.parse(faults), controls, Intensity.HIGH, false);
+
+        assertThatThrownBy(() -> available.apply("kill@leader")).hasMessageEndingWith("no leader is reported");
+        assertThatThrownBy(() -> available.apply("packet:delay@follower"))
+                .hasMessageEndingWith("no leader is reported");
+        assertThat(available.apply("kill,partition,packet").toString().toLowerCase(Locale.ROOT))
+                .contains("halves")
+                .doesNotContain("leader", "follower", "one-link");
+        PlannedFault planned =
+                new PlannedFault(1, Duration.ZERO, Duration.ZERO, "packet", "delay", 1, Map.of("target", "leader"));
+        assertThatThrownBy(() -> catalog.check(new Plan(List.of(planned)), controls))
+                .hasMessageEndingWith("no leader is reported");
+        assertThatThrownBy(() -> controls.leaderFor(planned)).isInstanceOf(FaultSkippedException.class);
+    }
+
     private NemesisSummary run(FaultCatalog catalog, Supplier<Optional<Node>> leader, String fault, String variant) {
+        Controls controls = controls(leader);
+        try (Nemesis nemesis =
+                new Nemesis(catalog, controls, NemesisOptions.ofDefaults(), System::nanoTime, events::add)) {
+            nemesis.start(new Plan(
+                    List.of(new PlannedFault(1, Duration.ZERO, Duration.ofMillis(1), fault, variant, 1, Map.of()))));
+            assertThat(nemesis.await(Duration.ofMinutes(1))).isTrue();
+            return nemesis.summary();
+        }
+    }
+
+    private Controls controls(Supplier<Optional<Node>> leader) {
         ClusterView view = new ClusterView() {
             @Override
             public List<Node> nodes() {
@@ -134,15 +174,12 @@ class RoleTargetTest {
             public Optional<Node> leader() {
                 return leader.get();
             }
+
+            @Override
+            public Optional<String> rolesUnsupportedReason() {
+                return noRoles;
+            }
         };
-        Controls controls =
-                Controls.builder(view, cluster.processes(), cluster.network()).build();
-        try (Nemesis nemesis =
-                new Nemesis(catalog, controls, NemesisOptions.ofDefaults(), System::nanoTime, events::add)) {
-            nemesis.start(new Plan(
-                    List.of(new PlannedFault(1, Duration.ZERO, Duration.ofMillis(1), fault, variant, 1, Map.of()))));
-            assertThat(nemesis.await(Duration.ofMinutes(1))).isTrue();
-            return nemesis.summary();
-        }
+        return Controls.builder(view, cluster.processes(), cluster.network()).build();
     }
 }

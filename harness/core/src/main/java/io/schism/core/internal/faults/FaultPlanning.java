@@ -239,6 +239,15 @@ public final class FaultPlanning {
         }
 
         @Override
+        public Optional<String> rolesUnsupportedReason() {
+            return nodes().size() == 1 || Leadership.of(system).findsLeader()
+                    ? Optional.empty()
+                    : Optional.of(
+                            "it is aimed at a role, but the system does not report its leader; aim at @one instead,"
+                                    + " or implement Leadership");
+        }
+
+        @Override
         public Optional<Duration> electionTimeout() {
             return ElectionTimeout.of(system);
         }

@@ -34,6 +34,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /**
  * Provides a {@link Cluster}: its nodes are the environment, and its client is all that remains of the database.
@@ -148,6 +149,9 @@ public record ClusterProvider(String name, Cluster cluster, boolean alreadyRunni
     }
 
     private class Clients implements Database, Leadership {
+        private volatile boolean asked;
+        private volatile boolean reported;
+
         @Override
         public String name() {
             return name;
@@ -184,9 +188,22 @@ public record ClusterProvider(String name, Cluster cluster, boolean alreadyRunni
 
         @Override
         public Optional<Node> leader(Environment environment, Duration timeout) {
-            return reportedLeader(timeout)
-                    .filter(environment.nodes()::contains)
-                    .or(() -> Leadership.firstReadyNode(this).leader(environment, timeout));
+            Optional<Node> leader = reportedLeader(timeout).filter(environment.nodes()::contains);
+            if (leader.isPresent()) {
+                reported = true;
+            }
+            asked = true;
+            return reported ? leader : Leadership.firstReadyNode(this).leader(environment, timeout);
+        }
+
+        /** Until the nodes run, only its class shows whether a cluster can name its leader. */
+        @Override
+        public boolean findsLeader() {
+            return asked
+                    ? reported
+                    : Stream.of(cluster.getClass().getMethods())
+                            .anyMatch(method ->
+                                    method.getName().equals("leader") && method.getDeclaringClass() != Cluster.class);
         }
 
         @Override

@@ -82,7 +82,11 @@ record ExitDiagnosis(ProcessExit exit, Optional<CrashReport> report) {
         return switch (severity()) {
             case FATAL -> mentions(cause);
             // A logger prints its own message before the exception.
-            case ERROR -> !failed() || lines().stream().filter(line -> !line.startsWith(" ")).anyMatch(cause.asPredicate());
+            case ERROR ->
+                !failed()
+                        || lines().stream()
+                                .filter(line -> !line.startsWith(" "))
+                                .anyMatch(cause.asPredicate());
             case NONE -> true;
         };
     }

@@ -27,7 +27,8 @@ final class StopExemptions {
     private static final String WAITED = "time(d )?out|deadline|stall|too (long|slow)";
     private static final Pattern IO_FAILURE =
             Pattern.compile("(?i)IOException|disk|storage|file|director|write|sync|flush|" + WAITED);
-    private static final Pattern NO_MEMORY = Pattern.compile("(?i)memory|heap|allocat|mmap|new (OS|native) thread|" + WAITED);
+    private static final Pattern NO_MEMORY =
+            Pattern.compile("(?i)memory|heap|allocat|mmap|new (OS|native) thread|" + WAITED);
     private static final Pattern MEMBERSHIP = Pattern.compile(
             "(?i)member|cluster|peer|remov|join|config|group|leader|quorum|bootstrap|discovery|address|" + WAITED);
 

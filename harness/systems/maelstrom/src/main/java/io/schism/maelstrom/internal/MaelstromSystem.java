@@ -167,6 +167,11 @@ final class MaelstromSystem implements Database, Leadership, Lifecycle, FaultCon
         return false;
     }
 
+    @Override
+    public boolean findsLeader() {
+        return true;
+    }
+
     /**
      * Guesses the leader: the healthy node that has sent the most messages since the previous call. A leader sends to
      * every peer, while followers only reply to the leader.
