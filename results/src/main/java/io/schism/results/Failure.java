@@ -28,6 +28,8 @@ import java.util.stream.Stream;
  */
 public record Failure(String checker, String anomaly, String bug, long count, String message) {
 
+    private static final String NOT_EXAMINED = "/not-examined";
+
     /** The details of {@value Assessment#LIMITS}: a message for each exceeded limit. */
     public record ExceededLimits(Map<String, String> exceeded) {}
 
@@ -149,6 +151,19 @@ public record Failure(String checker, String anomaly, String bug, long count, St
         return failures.stream()
                 .sorted(Comparator.comparingLong(failure -> failure.timeIn(run)))
                 .toList();
+    }
+
+    /**
+     * Returns the failure that stands for further violations of this kind, which a limit kept from being compared with
+     * the known bugs after those had explained all others.
+     */
+    public Failure notExamined(long violations) {
+        return new Failure(checker, anomaly + NOT_EXAMINED, "", violations, anomaly + " (counted, but not examined)");
+    }
+
+    /** Returns whether this failure is {@link #notExamined}. */
+    public boolean wasNotExamined() {
+        return anomaly.endsWith(NOT_EXAMINED);
     }
 
     /** Returns a copy that is attributed to a known bug. */

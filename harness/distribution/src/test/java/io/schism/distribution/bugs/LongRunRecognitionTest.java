@@ -5,10 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.schism.api.bugs.KnownBugs;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Evidence;
+import io.schism.checkers.Verdict;
 import io.schism.checkers.history.History;
 import io.schism.checkers.history.HistoryArchive;
 import io.schism.core.internal.recognition.Excerpt;
 import io.schism.core.internal.recognition.Recognition;
+import io.schism.core.spi.verdict.Baseline;
 import io.schism.results.Failure;
 import io.schism.results.RoleChange.Role;
 import io.schism.results.RunRecord;
@@ -59,6 +61,12 @@ class LongRunRecognitionTest extends RecognitionFixture {
         storage = archive -> (from, to, sink) -> archive.read(Math.max(from, 10), to, sink);
 
         assertThat(reason("etcd", ETCD)).endsWith("lease-expired-early (counted, but not examined)");
+        assertThat(verdict("etcd", ETCD, shippedBaseline()).verdict()).isEqualTo(Verdict.UNKNOWN);
+        assertThat(verdict("etcd", ETCD, shippedBaseline()).reason()).contains("4 violations could not be compared");
+        assertThat(verdict("etcd", ETCD, Baseline.EMPTY).verdict()).isEqualTo(Verdict.INVALID);
+
+        storage = archive -> archive;
+        assertThat(verdict("etcd", ETCD, shippedBaseline()).verdict()).isEqualTo(Verdict.VALID);
     }
 
     @Test

@@ -18,6 +18,9 @@ import io.schism.checkers.replay.Replay;
 import io.schism.core.internal.recognition.Excerpt;
 import io.schism.core.internal.recognition.Recognition;
 import io.schism.core.spi.plugin.Plugins;
+import io.schism.core.spi.verdict.Baseline;
+import io.schism.core.spi.verdict.RunVerdict;
+import io.schism.nightly.internal.campaign.BugCatalog;
 import io.schism.results.Classification;
 import io.schism.results.NodeEvent;
 import io.schism.results.RoleChange;
@@ -25,6 +28,7 @@ import io.schism.results.RoleChange.Role;
 import io.schism.results.RunInfo;
 import io.schism.results.RunRecord;
 import java.time.Instant;
+import java.time.LocalDate;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -302,6 +306,19 @@ abstract class RecognitionFixture {
                 KnownBugs.of(PLUGINS.system(system)),
                 List.of(checker),
                 budget);
+    }
+
+    RunVerdict verdict(String system, Map<String, String> settings, Baseline baseline) {
+        Classification classification = classify(system, settings);
+        return new RunVerdict(
+                record(system, settings).result(),
+                classification,
+                baseline.decide(system, List.of(), classification.failures(), LocalDate.EPOCH),
+                false);
+    }
+
+    static Baseline shippedBaseline() {
+        return new Baseline(BugCatalog.of(PLUGINS).baseline());
     }
 
     String reason(String system, Map<String, String> settings) {

@@ -45,8 +45,8 @@ import org.jspecify.annotations.Nullable;
  * resembles a bug.
  */
 public final class Recognition {
-    /** A run with more violations of one kind is never confirmed as a known bug. */
-    private static final int MAX_VIOLATIONS = 2_000;
+    /** Further violations of one kind are {@linkplain Failure#notExamined not examined}. */
+    private static final int MAX_VIOLATIONS = 10_000;
 
     private final RunRecord run;
     private final HistoryArchive archive;
@@ -234,28 +234,40 @@ public final class Recognition {
                         .toList();
             }
         }
-        try {
-            if (isLinearizability(part)) {
+        if (isLinearizability(part)) {
+            try {
                 return explained(part, run.history(), candidates).orElseGet(() -> attributeKeys(part, candidates));
+            } catch (BudgetMeter.BudgetExceededException e) {
+                return unexplained;
             }
-            if (part.counts().isEmpty()) {
-                return unexplained; // the checker may have found more than it lists
-            }
-            List<Failure> listed = attributeEach(part, unexplained, candidates);
-            if (showsAll(part)
-                    || listed.stream().allMatch(failure -> failure.bug().isEmpty())) {
-                return listed;
-            }
+        }
+        if (part.counts().isEmpty()) {
+            return unexplained; // the checker may have found more than it lists
+        }
+        List<Failure> listed = attributeEach(part, unexplained, candidates);
+        if (showsAll(part) || listed.stream().allMatch(failure -> failure.bug().isEmpty())) {
+            return listed;
+        }
+        try {
             return withAllEvidence(part)
-                    .filter(all -> all.counts().equals(part.counts()))
+                    .filter(all -> all.counts().equals(part.counts()) && inTime())
                     .map(all -> attributeEach(all, unexplained, candidates))
                     .orElse(listed);
         } catch (BudgetMeter.BudgetExceededException e) {
-            return unexplained;
+            return listed;
         }
     }
 
-    /** Attributes the listed violations one by one. Those that are only counted remain unexplained. */
+    private boolean inTime() {
+        try {
+            meter.checkTime();
+            return true;
+        } catch (BudgetMeter.BudgetExceededException e) {
+            return false;
+        }
+    }
+
+    /** Attributes the listed violations one by one. Those that are only counted, or out of time, remain unexplained. */
     private List<Failure> attributeEach(Check part, List<Failure> totals, List<Recognizable> candidates) {
         List<Failure> failures = new ArrayList<>();
         for (Failure total : totals) {
@@ -266,7 +278,9 @@ public final class Recognition {
             Map<String, Failure> byBug = new LinkedHashMap<>();
             long examined = 0;
             for (Evidence evidence : violations) {
-                meter.checkTime();
+                if (!inTime()) {
+                    break;
+                }
                 Violation violation = surroundings.of(evidence);
                 Optional<ProtocolReport.Details> finding = evidence.details(ProtocolReport.Details.class);
                 // The protocol check has matched each violation of a finding with its deviation.
@@ -284,9 +298,11 @@ public final class Recognition {
                 byBug.merge(bug, new Failure(total.checker(), total.anomaly(), bug, count, message), Failure::plus);
             }
             long hidden = total.count() - examined;
-            if (hidden > 0) {
-                String message = byBug.isEmpty() ? total.message() : total.anomaly() + " (counted, but not examined)";
-                byBug.merge("", new Failure(total.checker(), total.anomaly(), "", hidden, message), Failure::plus);
+            if (hidden > 0 && !byBug.isEmpty() && !byBug.containsKey("")) {
+                byBug.put("", total.notExamined(hidden));
+            } else if (hidden > 0) {
+                byBug.merge(
+                        "", new Failure(total.checker(), total.anomaly(), "", hidden, total.message()), Failure::plus);
             }
             failures.addAll(byBug.values());
         }

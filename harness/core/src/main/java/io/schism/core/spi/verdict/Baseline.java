@@ -6,7 +6,9 @@ import io.schism.nemesis.schedule.FaultLabel;
 import io.schism.results.Failure;
 import java.time.LocalDate;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
@@ -108,13 +110,23 @@ public record Baseline(List<Entry> entries) {
      * @param today the day with which the expiry dates are compared
      */
     public List<Decision> decide(String target, List<String> faults, List<Failure> failures, LocalDate today) {
-        return Fingerprint.group(target, failures).entrySet().stream()
+        List<Decision> decisions = Fingerprint.group(target, failures).entrySet().stream()
                 .map(kind -> decision(
                         kind.getKey(),
                         kind.getValue().stream().reduce(Failure::plus).orElseThrow(),
                         faults,
                         today))
                 .toList();
+        if (decisions.stream()
+                .allMatch(each -> each.accepted() || each.failure().wasNotExamined())) {
+            // Nothing shows that they are new. RunVerdict makes such a run unknown.
+            return decisions.stream()
+                    .map(each -> each.accepted()
+                            ? each
+                            : new Decision(each.id(), each.failure(), true, "all that were examined are accepted"))
+                    .toList();
+        }
+        return decisions;
     }
 
     private Decision decision(String id, Failure failure, List<String> faults, LocalDate today) {

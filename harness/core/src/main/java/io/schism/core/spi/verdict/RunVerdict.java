@@ -9,6 +9,7 @@ import io.schism.results.Assessment.Result;
 import io.schism.results.Classification;
 import io.schism.results.Failure;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Collectors;
 
 /**
@@ -40,11 +41,24 @@ public record RunVerdict(
         return failedFast && onlyAccepted();
     }
 
+    /** Returns why a run whose failures are all accepted may still have a new one; empty if it cannot. */
+    public Optional<String> doubt() {
+        if (stoppedAtAccepted()) {
+            return Optional.of(STOPPED_AT_ACCEPTED);
+        }
+        return accepted().stream()
+                .map(Decision::failure)
+                .filter(Failure::wasNotExamined)
+                .findFirst()
+                .map(rest -> Formats.count(rest.count(), "violation")
+                        + " could not be compared with the known bugs; raise --check-budget, or use shorter runs");
+    }
+
     /** Returns the three results, in which accepted failures do not count. */
     public Assessment assessment() {
         Assessment plain = Assessment.of(result);
         Result completeness =
-                stoppedAtAccepted() ? new Result(Verdict.UNKNOWN, STOPPED_AT_ACCEPTED) : plain.completeness();
+                doubt().map(reason -> new Result(Verdict.UNKNOWN, reason)).orElse(plain.completeness());
         List<Decision> limits = decisions.stream()
                 .filter(decision -> decision.failure().exceedsLimit())
                 .toList();

@@ -37,13 +37,13 @@ public record Gate(Baseline baseline, LocalDate today, double maxUnknown) {
     }
 
     /**
-     * Returns the run as it counts under this gate. A run that was ended by a violation which the baseline accepts has
-     * not looked for others, so it is inconclusive. This happens if the baseline is added on merging or resuming.
+     * Returns the run as it counts under this gate. A run with only accepted failures is inconclusive if there is
+     * {@linkplain RunVerdict#doubt doubt} about others, as when the baseline is added on merging or resuming.
      */
     public CampaignRun assess(CampaignRun run) {
-        return !run.canary() && !run.inconclusive() && verdict(run).stoppedAtAccepted()
-                ? run.inconclusiveBecause(RunVerdict.STOPPED_AT_ACCEPTED)
-                : run;
+        return run.canary() || run.inconclusive()
+                ? run
+                : verdict(run).doubt().map(run::inconclusiveBecause).orElse(run);
     }
 
     /** Returns whether the run has a failure that the baseline does not accept. */
