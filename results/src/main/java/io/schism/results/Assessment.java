@@ -81,6 +81,11 @@ public record Assessment(Result safety, Result limits, Result completeness) {
         return List.of(row("safety", safety), row(LIMITS, limits), row("completeness", completeness));
     }
 
+    /** Returns the results that a summary shows beside its verdict, whose reason says what is incomplete. */
+    public List<Row> summaryRows() {
+        return rows().subList(0, 2);
+    }
+
     private static Row row(String name, Result result) {
         return new Row(name, result.verdict.id(), result.reason);
     }

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * @param glyph the verdict as a symbol, so that it does not depend on colour
  * @param meaning an explanation of the verdict, and the extent of any violations
  * @param reason the reason for the verdict
- * @param results safety, limits and completeness; empty if the run had no limits
+ * @param results safety and limits; empty if the run had no limits
  */
 public record Headline(String verdict, String glyph, String meaning, String reason, List<Assessment.Row> results) {
     /**
@@ -52,7 +52,7 @@ public record Headline(String verdict, String glyph, String meaning, String reas
                 Page.glyph(result.verdict()),
                 meaning,
                 result.reason(),
-                Assessment.limits(result).isPresent() ? assessment.rows() : List.of());
+                Assessment.limits(result).isPresent() ? assessment.summaryRows() : List.of());
     }
 
     /** Returns a copy with a warning if the run is valid but served few operations or had a long outage. */

@@ -25,7 +25,9 @@ final class CampaignExports {
         StringBuilder text =
                 new StringBuilder("## " + Page.glyph(campaign.verdict()) + " Nightly campaign " + campaign.name() + ": "
                         + campaign.verdict().id() + "\n\n" + escapeMarkdown(campaign.reason()) + ".\n");
-        text.append("\n| result | verdict | reason |\n| --- | --- | --- |\n");
+        if (!campaign.results().isEmpty()) {
+            text.append("\n| result | verdict | reason |\n| --- | --- | --- |\n");
+        }
         campaign.results()
                 .forEach(row -> text.append(
                         "| %s | %s | %s |\n".formatted(row.name(), row.verdict(), escapeMarkdown(row.reason()))));
@@ -68,7 +70,7 @@ final class CampaignExports {
         return text + "\n```sh\n" + card.command().replaceAll("[`\\r\\n]", " ") + "\n```\n";
     }
 
-    /** Returns the failures, the notes on the baseline, the verdict and the three results, as plain text. */
+    /** Returns the failures, the notes on the baseline and the verdict, as plain text. */
     static List<String> console(CampaignReport campaign) {
         List<String> lines = new ArrayList<>();
         for (FailureKind kind : campaign.rejected()) {
@@ -95,8 +97,7 @@ final class CampaignExports {
         }
         lines.add(campaign.verdict().id().toUpperCase(Locale.ROOT) + "  " + campaign.reason());
         campaign.results()
-                .forEach(
-                        row -> lines.add("        %-12s  %-7s  %s".formatted(row.name(), row.verdict(), row.reason())));
+                .forEach(row -> lines.add("        %-6s  %-7s  %s".formatted(row.name(), row.verdict(), row.reason())));
         return lines;
     }
 

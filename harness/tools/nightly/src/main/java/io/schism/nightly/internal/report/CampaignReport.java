@@ -152,12 +152,9 @@ public final class CampaignReport {
                 complete);
     }
 
-    /** Returns the results to show to people, which omit the limits if there were none. */
+    /** Returns the results to show beside the verdict, which without limits says it all. */
     List<Assessment.Row> results() {
-        boolean limited = runs.stream().anyMatch(CampaignReport::hasLimits);
-        return assessment().rows().stream()
-                .filter(row -> limited || !row.name().equals(Assessment.LIMITS))
-                .toList();
+        return runs.stream().anyMatch(CampaignReport::hasLimits) ? assessment().summaryRows() : List.of();
     }
 
     static boolean hasLimits(CampaignRun run) {
@@ -271,7 +268,7 @@ public final class CampaignReport {
         return String.join("; ", clauses);
     }
 
-    /** Returns the lines that end the console output: the failures, the verdict and the three results. */
+    /** Returns the lines that end the console output: the failures, what was missed and the verdict. */
     public List<String> consoleLines() {
         return CampaignExports.console(this);
     }
