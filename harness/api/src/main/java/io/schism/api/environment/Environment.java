@@ -33,6 +33,11 @@ public interface Environment extends AutoCloseable {
         return List.of();
     }
 
+    /** Returns the IDs of the images that the started nodes run, which are digests of their content. Empty by default. */
+    default List<String> imageIds() {
+        return List.of();
+    }
+
     /** Returns the configuration of each node, in the order of {@link #nodes()}. Available before {@link #start}. */
     List<NodeConfig> nodeConfigs();
 

@@ -161,6 +161,27 @@ public final class RunFacts {
                 info.versions());
     }
 
+    /** Adds the digests of the images that the nodes run, which a tag does not identify. */
+    public static RunInfo withImages(RunInfo info, List<String> imageIds) {
+        Map<String, String> versions = new LinkedHashMap<>(info.versions());
+        if (!imageIds.isEmpty()) {
+            versions.put("image-id", String.join(" ", imageIds));
+        }
+        return new RunInfo(
+                info.workload(),
+                info.system(),
+                info.environment(),
+                info.nodes(),
+                info.concurrency(),
+                info.seed(),
+                info.started(),
+                info.origin(),
+                info.ended(),
+                info.commandLine(),
+                info.configuration(),
+                versions);
+    }
+
     /** Returns the initial content of {@code run.json}. */
     public static RunInfo of(RunConfiguration configuration, Database system, int concurrency) {
         Map<String, String> versions = new LinkedHashMap<>(system.description());

@@ -101,7 +101,8 @@ public final class TestRun {
             faults = deployment.prepare(raftObserver);
             deployment.start();
             load.prepare(deployment.environment());
-            recording = new RunRecording(run.events(), directory, info, load.checking(), Clock.startingNow());
+            RunInfo started = RunFacts.withImages(info, deployment.environment().imageIds());
+            recording = new RunRecording(run.events(), directory, started, load.checking(), Clock.startingNow());
         } catch (RuntimeException | Error failure) {
             deployment.abandon(failure);
             throw failure;

@@ -160,6 +160,11 @@ abstract class ContainerEnvironment implements Environment, ContainerProcesses.O
     }
 
     @Override
+    public List<String> imageIds() {
+        return nodes().stream().map(processes::imageId).distinct().toList();
+    }
+
+    @Override
     public ProcessControl processes() {
         return processes;
     }

@@ -297,6 +297,15 @@ final class ContainerProcesses implements ProcessControl {
         }
     }
 
+    /** Returns the ID of the image that a started node runs. */
+    String imageId(Node node) {
+        try {
+            return client.inspectContainerCmd(container(node)).exec().getImageId();
+        } catch (DockerException e) {
+            throw failed("inspect", node, e);
+        }
+    }
+
     private String container(Node node) {
         return sidecars.apply(node).container();
     }
