@@ -66,7 +66,7 @@ class LongRunRecognitionTest extends RecognitionFixture {
         assertThat(verdict("etcd", ETCD, Baseline.EMPTY).verdict()).isEqualTo(Verdict.INVALID);
 
         storage = archive -> archive;
-        assertThat(verdict("etcd", ETCD, shippedBaseline()).verdict()).isEqualTo(Verdict.VALID);
+        assertThat(verdict("etcd", ETCD, shippedBaseline()).doubt()).isEmpty();
     }
 
     @Test

@@ -61,7 +61,7 @@ final class StopExemptions {
     }
 
     /** Returns whether stopping in this way is a correct response to the hazard. */
-    private static boolean explains(Hazard hazard, ExitDiagnosis diagnosis) {
+    static boolean explains(Hazard hazard, ExitDiagnosis diagnosis) {
         return switch (hazard) {
             // A program that reads corrupt data can fail in any way.
             case CORRUPTION -> true;

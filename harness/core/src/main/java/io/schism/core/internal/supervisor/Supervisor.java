@@ -13,6 +13,7 @@ import io.schism.checkers.Exemption;
 import io.schism.checkers.SystemFailure;
 import io.schism.checkers.spi.Formats;
 import io.schism.nemesis.FaultException;
+import io.schism.nemesis.Hazard;
 import io.schism.nemesis.Polling;
 import io.schism.nemesis.StartRefusedException;
 import io.schism.nemesis.control.Control;
@@ -47,7 +48,7 @@ import java.util.concurrent.atomic.AtomicLong;
  * Watches the processes of a run, in any environment. Each exit that the nemesis did not cause is recorded, as one of:
  *
  * <ul>
- *   <li>excused, if the node was exposed to a {@link io.schism.nemesis.Hazard} that explains the exit;
+ *   <li>excused, if the node was exposed to a {@link Hazard} that explains the exit;
  *   <li>inconclusive, if the machine or the harness may have caused it;
  *   <li>a lost member, if the node has left the cluster;
  *   <li>a failed restart, if the node keeps exiting without becoming ready;
@@ -183,7 +184,7 @@ public final class Supervisor implements AutoCloseable {
         }
         Optional<Exemption> exemption = exemptions.forExit(diagnosis);
         int attempt = member ? attempts.merge(node, exemption.isPresent() ? 0 : 1, Integer::sum) : 1;
-        if (member && !diagnosis.panicked()) {
+        if (member && StopExemptions.explains(Hazard.MEMBERSHIP_CHANGE, diagnosis)) {
             // Without a quorum, there is no way to tell whether the removal took effect.
             exemption = exemption.or(() -> exemptions
                     .forAbsence(node)
