@@ -166,6 +166,18 @@ final class DeviationsTest {
     }
 
     @ParameterizedTest
+    @CsvSource({"true, known", "false, term-synced"})
+    void unsyncedTermNeedsARejection(boolean rejected, String expected) {
+        RaftScript script = knowing(Circumstance.REJECTION, RaftRule.TERM_SYNCED)
+                .write("b", 1, "", 0)
+                .sync("b")
+                .send(RaftMessage.of(MessageType.HEARTBEAT_RESPONSE, "b", "a", 2)
+                        .withRejected(rejected));
+
+        assertThat(script.broken()).containsExactly(expected);
+    }
+
+    @ParameterizedTest
     @CsvSource({"2, known", "1, read-index-confirmed"})
     void reusedConfirmationNeedsAQuorumThatReportedTheIndex(long reported, String expected) {
         RaftScript script = knowing(Circumstance.CONFIRMED_EARLIER, RaftRule.READ_INDEX_CONFIRMED)

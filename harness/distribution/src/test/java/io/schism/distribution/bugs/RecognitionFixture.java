@@ -57,6 +57,9 @@ abstract class RecognitionFixture {
     UnaryOperator<HistoryArchive> storage = UnaryOperator.identity();
 
     Checker checker = Linearizable.builder(Models.named("cas-register")).build();
+    /** The results of the run besides that of the {@link #checker}. */
+    List<CheckResult> others = List.of();
+
     String workload = "register";
     /** Whether the record holds only an excerpt of the history, like that of a long run. */
     boolean excerpt;
@@ -290,7 +293,10 @@ abstract class RecognitionFixture {
 
     RunRecord record(String system, Map<String, String> settings) {
         History history = history();
-        CheckResult result = CheckResult.compose("run", List.of(checker.check(history, Budget.ofDefaults())));
+        CheckResult result = CheckResult.compose(
+                "run",
+                Stream.concat(Stream.of(checker.check(history, Budget.ofDefaults())), others.stream())
+                        .toList());
         assertThat(result.verdict()).as(result.reason()).isEqualTo(Verdict.INVALID);
         RunInfo info = new RunInfo(
                 workload, system, "local", NODES, 3, 1, Instant.EPOCH, null, null, List.of(), Map.of(), settings);

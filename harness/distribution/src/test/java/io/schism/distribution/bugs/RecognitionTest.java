@@ -354,6 +354,8 @@ class RecognitionTest extends RecognitionFixture {
                         "ratis-unwritten-acks",
                         "ratis-early-read-index",
                         "ratis-unsynced-term",
+                        "ratis-ignored-configuration",
+                        "ratis-skipped-joint-consensus",
                         "ratis-forgotten-vote",
                         "etcd-unsynced-recovery",
                         "etcd-skipped-snapshot",
@@ -383,6 +385,16 @@ class RecognitionTest extends RecognitionFixture {
                         "kine-watch-filters-ignored",
                         "kine-txn-prev-kv",
                         "kine-delete-missing-key");
+    }
+
+    @Test
+    void everyBugIsTiedToVersions() {
+        assertThat(BUGS.recognizable())
+                .filteredOn(
+                        bug -> !bug.documented() && !bug.signature().settings().containsKey("jetcd"))
+                .filteredOn(bug -> bug.signature().releases().isEmpty()
+                        && bug.signature().fixed().isEmpty())
+                .isEmpty();
     }
 
     @Test

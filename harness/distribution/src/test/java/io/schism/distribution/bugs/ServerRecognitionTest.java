@@ -51,6 +51,12 @@ class ServerRecognitionTest {
                     txn | {"if":[["b","modified","=",0]],"then":[["delete",{"key":"b"}]]} | {"at":2,"succeeded":false} | false | kine-delete-missing-key
                     txn | {"if":[["a","modified","=",2]],"then":[["delete",{"key":"a"}]]} | {"at":2,"succeeded":false} | false | ''
                     txn | {"if":[["a","modified","=",1]],"then":[["put",{"key":"a","value":"y"}]]} | {"at":3,"succeeded":true,"responses":[{}]} | true | ''
+                    txn | {"then":[["get",{"key":"a"}],["delete",{"key":"a"}]]} | {"at":2,"succeeded":false} | false | kine-unguarded-delete
+                    txn | {"then":[["get",{"key":"a"}]]} | {"at":2,"succeeded":false} | false | ''
+                    txn | {"if":[["b","modified","=",0]],"then":[["put",{"key":"b","value":"y"}]]} | {"at":2,"succeeded":false} | false | kine-stuck-progress
+                    txn | {"if":[["a","modified","=",2]],"then":[["put",{"key":"a","value":"y"}]]} | {"at":2,"succeeded":false} | false | ''
+                    changes | {"key":"a","from":2,"only":"deletes"} | {"at":2,"changes":[["a",2,"x",1,2]]} | false | kine-watch-filters-ignored
+                    changes | {"key":"b","from":2} | {"at":2,"changes":[["a",2,"x",1,2]]} | false | ''
                     get | {"key":"a"} | {"at":2,"count":0} | false | ''
                     changes | {"key":"a","from":2} | {"at":2} | false | ''
                     """)

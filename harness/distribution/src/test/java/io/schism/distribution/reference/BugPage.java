@@ -93,6 +93,14 @@ final class BugPage {
 
                 Apache Ratis 3.3.0. A candidate rejects appends with its new term before it has synced that term. No harm is known.
 
+                ## ratis-ignored-configuration
+
+                Apache Ratis 3.3.0. A server ignores a configuration that arrives in an append which truncates its log, and can then lead without a quorum.
+
+                ## ratis-skipped-joint-consensus
+
+                Apache Ratis 3.3.0. A new leader leaves a joint configuration that is not committed.
+
                 ## ratis-forgotten-vote
 
                 Apache Ratis 3.3.0. A server renames `raft-meta` into place without syncing its directory, so a power failure can undo its term and vote, and a term can get two leaders.

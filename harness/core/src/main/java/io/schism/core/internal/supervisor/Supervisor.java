@@ -212,7 +212,7 @@ public final class Supervisor implements AutoCloseable {
     /** Asks the cluster, unless a fatal error explains the exit: without a leader, the response takes seconds. */
     private boolean leftCluster(ExitDiagnosis diagnosis) {
         return diagnosis.severity() != CrashReport.Severity.FATAL
-                && !diagnosis.panicked()
+                && StopExemptions.explains(Hazard.MEMBERSHIP_CHANGE, diagnosis)
                 && !isMember(diagnosis.exit().node()).orElse(true);
     }
 

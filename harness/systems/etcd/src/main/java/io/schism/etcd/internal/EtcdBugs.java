@@ -2,6 +2,7 @@ package io.schism.etcd.internal;
 
 import static io.schism.api.bugs.KnownBug.entry;
 
+import io.schism.api.bugs.Ceiling;
 import io.schism.api.bugs.KnownBug;
 import io.schism.api.bugs.KnownBug.Requirement;
 import io.schism.api.bugs.KnownBugs.Recognizable;
@@ -10,12 +11,14 @@ import io.schism.api.bugs.Symptom;
 import io.schism.checkers.raft.RaftRule;
 import io.schism.checkers.raft.RaftRule.Circumstance;
 import io.schism.results.Cause;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 
 /**
  * The known bugs of etcd and of its clients. Rates and times were measured on two shared cores and
- * will differ elsewhere; {@code ./schism bugs NAME --repeat N} measures them again.
+ * will differ elsewhere; {@code ./schism bugs NAME --repeat N} measures them again. The source of each ceiling
+ * is in {@code docs/measurements/known-bugs.md}.
  */
 final class EtcdBugs {
     private static final String ETCD = "--system etcd --nodes 3 ";
@@ -50,6 +53,9 @@ final class EtcdBugs {
             ETCD + "--binary 3.7 --workload lease --call-timeout 3s" + " --plan builtin:slow-db-fsync --time-limit 34s";
     private static final String LAGGING =
             ETCD + "--binary 3.7 --set snapshot-threshold=20 --set catch-up-entries=20 --rate 300 --time-limit 15s";
+
+    /** A former leader revokes a whole round of leases at once, whichever bug lets it. */
+    private static final Ceiling FORMER_LEADER = Ceiling.rate(240, 10_005);
 
     static final List<KnownBug> ALL = List.of(
             entry("etcd-serializable-reads", "etcd 3.4.23, serializable reads", "partition, pause")
@@ -174,7 +180,8 @@ final class EtcdBugs {
                             revokes them. Fixed in 3.4.31 and 3.5.13""")
                     .reported("etcd-io/etcd#15247", "etcd-io/etcd#12528")
                     .recognizedBy(Signature.of(LeaseSymptom.STALLED_LEADER_REVOKES, Map.of())
-                            .fixedIn("3.4.31", "3.5.13"))
+                            .fixedIn("3.4.31", "3.5.13")
+                            .upTo(FORMER_LEADER))
                     .reproduction(SLOW_LEADER)
                     .control(SLOW_LEADER + " --binary 3.5.13+")
                     .reproduced(5, 5, 32),
@@ -185,7 +192,8 @@ final class EtcdBugs {
                             remaining revocations to the new leader. The control run uses a shorter election timeout, \
                             so the old leader steps down before any lease expires""")
                     .recognizedBy(Signature.of(LeaseSymptom.PARTITIONED_LEADER_REVOKES, Map.of())
-                            .seenIn("3.5", "3.6", "3.7"))
+                            .seenIn("3.5", "3.6", "3.7")
+                            .upTo(FORMER_LEADER))
                     .reproduction(PARTITIONED_LEADER)
                     .control(PARTITIONED_LEADER + " --set heartbeat=50ms --set election-timeout=250ms")
                     .reproduced(9, 10, 43),
@@ -195,7 +203,8 @@ final class EtcdBugs {
                             although the new leader kept them alive. If its first 16 revocations time out, the rest \
                             follow 7 s later. The control run pauses followers instead""")
                     .recognizedBy(Signature.of(LeaseSymptom.PAUSED_LEADER_REVOKES, Map.of())
-                            .seenIn("3.5", "3.6", "3.7"))
+                            .seenIn("3.5", "3.6", "3.7")
+                            .upTo(FORMER_LEADER.lasting(Duration.ofSeconds(9))))
                     .reproduction(PAUSED + "leader")
                     .control(PAUSED + "follower")
                     .reproduced(5, 5, 44),
@@ -208,7 +217,8 @@ final class EtcdBugs {
                             was already acknowledged, so a lock can have two holders. The control run disables the \
                             feature gate""")
                     .recognizedBy(Signature.of(LeaseSymptom.RENEWED_AFTER_REVOCATION, Map.of())
-                            .seenIn("3.7"))
+                            .seenIn("3.7")
+                            .upTo(Ceiling.rate(3, 6_490)))
                     .reproduction(LATE_STATE)
                     .control(LATE_STATE + WITHOUT_FAST_RENEWAL)
                     .reproduced(6, 10, 42),
@@ -223,7 +233,8 @@ final class EtcdBugs {
                                     RaftRule.TERM_SYNCED,
                                     RaftRule.VOTE_SYNCED,
                                     RaftRule.ACK_SYNCED)
-                            .seenIn("3.4", "3.5", "3.6", "3.7"))
+                            .seenIn("3.4", "3.5", "3.6", "3.7")
+                            .upTo(Ceiling.rate(15, 1_337)))
                     .reproduction(STRICT + " --plan builtin:restart-while-syncing")
                     .control(STRICT + " --plan builtin:restart-after-syncing")
                     .reproduced(2, 2, 27),
@@ -263,7 +274,9 @@ final class EtcdBugs {
     /** A race between a keep-alive and the expiry of its lease, which is also too rare to reproduce. */
     static final Recognizable RENEWED_WHILE_EXPIRING = new Recognizable(
             "etcd-renewed-while-running-out",
-            Signature.of(LeaseSymptom.RENEWED_WHILE_EXPIRING, Map.of()).seenIn("3.5", "3.6", "3.7"),
+            Signature.of(LeaseSymptom.RENEWED_WHILE_EXPIRING, Map.of())
+                    .seenIn("3.5", "3.6", "3.7")
+                    .upTo(Ceiling.rate(1, 6_490)),
             "give leases a TTL that outlasts a stall of the disk, and renew them early");
 
     /** etcd#22442. It takes lock-step to reproduce, for which {@code docs/found} has a schedule. */
@@ -281,7 +294,7 @@ final class EtcdBugs {
     /** A nil pointer dereference. It has no reproduction, because triggers of server crashes are not published. */
     static final Recognizable PANIC = new Recognizable(
             "etcd-panic",
-            Signature.of(CrashSymptom.ETCD_NIL_POINTER, Map.of()).seenIn("3.7"),
+            Signature.of(CrashSymptom.ETCD_NIL_POINTER, Map.of()).seenIn("3.7").upTo(Ceiling.rate(1, 16_302)),
             "give each member a supervisor that restarts it");
 
     /** The bugs that targeted runs expose from their second minute on. {@code findings} has a script for each. */

@@ -2,6 +2,7 @@ package io.schism.etcd.internal;
 
 import static io.schism.api.bugs.KnownBug.entry;
 
+import io.schism.api.bugs.Ceiling;
 import io.schism.api.bugs.KnownBug;
 import io.schism.api.bugs.KnownBug.Requirement;
 import io.schism.api.bugs.KnownBugs.Recognizable;
@@ -17,6 +18,9 @@ final class ServerBugs {
 
     /** The release in which the bugs were found. Another one is not assumed to have them. */
     private static final String KINE_RELEASE = "0.17.8";
+
+    /** The operations of the run in which the ceilings were measured. */
+    private static final long KINE_OPERATIONS = 8_149;
 
     private static final String KINE = "--system kine --workload store --time-limit 60s";
     private static final String KINE_CONTROL =
@@ -48,25 +52,33 @@ final class ServerBugs {
                     .reproduction(POWER)
                     .control(POWER + " --set synchronous=full")
                     .reproduced(1, 1, 77),
-            kine("kine-lost-put", ServerSymptom.DROPPED_PUT, "an acknowledged put is written", """
+            kine(
+                            "kine-lost-put",
+                            ServerSymptom.DROPPED_PUT,
+                            Ceiling.rate(11, KINE_OPERATIONS),
+                            "an acknowledged put is written",
+                            """
                     Of two writes that race on one key, a put can report success and leave no trace, because kine \
                     implements it as a conditional update and ignores whether the condition held""")
                     .reproduced(4, 5, 100),
             kine(
                             "kine-unguarded-delete",
                             ServerSymptom.UNGUARDED_DELETE,
+                            Ceiling.rate(5, KINE_OPERATIONS),
                             "a transaction without comparisons succeeds",
                             "A transaction that reads and deletes a key returns one response for its two steps, and can fail without deleting the key")
                     .reproduced(2, 5, 117),
             kine(
                             "kine-panic",
                             CrashSymptom.KINE_NIL_POINTER,
+                            Ceiling.UNMEASURED,
                             "the server stays up",
                             "The server exits with a nil pointer dereference")
                     .reproduced(1, 12, 86),
             kine(
                             "kine-txn-wrong-key",
                             ServerSymptom.TXN_ON_ONE_KEY,
+                            Ceiling.rate(3, KINE_OPERATIONS),
                             "a transaction acts on the keys that it names",
                             """
                     Transactions are recognized by their outline and executed on a single key. If the comparison and a \
@@ -75,6 +87,7 @@ final class ServerBugs {
             kine(
                             "kine-stuck-progress",
                             ServerSymptom.OLD_CURRENT_REVISION,
+                            Ceiling.rate(1, KINE_OPERATIONS),
                             "watch progress reaches the current revision",
                             """
                     Concurrent writes can leave the cached current revision behind until the next write. Progress \
@@ -83,16 +96,23 @@ final class ServerBugs {
             kine(
                             "kine-watch-filters-ignored",
                             ServerSymptom.IGNORED_FILTER,
+                            Ceiling.rate(44, KINE_OPERATIONS),
                             "a watch delivers only the requested events",
                             "A watch with the NOPUT or NODELETE filter is accepted, and delivers both types of events")
                     .reproduced(5, 5, 106),
-            kine("kine-txn-prev-kv", ServerSymptom.TXN_PREV_KV, "a write returns prev_kv if asked to", """
+            kine(
+                            "kine-txn-prev-kv",
+                            ServerSymptom.TXN_PREV_KV,
+                            Ceiling.rate(2, KINE_OPERATIONS),
+                            "a write returns prev_kv if asked to",
+                            """
                     A guarded update ignores prev_kv, and a guarded delete that asks for it returns the revision of a \
                     later read instead of its own""")
                     .reproduced(3, 10, 96),
             kine(
                             "kine-delete-missing-key",
                             ServerSymptom.DELETE_OF_MISSING_KEY,
+                            Ceiling.rate(1, KINE_OPERATIONS),
                             "a transaction succeeds exactly if its comparison holds",
                             """
                     A delete that is guarded by mod_revision = 0 fails for a deleted key. A \
@@ -101,11 +121,13 @@ final class ServerBugs {
 
     private ServerBugs() {}
 
-    private static KnownBug.Builder kine(String name, Symptom symptom, String guarantee, String mechanism) {
+    private static KnownBug.Builder kine(
+            String name, Symptom symptom, Ceiling ceiling, String guarantee, String mechanism) {
         return entry(name, "kine 0.17.8 on SQLite", "none")
                 .requires(NEEDS_KINE)
                 .breaks(guarantee, mechanism)
-                .recognizedBy(Signature.of(symptom, Map.of()).seenIn(KINE_RELEASE))
+                .recognizedBy(
+                        Signature.of(symptom, Map.of()).seenIn(KINE_RELEASE).upTo(ceiling))
                 .reproduction(KINE)
                 .control(KINE_CONTROL);
     }

@@ -1,5 +1,6 @@
 package io.schism.ratis.internal;
 
+import io.schism.api.bugs.Ceiling;
 import io.schism.api.bugs.KnownBug;
 import io.schism.api.bugs.KnownBug.Requirement;
 import io.schism.api.bugs.KnownBugs;
@@ -9,12 +10,14 @@ import io.schism.api.bugs.Symptom;
 import io.schism.checkers.raft.RaftRule;
 import io.schism.checkers.raft.RaftRule.Circumstance;
 import io.schism.results.Cause;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 
 /**
  * The known bugs of Apache Ratis. Rates and times were measured on two shared cores and
- * will differ elsewhere; {@code ./schism bugs NAME --repeat N} measures them again.
+ * will differ elsewhere; {@code ./schism bugs NAME --repeat N} measures them again. The source of each ceiling
+ * is in {@code docs/measurements/known-bugs.md}.
  */
 final class RatisBugs {
     /** Partitions a node that serves local reads, which causes stale reads within seconds, even on a busy machine. */
@@ -60,7 +63,8 @@ final class RatisBugs {
                                             Map.of("read", "linearizable or lease"))
                                     .deviates(Circumstance.CONFIRMED_EARLIER, RaftRule.READ_INDEX_CONFIRMED)
                                     .deviates(Circumstance.STALE_LEADER, RaftRule.READ_INDEX_CURRENT)
-                                    .seenIn("3.2.1", "3.3.0"))
+                                    .seenIn("3.2.1", "3.3.0")
+                                    .upTo(Ceiling.rate(66, 97).lasting(Duration.ofMillis(6_300))))
                     .reproduction(DELAYED_RESPONSES)
                     .control(DELAYED_RESPONSES + " --set read=logged")
                     .reproduced(4, 5, 35),
@@ -141,18 +145,19 @@ final class RatisBugs {
             deviation(
                     "ratis-unwritten-acks",
                     Signature.inProtocol(Map.of("append", "direct"))
-                            .deviates(Circumstance.TRUNCATED, RaftRule.ACK_SYNCED)),
+                            .deviates(Circumstance.TRUNCATED, RaftRule.ACK_SYNCED)
+                            .upTo(Ceiling.rate(1, 34))),
             deviation(
                     "ratis-early-read-index",
                     Signature.inProtocol(Map.of())
                             .deviates(
-                                    Circumstance.NEW_LEADER,
-                                    RaftRule.READ_INDEX_CURRENT,
-                                    RaftRule.READ_INDEX_CONFIRMED)),
+                                    Circumstance.NEW_LEADER, RaftRule.READ_INDEX_CURRENT, RaftRule.READ_INDEX_CONFIRMED)
+                            .upTo(Ceiling.rate(2, 30))),
             deviation(
                     "ratis-unsynced-term",
                     Signature.inProtocol(Map.of())
-                            .deviates(Circumstance.REJECTION, RaftRule.TERM_SYNCED, RaftRule.TERM_SURVIVES_RESTART)),
+                            .deviates(Circumstance.REJECTION, RaftRule.TERM_SYNCED, RaftRule.TERM_SURVIVES_RESTART)
+                            .upTo(Ceiling.rate(3, 758))),
             deviation(
                     "ratis-ignored-configuration",
                     Signature.inProtocol(Map.of())
