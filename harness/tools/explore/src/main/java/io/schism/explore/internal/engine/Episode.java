@@ -14,6 +14,7 @@ import io.schism.explore.internal.schedule.StepKind;
 import io.schism.nemesis.control.Node;
 import io.schism.results.Failure;
 import io.schism.results.RoleChange;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -55,6 +56,14 @@ public record Episode(
 
     /** An event in the given step, as a clause such as {@code n2 became the leader of term 3}. */
     public record Milestone(int step, String clause) {}
+
+    /** Returns a result that counts its violations, without which none is attributed to a known bug. */
+    static CheckResult invalid(String checker, List<Evidence> violations) {
+        Map<String, Long> counts = new LinkedHashMap<>();
+        violations.forEach(violation -> counts.merge(violation.anomaly(), 1L, Long::sum));
+        return CheckResult.invalid(checker, violations.get(0).message(), Map.of(), violations)
+                .withDetails(new CheckResult.Counts(counts));
+    }
 
     /** Returns the number of the step at a time in the history or the trace, in nanoseconds. */
     public static int stepAt(long time) {

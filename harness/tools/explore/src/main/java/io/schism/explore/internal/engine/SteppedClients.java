@@ -16,7 +16,6 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -238,7 +237,7 @@ final class SteppedClients {
     /** Returns the result of comparing all reads, including the local ones. */
     CheckResult replicas() {
         return divergence
-                .map(found -> CheckResult.invalid(REPLICAS, found.message(), Map.of(), List.of(found)))
+                .map(found -> Episode.invalid(REPLICAS, List.of(found)))
                 .orElseGet(() -> CheckResult.valid(REPLICAS, comparisons + " reads agree on the order of writes"));
     }
 }

@@ -390,6 +390,6 @@ public final class Stepper {
                 cluster.failures.stream().map(Incident.Failed::evidence).toList();
         return evidence.isEmpty()
                 ? CheckResult.valid(Episode.SYSTEM_CHECKER, "no crash or stall was observed")
-                : CheckResult.invalid(Episode.SYSTEM_CHECKER, evidence.get(0).message(), Map.of(), evidence);
+                : Episode.invalid(Episode.SYSTEM_CHECKER, evidence);
     }
 }
