@@ -123,7 +123,8 @@ final class EtcdBugs {
                             3.4.42, 3.5.28 and 3.6.9""")
                     .reported("etcd-io/etcd#20418")
                     .recognizedBy(Signature.of(EtcdSymptom.LATE_READ_INDEX, Map.of("read", "linearizable"))
-                            .fixedIn("3.4.42", "3.5.28", "3.6.9"))
+                            .fixedIn("3.4.42", "3.5.28", "3.6.9")
+                            .upTo(Ceiling.rate(13, 4_420)))
                     .reproduction(LATE_LEADER)
                     .control(LATE_LEADER + " --binary 3.5.28+")
                     .reproduced(3, 5, 41),

@@ -48,7 +48,8 @@ final class ServerBugs {
                             SQLite's log may still be unsynced when kine responds to a write. After a power failure the write \
                             is gone, and another change gets its revision""")
                     .recognizedBy(Signature.of(ServerSymptom.ROLLBACK, Map.of("synchronous", "normal"))
-                            .seenIn(KINE_RELEASE))
+                            .seenIn(KINE_RELEASE)
+                            .upTo(Ceiling.rate(767, 1_180)))
                     .reproduction(POWER)
                     .control(POWER + " --set synchronous=full")
                     .reproduced(1, 1, 77),
