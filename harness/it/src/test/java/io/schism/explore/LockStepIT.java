@@ -167,6 +167,43 @@ class LockStepIT {
     }
 
     @Test
+    void attributesALeaderWithAResurrectedLogToThatBug() throws IOException {
+        NeedsEtcd.version("3.7");
+        String steps = """
+                write n1
+                write n1
+                write n1
+                timeout n3
+                timeout n2
+                deliver pre-vote n2>n3
+                deliver pre-vote-response n3>n2
+                deliver vote n2>n3
+                deliver vote-response n3>n2
+                deliver append n2>n1
+                deliver append-response n1>n2
+                write n2
+                deliver append n2>n1
+                deliver append-response n1>n2
+                deliver append n2>n1
+                crash n1
+                timeout n1
+                deliver pre-vote n1>n3
+                deliver pre-vote-response n3>n1
+                deliver vote n1>n3
+                deliver vote-response n3>n1
+                heal
+                """;
+        String options =
+                " --binary 3.7 --set pre-vote=on --set snapshot-threshold=9" + " --baseline builtin:known-bugs";
+
+        JsonNode result = run(0, "replay " + schedule("voters=3", steps) + options);
+
+        assertThat(Path.of(result.get("directory").asText(), "verdict.json"))
+                .content()
+                .contains("leader-completeness", "etcd-resurrected-entries decided an election");
+    }
+
+    @Test
     void startsWithALearner() throws IOException {
         run(0, "replay " + schedule("voters=3 learners=1", "read-local n4\nheal"));
     }

@@ -13,6 +13,7 @@ import io.schism.linux.Requires;
 import io.schism.process.spi.SearchPath;
 import io.schism.process.spi.Sha256;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
@@ -30,7 +31,7 @@ final class ProtocolIT {
     void strictModeDetectsMissingSyncsWithoutAnyDiskFault() throws IOException {
         Requires.etcd();
         Requires.fuse();
-        RunOptions strict = configuration().protocol(ProtocolMode.STRICT);
+        RunOptions strict = configuration().faults("none").protocol(ProtocolMode.STRICT);
 
         RunOutcome control = WholeRun.of(strict);
         assertThat(control.result().verdict()).as(control.result().reason()).isEqualTo(Verdict.VALID);
@@ -46,6 +47,22 @@ final class ProtocolIT {
                 .allMatch(finding -> finding.rule().endsWith("-synced"));
     }
 
+    @Test
+    void observesSyncsByDefaultAlsoOnANodeThatIsAdded() throws IOException {
+        Requires.etcd();
+        Requires.fuse();
+        Path plan = Files.writeString(directory.resolve("grow.jsonl"), """
+                {"event":"planned","id":1,"at":"1s","hold":"1s","fault":"membership","variant":"grow","seed":1}
+                """);
+
+        RunOutcome outcome = WholeRun.of(
+                configuration().plan(plan).timeLimit(Duration.ofSeconds(10)).rate(30));
+
+        assertThat(outcome.result().verdict()).as(outcome.result().reason()).isEqualTo(Verdict.VALID);
+        assertThat(protocol(outcome).cases().get("ack-synced")).isPositive();
+        assertThat(protocol(outcome).syncsNotSeen()).isEmpty();
+    }
+
     private static ProtocolReport protocol(RunOutcome outcome) {
         CheckResult result = outcome.result().parts().stream()
                 .filter(part -> part.checker().equals(ProtocolReport.NAME))
@@ -59,7 +76,6 @@ final class ProtocolIT {
                 .system("etcd")
                 .nodes(3)
                 .workload("register")
-                .faults("none")
                 .timeLimit(Duration.ofSeconds(4))
                 .seed(1)
                 .runs(directory);
