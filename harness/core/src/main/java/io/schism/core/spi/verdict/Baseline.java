@@ -5,12 +5,13 @@ import io.schism.checkers.spi.Formats;
 import io.schism.nemesis.schedule.FaultLabel;
 import io.schism.results.Failure;
 import java.time.LocalDate;
+import java.util.ArrayList;
 import java.util.HashSet;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -110,23 +111,19 @@ public record Baseline(List<Entry> entries) {
      * @param today the day with which the expiry dates are compared
      */
     public List<Decision> decide(String target, List<String> faults, List<Failure> failures, LocalDate today) {
-        List<Decision> decisions = Fingerprint.group(target, failures).entrySet().stream()
-                .map(kind -> decision(
-                        kind.getKey(),
-                        kind.getValue().stream().reduce(Failure::plus).orElseThrow(),
-                        faults,
-                        today))
-                .toList();
-        if (decisions.stream()
-                .allMatch(each -> each.accepted() || each.failure().wasNotExamined())) {
-            // Nothing shows that they are new. RunVerdict makes such a run unknown.
-            return decisions.stream()
-                    .map(each -> each.accepted()
-                            ? each
-                            : new Decision(each.id(), each.failure(), true, "all that were examined are accepted"))
-                    .toList();
+        Map<Boolean, List<Failure>> byExamined =
+                failures.stream().collect(Collectors.partitioningBy(failure -> !failure.wasNotExamined()));
+        List<Decision> decisions = new ArrayList<>();
+        Fingerprint.group(target, byExamined.getOrDefault(true, List.of()))
+                .forEach((id, group) -> decisions.add(
+                        decision(id, group.stream().reduce(Failure::plus).orElseThrow(), faults, today)));
+        // Nothing then shows that the others are new. RunVerdict makes such a run unknown.
+        boolean accepted = !decisions.isEmpty() && decisions.stream().allMatch(Decision::accepted);
+        for (Failure rest : byExamined.getOrDefault(false, List.of())) {
+            String reason = accepted ? "all that were examined are accepted" : "not compared with the known bugs";
+            decisions.add(new Decision(Fingerprint.of(target, rest), rest, accepted, reason));
         }
-        return decisions;
+        return List.copyOf(decisions);
     }
 
     private Decision decision(String id, Failure failure, List<String> faults, LocalDate today) {
