@@ -22,12 +22,15 @@ public record NodeEvent(String node, Kind kind, long time, int count, String sou
 
     /** Returns a clause that follows the node's name, such as {@code installed a snapshot at 4.120 s (FILE:LINE)}. */
     public String describe() {
-        String what =
-                switch (kind) {
-                    case SNAPSHOT_INSTALLED -> "installed a snapshot";
-                    case REVOCATION_FAILED -> "logged " + Formats.count(count, "failed lease revocation");
-                    case REVOCATION_SKIPPED -> "declined to revoke expired leases";
-                };
-        return what + Formats.at(time) + " (" + source + ")";
+        return action() + Formats.at(time) + " (" + source + ")";
+    }
+
+    /** Returns what the node did, such as {@code installed a snapshot}. */
+    public String action() {
+        return switch (kind) {
+            case SNAPSHOT_INSTALLED -> "installed a snapshot";
+            case REVOCATION_FAILED -> "logged " + Formats.count(count, "failed lease revocation");
+            case REVOCATION_SKIPPED -> "declined to revoke expired leases";
+        };
     }
 }

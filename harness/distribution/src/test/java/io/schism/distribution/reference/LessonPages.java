@@ -15,7 +15,6 @@ import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Random;
-import java.util.SplittableRandom;
 
 /** Generates {@code docs/learn} from the lesson texts: one page per lesson, and an index. */
 public final class LessonPages {
@@ -31,18 +30,19 @@ public final class LessonPages {
         StringBuilder list = new StringBuilder(ReferencePage.HEADER + """
                 # Lessons
 
-                `./schism learn NUMBER` starts a lesson: you predict what will happen, see it on real servers on this machine, and choose the fix.
-                `./schism learn --web` plays the lessons in your browser, beside the [live page](../how-to/play.md) of the cluster.
-                `--lang zh` switches to Chinese. These pages contain the answers, so play first.
+                `./schism learn --web` opens the lessons in your browser: you predict what will happen, step through a recording of real servers, and choose the fix. `./schism learn --export DIR` writes the same pages as files, which need no Java. `./schism learn NUMBER` plays a lesson in the terminal, and `--lang zh` switches to Chinese. You can also [write your own](../how-to/write-a-lesson.md).
 
+                These pages contain the answers, so play first.
                 """);
-        for (Lesson lesson : LessonCatalog.all()) {
-            Phrases phrases = Phrases.in("en").of(lesson);
-            String file = lesson.number() + ".md";
-            pages.put(file, page(lesson, phrases, Files.exists(directory.resolve(lesson.number() + ".svg"))));
-            list.append("%d. [%s](%s), about %s\n"
-                    .formatted(lesson.number(), phrases.format("title"), file, lesson.seconds() + " s"));
-        }
+        LessonCatalog.builtIn().chapters(Phrases.in("en")).forEach((chapter, lessons) -> {
+            list.append("\n## ").append(chapter).append("\n\n");
+            for (Lesson lesson : lessons) {
+                Phrases phrases = Phrases.in("en").of(lesson);
+                String file = lesson.number() + ".md";
+                pages.put(file, page(lesson, phrases, Files.exists(directory.resolve(lesson.number() + ".svg"))));
+                list.append("- [%d. %s](%s)\n".formatted(lesson.number(), phrases.format("title"), file));
+            }
+        });
         pages.put("README.md", list.toString());
         return pages;
     }
@@ -53,9 +53,7 @@ public final class LessonPages {
                 .append("To play this lesson: `./schism learn %d`\n\n".formatted(lesson.number()))
                 .append(phrases.format("introduction"))
                 .append('\n');
-        // java.util.Random yields similar first values for consecutive seeds, so scramble the lesson number before
-        // using it as the seed.
-        Random random = new Random(new SplittableRandom(lesson.number()).nextLong());
+        Random random = lesson.random();
         for (Scene scene : lesson.scenes()) {
             ChoiceOrder order = ChoiceOrder.of(scene, phrases).shuffled(random);
             page.append("\n## ")
@@ -97,8 +95,9 @@ public final class LessonPages {
     }
 
     private static String command(Experiment experiment) {
-        return experiment instanceof ClusterRun run && !run.scripted()
-                ? "\n```\n./schism test " + run.arguments() + "\n```\n"
-                : "";
+        if (experiment instanceof Experiment.Stepped stepped) {
+            return "\n```\n" + stepped.command() + "\n```\n";
+        }
+        return experiment instanceof ClusterRun run ? "\n```\n./schism test " + run.arguments() + "\n```\n" : "";
     }
 }

@@ -102,9 +102,11 @@ record MessageFault(
                     List<String> types = planned.get(MessageTypes.TYPE);
                     LinkScope scope = planned.get(LinkScope.PEER_LINKS);
                     Set<Link> links = scope.links(nodes, controls.nodes());
+                    int size = controls.nodes().size();
+                    String where = links.size() == size * (size - 1) ? "on all links" : scope.describe(nodes);
                     double probability = planned.get(PROBABILITY);
                     return new MessageFault(
-                            action + " " + MessageTypes.describe(types) + " " + scope.describe(nodes),
+                            action + " " + MessageTypes.describe(types) + " " + where,
                             verb,
                             nodes,
                             message -> links.contains(message.link())

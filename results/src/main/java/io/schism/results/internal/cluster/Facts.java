@@ -89,8 +89,10 @@ final class Facts {
                 roles(node, change -> change.role() != null),
                 faults(fault -> fault.down().contains(node) && !fault.pauses()),
                 faults(fault -> fault.down().contains(node)),
+                faults(fault -> fault.targets().contains(node)),
                 faults(fault -> fault.targets().contains(node) && fault.cutsLinkOf(node)),
-                faults(fault -> fault.targets().contains(node) || fault.cutsLinkOf(node))));
+                // A partition of another node matters only while it lasts.
+                faults(fault -> fault.cutsLinkOf(node) && fault.overlaps(time, time))));
         for (NodeEvent.Kind kind : NodeEvent.Kind.values()) {
             kinds.add(run.events().stream()
                     .filter(event -> event.kind() == kind && event.node().equals(node))

@@ -284,7 +284,9 @@ public final class RunDiagram {
         List<Call> calls = new ArrayList<>();
         for (RecordedCall call : RecordedCall.of(run.history())) {
             Operation invocation = call.invocation();
-            String node = run.info().nodeOf(invocation.process());
+            String node = run.info().concurrency() == 0 && invocation.node() != null
+                    ? invocation.node()
+                    : run.info().nodeOf(invocation.process());
             Optional<RecordedCall> evidence = evidence(invocation.index());
             // A watch poll completes even if its node is down, so it would make the node look available.
             boolean relevant = evidence.isPresent() || call.kind() != OperationKind.BOOKKEEPING;

@@ -5,7 +5,7 @@ import io.schism.checkers.raft.RaftEvent.Written;
 import io.schism.checkers.raft.RaftMessage;
 import io.schism.checkers.raft.RaftMessage.LogEntry;
 import io.schism.checkers.raft.RaftMessage.MessageType;
-import io.schism.results.spi.replay.RaftReplay.Member;
+import io.schism.results.spi.replay.ViewerRecording.Member;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
@@ -94,6 +94,10 @@ public final class MemberModel {
     }
 
     public void delivered(RaftMessage message) {
+        // A member that learns of a later term from a response steps down without sending anything.
+        if (message.type() == MessageType.VOTE_RESPONSE || message.type() == MessageType.APPEND_RESPONSE) {
+            enter(message.term());
+        }
         if (message.term() != term || message.rejected()) {
             return;
         }

@@ -1,6 +1,7 @@
 package io.schism.results.internal.report;
 
 import io.schism.checkers.availability.AvailabilityMetrics;
+import io.schism.checkers.history.ErrorKind;
 import io.schism.checkers.history.FaultPeriod;
 import io.schism.checkers.history.Operation;
 import io.schism.checkers.spi.Formats;
@@ -52,9 +53,7 @@ public final class Tables {
         static Call of(RecordedCall call) {
             Operation invocation = call.invocation();
             Operation completion = call.completion();
-            String error = completion == null || completion.error() == null
-                    ? ""
-                    : ": " + OperationText.value(completion.error());
+            String error = completion == null || completion.error() == null ? "" : ": " + errorClass(completion);
             return new Call(
                     completion == null ? "" + invocation.index() : invocation.index() + ", " + completion.index(),
                     String.valueOf(invocation.process()),
@@ -63,6 +62,14 @@ public final class Tables {
                     call.ending().label() + error,
                     moment(invocation.time()),
                     completion == null ? "never" : moment(completion.time()));
+        }
+
+        /** Returns only the kind of an expected error, whose message is the client library's. The history has it. */
+        private static String errorClass(Operation completion) {
+            ErrorKind kind = completion.errorKind();
+            return kind != null && kind.unserved() && !completion.unexpected()
+                    ? kind.id()
+                    : OperationText.value(completion.error());
         }
 
         private static String moment(long nanos) {

@@ -23,7 +23,8 @@ public final class Page {
     private static final String STYLE = readResource("page.css");
     private static final List<String> CHARTS =
             List.of("cluster.js", "timeline.js", "charts.js", "resources.js", "logs.js", "issue.js");
-    private static final List<String> RAFT_VIEW = List.of("texts.js", "dom.js", "topology.js", "raft.js", "replay.js");
+    private static final List<String> VIEWER =
+            List.of("texts.js", "dom.js", "topology.js", "raft.js", "recording.js", "narration.js", "viewer.js");
     private static final Mustache.Compiler TEMPLATES = Mustache.compiler()
             .escapeHTML(true)
             .strictSections(true)
@@ -44,12 +45,12 @@ public final class Page {
         return withData(title, template, model, data, CHARTS, STYLE);
     }
 
-    /** Like {@link #withCharts}, with a player for the member {@code replay} of the data. */
-    public static String withReplay(String title, String template, Object model, Object data) {
+    /** Like {@link #withCharts}, with a viewer for the member {@code recording} of the data. */
+    public static String withViewer(String title, String template, Object model, Object data) {
         List<String> scripts = new ArrayList<>(CHARTS);
-        scripts.addAll(RAFT_VIEW);
-        scripts.add("report-replay.js");
-        return withData(title, template, model, data, scripts, STYLE + readResource("raft.css"));
+        scripts.addAll(VIEWER);
+        scripts.add("report.js");
+        return withData(title, template, model, data, scripts, STYLE + readResource("viewer.css"));
     }
 
     /** Renders a page with timeout-tuning charts. The parameters are those of {@link #withCharts}. */
@@ -58,23 +59,23 @@ public final class Page {
     }
 
     /**
-     * Renders a page that fetches its data from the server that serves it. Its scripts can use D3, the helpers of
-     * {@code page.js}, the cluster timeline and the view of Raft.
+     * Renders a page with scripts of its own, which can use D3, the helpers of {@code page.js} and the viewer. They may
+     * fetch data from the server that serves the page.
      *
      * @param body trusted HTML
      * @param style rules in addition to those of all pages
      * @param ownScripts the source code of the page's scripts
      * @param data the data for the scripts, which is embedded as JSON
      */
-    public static String live(String title, String body, String style, List<String> ownScripts, Object data) {
+    public static String withScripts(String title, String body, String style, List<String> ownScripts, Object data) {
         List<String> scripts = new ArrayList<>(List.of(read(D3), readResource("page.js"), readResource("cluster.js")));
-        RAFT_VIEW.forEach(script -> scripts.add(readResource(script)));
+        VIEWER.forEach(script -> scripts.add(readResource(script)));
         scripts.addAll(ownScripts);
         return assemble(
                 title,
                 body + dataElement(data),
                 scripts,
-                STYLE + readResource("raft.css") + style,
+                STYLE + readResource("viewer.css") + style,
                 "; connect-src 'self'");
     }
 

@@ -12,9 +12,9 @@ import io.schism.checkers.raft.RaftEvent.Synced;
 import io.schism.checkers.raft.RaftEvent.Written;
 import io.schism.checkers.raft.RaftMessage;
 import io.schism.results.internal.replay.MemberModel;
-import io.schism.results.spi.replay.RaftReplay.Member;
-import io.schism.results.spi.replay.RaftReplay.Message;
-import io.schism.results.spi.replay.RaftReplay.Step;
+import io.schism.results.spi.replay.ViewerRecording.Member;
+import io.schism.results.spi.replay.ViewerRecording.Message;
+import io.schism.results.spi.replay.ViewerRecording.Step;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -45,6 +45,7 @@ public final class ReplayRecorder implements Consumer<RaftEvent> {
     private final Deque<Step> heartbeats = new ArrayDeque<>();
     private final Map<Flight, Long> inFlight = new LinkedHashMap<>();
     private long count;
+    private long lastTime;
     private long epoch = -1;
     private @Nullable String gap;
 
@@ -66,6 +67,9 @@ public final class ReplayRecorder implements Consumer<RaftEvent> {
     @Override
     public synchronized void accept(RaftEvent event) {
         if (event instanceof Sent sent) {
+            if (sent.message().from().equals(sent.message().to())) {
+                return; // In lock-step, this stands for a client's read. It has no link to be drawn on.
+            }
             RaftMessage message = sent.message();
             model(message.from()).sent(message, model(message.to()));
             inFlight.put(Flight.of(sent.time(), message), count + 1);
@@ -119,7 +123,9 @@ public final class ReplayRecorder implements Consumer<RaftEvent> {
     private void add(long time, String event, String member, @Nullable Message message) {
         Member state = model(member).state();
         boolean changed = !state.equals(latest.put(member, state));
-        Step step = new Step(++count, time, event, member, message, changed ? state : null);
+        // The order is what counts: the times of disk events are estimates, and a trace need not have times at all.
+        lastTime = Math.max(lastTime + 1, time);
+        Step step = new Step(++count, lastTime, event, member, message, changed ? state : null);
         boolean idle = !changed && message != null && message.type().startsWith("heartbeat");
         (idle ? heartbeats : steps).add(step);
         if (heartbeats.size() > capacity / 2) {
@@ -172,11 +178,21 @@ public final class ReplayRecorder implements Consumer<RaftEvent> {
         return new ArrayList<>(last.values());
     }
 
-    /** Returns the steps that are kept, without faults and step-downs. */
-    public synchronized RaftReplay replay() {
+    /** Returns whether a further step would push out the oldest. */
+    public synchronized boolean isFull() {
+        return steps.size() == capacity;
+    }
+
+    /** Returns the time of the latest step. */
+    public synchronized long time() {
+        return lastTime;
+    }
+
+    /** Returns the steps that are kept. */
+    public synchronized ViewerRecording.Trace trace() {
         List<Step> all = Stream.concat(steps.stream(), heartbeats.stream())
                 .sorted(Comparator.comparingLong(Step::number))
                 .toList();
-        return new RaftReplay(List.copyOf(earliest.values()), all, List.of(), List.of());
+        return new ViewerRecording.Trace(List.copyOf(earliest.values()), all, gap != null);
     }
 }

@@ -30,14 +30,13 @@ import io.schism.results.internal.report.ProtocolSection;
 import io.schism.results.internal.report.ResourceSection;
 import io.schism.results.internal.report.RunDescription;
 import io.schism.results.internal.report.Tables;
-import io.schism.results.internal.report.ViolationReplay;
+import io.schism.results.internal.report.TraceExcerpt;
 import io.schism.results.internal.timeline.Timeline;
 import io.schism.results.logs.LogFormat;
 import io.schism.results.logs.MergedLog;
 import io.schism.results.logs.MergedLog.Moment;
-import io.schism.results.spi.cluster.Diagram;
 import io.schism.results.spi.page.Page;
-import io.schism.results.spi.replay.RaftReplay;
+import io.schism.results.spi.replay.ViewerRecording;
 import io.schism.results.spi.store.JsonLines;
 import io.schism.results.spi.store.RunDirectory;
 import java.nio.charset.StandardCharsets;
@@ -88,16 +87,16 @@ public final class Report {
                         .filter(fault -> fault.begun() != null && fault.begun() <= violation)
                         .map(FaultPeriod::id)
                         .collect(Collectors.toSet()));
-        Optional<RaftReplay> replay = ViolationReplay.of(run, directory.path());
-        String html = html(run, path, bug, points, replay, logs, EvidenceSections.MAX_SECTIONS);
+        ViewerRecording recording = TraceExcerpt.of(run, Optional.of(directory.path()));
+        String html = html(run, path, bug, points, recording, logs, EvidenceSections.MAX_SECTIONS);
         if (bytes(html) <= MAX_BYTES) {
             return html;
         }
-        Fitted bare = withoutLogs(run, path, bug, points, replay);
+        Fitted bare = withoutLogs(run, path, bug, points, recording);
         long room = Math.min(MAX_LOG_BYTES, MAX_BYTES - LOG_MARKUP_BYTES - bytes(bare.html()));
         return room <= 0
                 ? bare.html()
-                : html(run, path, bug, points, replay, logs(run, directory, logFormat, room), bare.sections());
+                : html(run, path, bug, points, recording, logs(run, directory, logFormat, room), bare.sections());
     }
 
     /** A page, and the maximum number of evidence sections with which it was rendered. */
@@ -109,9 +108,9 @@ public final class Report {
             String directory,
             Optional<BugLabel> bug,
             CrashPointTable points,
-            Optional<RaftReplay> replay) {
+            ViewerRecording recording) {
         for (int sections = EvidenceSections.MAX_SECTIONS; ; sections /= 2) {
-            String html = html(run, directory, bug, points, replay, MergedLog.EMPTY, sections);
+            String html = html(run, directory, bug, points, recording, MergedLog.EMPTY, sections);
             if (bytes(html) <= MAX_BYTES || sections == 0) {
                 return new Fitted(html, sections);
             }
@@ -124,7 +123,8 @@ public final class Report {
      * @param directory the run directory, as the user typed it
      */
     public static String html(RunRecord run, String directory) {
-        return withoutLogs(run, directory, Optional.empty(), CrashPointTable.EMPTY, Optional.empty())
+        return withoutLogs(
+                        run, directory, Optional.empty(), CrashPointTable.EMPTY, TraceExcerpt.of(run, Optional.empty()))
                 .html();
     }
 
@@ -157,7 +157,7 @@ public final class Report {
             String directory,
             Optional<BugLabel> label,
             CrashPointTable points,
-            Optional<RaftReplay> replay,
+            ViewerRecording recording,
             MergedLog logs,
             int maxSections) {
         RunInfo info = run.info();
@@ -182,7 +182,7 @@ public final class Report {
         Model model = new Model(
                 headline,
                 cluster,
-                replay.isPresent(),
+                !info.nodes().isEmpty(),
                 heading,
                 subheading(info),
                 bug.orElse(null),
@@ -227,8 +227,7 @@ public final class Report {
                         end(run),
                         evidence.violationTimes(),
                         RunDiagram.violationTime(run).orElse(-1)),
-                cluster.empty() ? null : cluster.json(),
-                replay.orElse(null),
+                recording,
                 charts.empty()
                         ? null
                         : charts.json(
@@ -240,8 +239,8 @@ public final class Report {
                 leaseIds.all(),
                 info.origin() == null ? null : info.origin().toEpochMilli());
         String title = model.headline().verdict() + ": " + model.heading() + ", seed " + info.seed();
-        return replay.isPresent()
-                ? Page.withReplay(title, "report", model, data)
+        return model.viewer()
+                ? Page.withViewer(title, "report", model, data)
                 : Page.withCharts(title, "report", model, data);
     }
 
@@ -317,7 +316,7 @@ public final class Report {
     record Model(
             Headline headline,
             RunDiagram cluster,
-            boolean replay,
+            boolean viewer,
             String heading,
             String subheading,
             @Nullable BugLabel bug,
@@ -354,6 +353,11 @@ public final class Report {
             return guarantees.notTested().orElse(null);
         }
 
+        /** Counts the broken rules of Raft that leave the verdict alone; null if there are none. */
+        @Nullable String brokenRules() {
+            return protocol.isEmpty() ? null : Formats.count(protocol.size(), "rule");
+        }
+
         boolean hasFaults() {
             return !faults.isEmpty();
         }
@@ -381,8 +385,7 @@ public final class Report {
     private record Data(
             Map<String, Timeline> timelines,
             Axis axis,
-            Diagram.@Nullable Data cluster,
-            @Nullable RaftReplay replay,
+            ViewerRecording recording,
             ChartData.@Nullable Charts charts,
             Map<String, ResourceSection.Plot> resources,
             MergedLog.@Nullable Data logs,

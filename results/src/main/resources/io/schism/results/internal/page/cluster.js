@@ -1,22 +1,22 @@
 // The cluster timeline of the report and of the live page: one row per node, with its roles, faults and client calls.
 
 /**
- * Returns a function (element, x, width) that draws the timeline into an empty element, with the time scale x.
+ * Returns a function (element, x, width, inSteps) that draws the timeline into an empty element, with the time scale x.
+ * With `inSteps`, the axis counts the steps of a schedule.
  * See io.schism.results.spi.cluster.Diagram for the format of the data.
  */
 function clusterTimeline(data) {
   'use strict';
   const STRIP = 16,
     MARKED = 18,
-    CALLS = 26,
-    MAX_CALL_ROWS = 8,
+    CALLS = 12,
+    MAX_CALL_ROWS = 4,
     SLICE = 4,
     MAX_LABEL_WIDTH = 420,
-    MAX_ROWS = 10,
+    MAX_ROWS = 4,
     MAX_TAB_STOPS = 60,
-    ROLE = 10,
-    TERM = 14,
-    GAP = 16,
+    ROLE = 14,
+    GAP = 4,
     CHAR_WIDTH = 6.4,
     MESSAGE_SPACING = 6;
   const NONE = 0,
@@ -75,8 +75,9 @@ function clusterTimeline(data) {
       roles: node.roles.map(([since, from, to, role, term]) => ({ since, from, to, role, term })),
       gaps: node.gaps.map(([from, to, label]) => ({ from, to, label })),
       faults: [...node.gaps, ...node.faults]
-        .map(([from, to, label]) => ({ from, to, label }))
+        .map(([from, to, label], n) => ({ from, to, label, down: n < node.gaps.length }))
         .concat(
+          (data.logged ?? []).filter(event => event.node === node.name).map(event => ({ ...event, logged: true })),
           data.partitions.filter(partition => partition.nodes.includes(node.name)).map(partition => ({ ...partition })),
         )
         .sort((a, b) => a.from - b.from),
@@ -92,6 +93,11 @@ function clusterTimeline(data) {
         })),
       counts: data.counts[i],
     }));
+    // What concerns every node is drawn once, above them.
+    const same = (a, b) => a.from === b.from && a.label === b.label;
+    const shared = nodes[0].faults.filter(fault => nodes.every(node => node.faults.some(other => same(fault, other))));
+    nodes.forEach(node => (node.faults = node.faults.filter(fault => !shared.some(other => same(fault, other)))));
+    nodes[0].faults.unshift(...shared);
     const leaders = nodes.flatMap(node => node.roles.filter(span => span.role === 'leader'));
     for (const span of leaders) {
       span.staleFrom = d3.min(
@@ -107,12 +113,16 @@ function clusterTimeline(data) {
     return nodes;
   }
 
+  /** Returns whether the visible part of a period is wide enough for its label. */
+  const holdsLabel = ({ from, to, label }, x) =>
+    Math.min(x(to), x.range()[1]) - Math.max(x(from), x.range()[0]) > page.textWidth(label, '11px') + 8;
+
   /** Sets the vertical positions of the nodes' rows for the visible range, and returns the total height. */
   function layOut(nodes, x, [first, last]) {
     const visible = item => item.from <= last && item.to >= first;
-    let top = 4;
+    let top = 2;
     for (const node of nodes) {
-      node.strips = node.faults.filter(visible);
+      node.strips = node.faults.filter(fault => visible(fault) && !(fault.down && holdsLabel(fault, x)));
       node.marked = node.calls
         .filter(call => call.part !== NONE && visible(call))
         .sort((a, b) => b.part - a.part || a.from - b.from);
@@ -120,8 +130,8 @@ function clusterTimeline(data) {
       node.strip = top + 2;
       node.mark = node.strip + STRIP * placeLabelled(node.strips, x, '11px');
       node.call = node.mark + MARKED * placeLabelled(node.marked, x, 'bold 12px');
-      node.line = node.call + CALLS + 4;
-      top = node.bottom = node.line + ROLE + TERM + GAP;
+      node.line = node.call + CALLS + 1;
+      top = node.bottom = node.line + ROLE + GAP;
     }
     return top;
   }
@@ -153,7 +163,7 @@ function clusterTimeline(data) {
   const formatPeriod = item =>
     page.formatTime(item.from) + ' to ' + (item.to >= data.end ? 'the end' : page.formatTime(item.to));
 
-  /** Draws partitions between adjacent nodes; arrows show the direction of dropped messages. */
+  /** Draws partitions between adjacent nodes. If only one direction is dropped, an arrow shows which. */
   function drawPartitions(plot, nodes, x, [first, last]) {
     const visible = data.partitions.filter(partition => partition.from < last && partition.to > first);
     for (const partition of visible) {
@@ -181,15 +191,9 @@ function clusterTimeline(data) {
           const y = below.top - GAP / 2 + 2;
           const g = addTooltip(plot.append('g').attr('class', 'partition'), () => label);
           g.append('line').attr('x1', from).attr('x2', to).attr('y1', y).attr('y2', y);
-          const arrows = d3
-            .range(from + 12, to - 4, 64)
-            .map(
-              at =>
-                (down ? 'M' + at + ',' + (y - 8) + 'h8l-4,6z' : '') +
-                (up ? 'M' + at + ',' + (y + 8) + 'h8l-4,-6z' : ''),
-            )
-            .join('');
-          g.append('path').attr('d', arrows);
+          if (down !== up) {
+            g.append('path').attr('d', `M${from},${y}h10l-5,${down ? 7 : -7}z`);
+          }
         }
       });
     }
@@ -225,12 +229,12 @@ function clusterTimeline(data) {
         label = (span.role === 'leader' ? 'leader, term ' : 'term ') + span.term;
       if (changed && span.to > first && span.from < last && at + 2 >= free && at + label.length * CHAR_WIDTH < right) {
         const next = Math.min(right, x(span.to));
-        if (span.role === 'leader' || next - at > 24) {
+        if (next - at > label.length * CHAR_WIDTH) {
           plot
             .append('text')
             .attr('class', 'term ' + span.role)
-            .attr('x', at + 2)
-            .attr('y', y + ROLE / 2 + TERM - 3)
+            .attr('x', at + 4)
+            .attr('y', y + 4)
             .text(label);
           free = at + label.length * CHAR_WIDTH + 8;
         }
@@ -249,6 +253,10 @@ function clusterTimeline(data) {
         .attr('y', y - ROLE / 2 - 1)
         .attr('width', Math.max(2, to - from))
         .attr('height', ROLE + 2);
+      g.append('text')
+        .attr('x', from + 4)
+        .attr('y', y + 4)
+        .text(holdsLabel(gap, x) ? gap.label : '');
     }
   }
 
@@ -405,17 +413,21 @@ function clusterTimeline(data) {
     );
   }
 
-  function draw(element, nodes, x, width) {
+  function draw(element, nodes, x, width, inSteps) {
     const domain = x.domain(),
       [left, right] = x.range(),
       clip = 'cluster-plot',
       height = layOut(nodes, x, domain);
     const fewFaults = d3.sum(nodes, node => node.strips.length) <= MAX_TAB_STOPS;
+    const axis = page.timeAxis(x, width);
+    if (inSteps) {
+      axis.tickValues(axis.tickValues().filter(nanos => nanos % 1e9 === 0)).tickFormat(nanos => nanos / 1e9);
+    }
     const svg = d3
       .select(element)
       .append('svg')
       .attr('width', width)
-      .attr('height', height + 26)
+      .attr('height', height + 20)
       .attr('role', 'group')
       .attr('aria-label', 'Cluster timeline: node roles, faults and client operations');
     svg
@@ -429,7 +441,7 @@ function clusterTimeline(data) {
       .append('g')
       .attr('class', 'axis')
       .attr('transform', 'translate(0,' + height + ')')
-      .call(page.timeAxis(x, width).tickSize(-height));
+      .call(axis.tickSize(-height));
     const plot = svg.append('g').attr('clip-path', 'url(#' + clip + ')');
     drawPartitions(plot, nodes, x, domain);
     drawCalls(plot, nodes, x, domain);
@@ -439,14 +451,14 @@ function clusterTimeline(data) {
         .append('text')
         .attr('class', 'node')
         .attr('x', left - 10)
-        .attr('y', node.line + ROLE)
+        .attr('y', node.line + ROLE - 2)
         .attr('text-anchor', 'end')
         .text(node.name);
       node.strips.forEach(fault =>
         drawLabelled(
           plot,
           fault,
-          'strip',
+          fault.logged ? 'strip logged' : 'strip',
           node.strip + fault.place.row * STRIP,
           STRIP - 2,
           fault.label + '\n' + formatPeriod(fault),
@@ -475,7 +487,7 @@ function clusterTimeline(data) {
   }
 
   const cluster = decode();
-  return (element, x, width) => draw(element, cluster, x, width);
+  return (element, x, width, inSteps) => draw(element, cluster, x, width, inSteps);
 }
 
 // A page that embeds a diagram shows it in each data-cluster element, on the time axis that all its charts share.

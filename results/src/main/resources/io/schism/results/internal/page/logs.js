@@ -45,8 +45,8 @@
       { time: fault.start, kind: 'fault', text: fault.name + (fault.verified ? '' : ' (not verified)') },
       ...(fault.stop < 0 ? [] : [{ time: fault.stop, kind: 'healed', text: fault.name }]),
     ]);
-    const cluster = page.data.cluster;
-    const calls = (cluster ? cluster.calls : [])
+    const cluster = page.data.recording.timeline;
+    const calls = cluster.calls
       .filter(call => call[5])
       .map(([node, from, to, outcome, label, part]) => ({
         time: Math.max(from, to) * 1e3,
@@ -276,10 +276,15 @@
     scrollTo(0, origin.top);
     origin.element.focus({ preventScroll: true });
   });
+  // A collapsed list cannot be scrolled.
+  const section = root.closest('details');
+  section.addEventListener('toggle', () => section.open && refilter());
   page.axis.onSelect((time, label, source) => {
+    // The viewer stays in view. From elsewhere, jump to the log and offer the way back.
+    const jumps = source && !source.closest('#viewer');
+    section.open ||= !!jumps;
     showTime(time, label);
-    // The cluster timeline is right above the log. From elsewhere, jump to the log and offer the way back.
-    if (source && !source.closest('#cluster')) {
+    if (jumps) {
       origin = { element: source, top: scrollY };
       back.hidden = false;
       root.scrollIntoView({ block: 'center' });

@@ -102,9 +102,8 @@ const page = (() => {
     const LEFT = 92,
       NARROW_LEFT = 40,
       RIGHT = 18,
-      MIN_RANGE = 1e6,
-      MAX_RANGE = Math.max(end, MIN_RANGE);
-    const fullRange = [0, MAX_RANGE],
+      MIN_RANGE = 1e6;
+    const fullRange = [0, Math.max(end, MIN_RANGE)],
       changeListeners = [],
       cursorListeners = [],
       markListeners = [],
@@ -119,8 +118,8 @@ const page = (() => {
      * @param {number[]} range
      */
     function set([from, to]) {
-      const length = Math.max(MIN_RANGE, Math.min(to - from, MAX_RANGE));
-      const start = Math.max(0, Math.min(from, MAX_RANGE - length));
+      const length = Math.max(MIN_RANGE, Math.min(to - from, fullRange[1]));
+      const start = Math.max(0, Math.min(from, fullRange[1] - length));
       domain = [start, start + length];
       if (!scheduled) {
         scheduled = true;
@@ -129,6 +128,12 @@ const page = (() => {
           changeListeners.forEach(listener => listener(domain));
         });
       }
+    }
+
+    /** Gives the axis another end, on a page that shows several runs or a growing one, and sets the visible range. */
+    function reset(newEnd, range) {
+      fullRange[1] = Math.max(newEnd, MIN_RANGE);
+      set(range || fullRange);
     }
 
     /** Zooms in (factor below 1) or out around a fixed point in time. */
@@ -189,8 +194,8 @@ const page = (() => {
           .attr('x1', x(marked))
           .attr('x2', x(marked));
       const redraw = () => {
-        // The cluster timeline needs its margin only for node names, so it gives way on a narrow screen.
-        left = width < 600 && element.matches('[data-cluster]') ? NARROW_LEFT : LEFT;
+        // The cluster timeline needs its margin only for node names, which are usually short.
+        left = element.matches('.short-names') ? NARROW_LEFT : LEFT;
         x = d3.scaleLinear(domain, [left, width - RIGHT]);
         if (element.contains(document.activeElement)) {
           element.focus({ preventScroll: true });
@@ -303,7 +308,7 @@ const page = (() => {
 
     /** Puts the visible range and the zoom controls above a chart, unless its section already has them. */
     function addToolbar(element) {
-      const section = element.closest('section') || document.body;
+      const section = element.closest('section, .section') || document.body;
       if (section.querySelector('.zoom')) {
         return;
       }
@@ -315,7 +320,7 @@ const page = (() => {
       button('+', 'zoom in', () => zoom(0.5, middle()));
       const whole = button('whole run', 'show the whole run', () => set(fullRange));
       const update = () => {
-        whole.attr('aria-pressed', String(domain[0] <= 0 && domain[1] >= MAX_RANGE));
+        whole.attr('aria-pressed', String(domain[0] <= 0 && domain[1] >= fullRange[1]));
         range.text(formatTime(domain[0]) + ' to ' + formatTime(domain[1]));
       };
       changeListeners.push(update);
@@ -330,6 +335,7 @@ const page = (() => {
       fullRange,
       marks,
       set,
+      reset,
       zoom,
       cursor,
       mark,
@@ -360,6 +366,11 @@ const page = (() => {
         box.scrollWidth > box.clientWidth ? box.setAttribute('tabindex', '0') : box.removeAttribute('tabindex'),
       ),
     );
+
+  // A link to a collapsed section opens it.
+  const reveal = () => document.getElementById(location.hash.slice(1))?.closest('details')?.setAttribute('open', '');
+  addEventListener('hashchange', reveal);
+  reveal();
 
   // Printing clips wide diagrams, so expand the tables that hold the same data.
   addEventListener('beforeprint', () =>

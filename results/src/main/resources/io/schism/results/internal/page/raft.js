@@ -1,12 +1,15 @@
-// Describes Raft messages and members in words, and draws their logs. See io.schism.results.spi.replay.RaftReplay.
+// Describes Raft messages and members in words, and draws their logs. See io.schism.results.spi.replay.ViewerRecording.
 'use strict';
+
+const linkOf = ({ from, to }) => from + '→' + to;
 
 const isResponse = message => message.type.endsWith('-response');
 
 /** Returns a short name for a message, such as "vote granted". */
 function nameOfMessage(message) {
   const refused = 'message.' + message.type + '.rejected';
-  return t(message.rejected && hasText(refused) ? refused : 'message.' + message.type);
+  const key = message.rejected && hasText(refused) ? refused : 'message.' + message.type;
+  return hasText(key) ? t(key) : message.type;
 }
 
 /** Returns the fields of a message that matter for its type. Fields that are 0 are missing from the data. */
@@ -36,46 +39,73 @@ function symbolOfMessage(message) {
     return '';
   }
   if (isResponse(message)) {
-    return message.rejected ? '✕' : '✓';
+    return message.rejected ? '−' : '+';
   }
   return message.type === 'append' ? (message.entries > 9 ? '9+' : message.entries) : message.type[0].toUpperCase();
 }
 
 /** Returns the CSS classes of a message's dot. */
-const classOfMessage = message =>
-  ['packet', message.type.includes('vote') ? 'election' : 'replication', isResponse(message) && 'response']
-    .filter(Boolean)
-    .join(' ');
+const classOfMessage = message => (isResponse(message) ? 'packet response' : 'packet');
 
-/** Returns the votes that a member has, or whom it voted for, in its term. */
-function describeVote(member, role, size) {
-  if (member.votes.length && ['candidate', 'leader', 'stale'].includes(role)) {
-    return t('votes', member.votes.length, size);
-  }
-  return member.vote && member.vote !== member.name ? t('voted', member.vote) : '';
+/** Lines up the newest packets of each link near their sender, so that the oldest of those is ahead. */
+function queued(packets) {
+  const PER_LINK = 3;
+  return d3
+    .groups(packets, packet => linkOf(packet.message))
+    .flatMap(([, queue]) => queue.slice(-PER_LINK).map((packet, i, all) => ({ ...packet, place: all.length - 1 - i })));
 }
 
-const termOfEntry = (log, index) => log.runs.findLast(run => run.from <= index)?.term || 0;
+/** Returns the name of a fault. It begins with the family, which can be translated. */
+const nameOfFault = ({ family, name }) =>
+  page.data.language === 'zh' && hasText('fault.' + family) ? name.replace(/^\S+/, t('fault.' + family)) : name;
+
+/** Returns a call as it was sent, without its response. */
+const requestOf = call => call.label.replace(/ → .*/, '');
+
+const termOfEntry = (log, index) => (index > log.last ? 0 : log.runs.findLast(run => run.from <= index)?.term || 0);
 
 /**
- * Draws the end of each member's log, one cell per entry. `names` gives some entries a letter, by "index/term".
+ * Returns the indexes of the entries to draw, with null for a gap. The prefix that all members have committed is left
+ * out, except for named entries. If the rest is too long, its start shows where the logs diverge.
  */
-function drawLogEntries(element, members, names = {}) {
-  const CELL = 36,
-    TERM_COLORS = 6;
+function visibleIndexes(members, names, columns) {
   const last = d3.max(members, member => member.log.last),
-    columns = Math.max(4, Math.floor((element.clientWidth - 80) / CELL));
-  const indexes = d3.range(Math.max(1, last - columns + 1), last + 1);
-  const entry = ({ log, commit }, index) => {
+    agree = index => new Set(members.map(member => termOfEntry(member.log, index)).filter(Boolean)).size < 2;
+  let common = Math.min(last - 1, ...members.map(member => member.commit));
+  while (common > 0 && !agree(common)) {
+    common--;
+  }
+  const named = Object.keys(names).map(key => parseInt(key)),
+    first = Math.max(1, Math.min(common + 1, ...named.filter(index => index > last - columns)));
+  const head = Math.floor((columns - 1) / 2);
+  return last - first < columns
+    ? d3.range(first, last + 1)
+    : [...d3.range(first, first + head), null, ...d3.range(last - (columns - head - 2), last + 1)];
+}
+
+/** Draws each member's log, one cell per entry. `names` names some entries, and `changed` are the latest events. */
+function drawLogEntries(element, members, names, changed = []) {
+  const [LABELS_EM, CELL_EM] = [4.2, 3.6],
+    width = element.clientWidth / parseFloat(getComputedStyle(element).fontSize);
+  const indexes = visibleIndexes(members, names, Math.max(3, Math.floor((width - LABELS_EM) / CELL_EM))),
+    folded = indexes[0] - 1;
+  const entry = ({ name: member, log, commit }, index) => {
+    if (index === null || index > log.last) {
+      return h('span', { class: 'gap' }, index === null && '…');
+    }
     const term = termOfEntry(log, index),
-      name = names[index + '/' + term];
+      name = names[index + '/' + term],
+      before = changed.find(event => event.member === member)?.before;
     return h(
       'span',
       {
-        class: `entry ${term ? 'term-' + (term % TERM_COLORS) : ''} ${index <= commit ? 'committed' : ''}`,
+        class: ['entry', index <= commit && 'committed', before && termOfEntry(before.log, index) !== term && 'new']
+          .filter(Boolean)
+          .join(' '),
         title: t(index <= commit ? 'entry.committed' : 'entry.uncommitted', index, term || '?'),
       },
-      name ? [h('b', {}, name), h('sub', {}, term)] : term || '·',
+      name && h('b', {}, name),
+      !(name?.length > 3) && h('span', { class: 'term' }, term ? (name ? term : 't' + term) : '·'),
     );
   };
   const row = member =>
@@ -83,17 +113,21 @@ function drawLogEntries(element, members, names = {}) {
       'div',
       { class: 'entries', id: 'log-' + member.name },
       h('b', {}, member.name),
-      indexes.filter(index => index <= member.log.last).map(index => entry(member, index)),
-      member.log.last < indexes[0] && h('small', {}, t('logs.behind', formatCount(member.log.last))),
+      folded > 0 && h('span', { class: 'prefix', title: t('logs.folded', formatCount(folded)) }, '…'),
+      indexes.map(index => entry(member, index)),
     );
-  render(element, ['entries', members.map(({ name, log, commit }) => [name, log, commit]), indexes, names], () => [
-    h('div', { class: 'heading' }, h('h3', {}, t('logs')), h('p', {}, t('logs.entries'))),
+  const heading = index => index && (index < 10000 ? index : '…' + String(index).slice(-3));
+  const inputs = [members.map(({ name, log, commit }) => [name, log, commit]), changed.map(event => event.time)];
+  render(element, [inputs, indexes, names], () => [
+    h('h3', {}, t('logs')),
     h(
       'div',
       { class: 'entries indexes' },
       h('b'),
-      indexes.map(index => h('span', {}, index < 10000 ? index : '…' + String(index).slice(-3))),
+      folded > 0 && h('span', { class: 'prefix' }),
+      indexes.map(index => h('span', {}, heading(index))),
     ),
     members.map(row),
+    h('p', { class: 'hint' }, t('logs.entries')),
   ]);
 }

@@ -1,4 +1,5 @@
-// Draws the cluster at one moment: its nodes, its links, and the messages on them. A frame is as in
+// Draws the cluster at one moment: its nodes and its client, the links, and the messages on them.
+// A frame is as in
 // io.schism.learn.internal.play.Frame. If messages are decoded, it has `packets`, and each node has a member `raft`.
 'use strict';
 
@@ -29,7 +30,7 @@ function troubleOf(node, frame) {
     return hasText('down.' + node.down) ? t('down.' + node.down) : node.down;
   }
   if (peers.length && peers.every(link => link.cut)) {
-    return t('isolated') + (hasTerms(frame) ? ', ' + t('no-quorum') : '');
+    return t('isolated');
   }
   if (hasTerms(frame) && !reachesQuorum(node, frame)) {
     return t('no-quorum');
@@ -52,48 +53,71 @@ const describeLink = link =>
     .filter(Boolean)
     .join(', ');
 
+/** Returns the third line of a node's card: its part in an open election, or else its value or commit index. */
+function detailOf(node, frame) {
+  const { raft, term } = node,
+    decided = frame.nodes.some(other => other.role?.toLowerCase() === 'leader' && other.term === term);
+  if (raft?.term === term && raft.vote && !decided && !node.down && raft.role !== 'pre-candidate') {
+    return raft.votes.length ? t('votes', raft.votes.length, frame.nodes.length) : t('voted', raft.vote);
+  }
+  const commit = raft?.commit ?? node.commit;
+  return raft?.value && !node.down ? t('value', raft.value) : commit >= 0 ? t('commit', formatCount(commit)) : '';
+}
+
 /**
- * Creates the diagram in an element. A selection is an array of one node name, or of the two ends of a link.
+ * Creates the diagram in an element, which it fills. A selection is an array of one node name, or of the two ends of a
+ * link. Sizes are for type of 20 units, which are scaled to the element's font size.
  *
- * @param onSelect called with a selection and whether the keyboard made it; null if nothing can be selected
- * @param onInspect called with a message that was chosen
+ * @param onSelect called with a selection and whether the keyboard made it; undefined if nothing can be selected
+ * @param onPacket called with a packet that was chosen
  */
-function topology(element, onSelect, onInspect) {
-  const CARD = { width: 146, height: 84 },
+function topology(element, onSelect, onPacket) {
+  const CARD = { width: 168, height: 90 },
+    FONT = 20,
     MARGIN = 16,
-    LANE = 7,
-    FLIGHT_MILLIS = 700;
+    LANE = 8,
+    DOT = 15,
+    FLIGHT_MILLIS = 700,
+    /** No node has this name. */
+    CLIENT = '';
   const svg = d3.select(element).append('svg').attr('role', 'group').attr('aria-label', t('cluster'));
-  const linkLayer = svg.append('g'),
+  const callLayer = svg.append('g'),
+    linkLayer = svg.append('g'),
+    clientLayer = svg.append('g').attr('class', 'client'),
     nodeLayer = svg.append('g'),
     flyingLayer = svg.append('g').attr('class', 'flying').attr('aria-hidden', true),
     packetLayer = svg.append('g');
-  const remark = d3.select(element).append('p').attr('class', 'remark').attr('id', 'remark').attr('role', 'status');
   /** The last message that was launched, by link and type. */
   const launched = new Map();
   let places = new Map();
 
-  /** Places the nodes on an ellipse that fills the element. A narrow element scales the drawing down. */
+  /** Places the client and the nodes on an ellipse, so that no link passes behind a card. */
   function layout(names) {
-    const count = names.length;
-    const width = Math.max(Math.min(element.clientWidth, count <= 3 ? 680 : 780), count <= 3 ? 440 : 110 * count);
-    const height = count <= 2 ? 130 : count === 3 ? 330 : Math.max(440, 75 * count);
-    const start = count === 2 ? Math.PI : count === 4 ? (-3 * Math.PI) / 4 : -Math.PI / 2;
-    const points = names
-      .map((name, i) => start + (2 * Math.PI * i) / count)
+    const all = [CLIENT, ...names],
+      [minWidth, minHeight] = all.length <= 4 ? [560, 320] : [120 * all.length, 68 * all.length];
+    const scale = Math.min(
+      parseFloat(getComputedStyle(element).fontSize) / FONT,
+      element.clientWidth / minWidth,
+      element.clientHeight / minHeight,
+    );
+    const [width, height] =
+      scale > 0 ? [element.clientWidth / scale, element.clientHeight / scale] : [minWidth, minHeight];
+    const points = all
+      .map((name, i) => Math.PI + (2 * Math.PI * i) / all.length)
       .map(angle => [Math.cos(angle), Math.sin(angle)].map(v => +v.toFixed(6)));
-    const scale = (axis, size, card) =>
+    const spread = (axis, size, card) =>
       d3.scaleLinear(
         d3.extent(points, point => point[axis]),
-        [MARGIN + card / 2, size - MARGIN - card / 2],
+        [MARGIN + card / 2, size - MARGIN / 2 - card / 2],
       );
-    const x = scale(0, width, CARD.width),
-      y = scale(1, height, CARD.height);
-    svg.attr('viewBox', [0, 0, width, height]).style('max-width', width + 'px');
-    return new Map(names.map((name, i) => [name, [x(points[i][0]), y(points[i][1])]]));
+    const x = spread(0, width, CARD.width),
+      y = spread(1, height, CARD.height);
+    svg.attr('viewBox', [0, 0, width, height]);
+    return new Map(all.map((name, i) => [name, [x(points[i][0]), y(points[i][1])]]));
   }
 
-  const selectable = (group, names) => (onSelect ? operable(group, (d, byKey) => onSelect(names(d), byKey)) : group);
+  const selectable = (group, names) =>
+    onSelect ? operable(group, (d, byKey) => onSelect(names(d), byKey)) : group.attr('role', 'group');
 
   const operable = (group, action) =>
     group
@@ -108,7 +132,8 @@ function topology(element, onSelect, onInspect) {
       });
 
   function drawLinks(frame, selected) {
-    const names = [...places.keys()],
+    const names = frame.nodes.map(node => node.name),
+      lost = new Set(frame.packets?.filter(packet => packet.fate === 'lost').map(packet => linkOf(packet.message))),
       find = (from, to) => frame.links.find(link => link.from === from && link.to === to);
     const pairs = d3
       .cross(names, names)
@@ -118,7 +143,7 @@ function topology(element, onSelect, onInspect) {
           [bx, by] = places.get(b),
           length = Math.hypot(bx - ax, by - ay);
         // Links between opposite nodes cross in the center, so their handles move aside.
-        const opposite = names.length > 2 && 2 * (names.indexOf(b) - names.indexOf(a)) === names.length;
+        const opposite = names.length > 3 && 2 * (names.indexOf(b) - names.indexOf(a)) === places.size;
         return {
           id: a + '-' + b,
           ends: [a, b],
@@ -162,7 +187,7 @@ function topology(element, onSelect, onInspect) {
         'aria-label',
         pair => t('link', ...pair.ends) + (pair.lanes.some(lane => lane.cut) ? ', ' + t('link.cut') : ''),
       )
-      .attr('aria-pressed', pair => String(selected) === String(pair.ends))
+      .attr('aria-pressed', pair => (onSelect ? String(selected) === String(pair.ends) : null))
       .classed('broken', pair => pair.lanes.some(lane => lane.cut || lane.impaired));
     groups.select('.target').attr('x2', pair => pair.length);
     groups
@@ -174,7 +199,7 @@ function topology(element, onSelect, onInspect) {
     groups
       .selectAll('g.lane')
       .data(pair => pair.lanes.map((link, i) => ({ ...link, length: pair.length, back: i === 1 })))
-      .classed('cut', lane => lane.cut)
+      .classed('cut', lane => lane.cut || lost.has(linkOf(lane)))
       .classed('impaired', lane => lane.impaired)
       .classed('busy', lane => lane.bytesPerSecond > 0 && !frame.packets)
       .each(function (lane) {
@@ -233,48 +258,43 @@ function topology(element, onSelect, onInspect) {
             .attr('class', name)
             .attr('x', x)
             .attr('y', top + y);
-        text('name', left + 12, 26);
-        text('epoch', -left - 12, 25);
-        text('part', left + 12, 47);
-        text('indexes', left + 12, 63);
-        text('indexes applied', left + 12, 76);
-        text('value', -left - 12, 76);
+        text('name', left + 10, 26);
+        text('epoch', -left - 10, 26);
+        text('part', left + 10, 50);
+        text('detail', left + 10, 73);
+        page
+          .addTooltip(group.append('g').attr('class', 'timer'), () => t('timer'))
+          .attr('transform', `translate(${left + 10},${-top - 9})`)
+          .selectAll('rect')
+          .data(['track', 'elapsed'])
+          .join('rect')
+          .attr('class', name => name)
+          .attr('width', CARD.width - 20)
+          .attr('height', 5);
         const tag = group.append('g').attr('class', 'tag').attr('transform', `translate(0,${top})`);
-        tag.append('rect').attr('y', -11).attr('height', 19).attr('rx', 9.5);
+        tag.append('rect').attr('y', -16).attr('height', 24).attr('rx', 12);
         tag.append('text').attr('y', 3);
         return group;
       });
     const role = node => roleOf(node, frame),
       trouble = node => troubleOf(node, frame);
-    const index = (key, value) => (value < 0 ? '' : t(key, formatCount(value)));
     groups
       .attr('transform', node => `translate(${places.get(node.name)})`)
       .attr('data-role', role)
       .classed('down', node => !!node.down)
       .classed('silent', node => !!node.silent)
-      .attr('aria-pressed', node => String(selected) === node.name)
-      .attr('aria-label', node =>
-        [node.name, t('role.' + role(node)), index('term', node.term), trouble(node)].filter(Boolean).join(', '),
-      );
+      .attr('aria-pressed', node => (onSelect ? String(selected) === node.name : null));
     groups.select('.name').text(node => node.name);
-    groups.select('.epoch').text(node => index('term', node.term));
+    groups.select('.epoch').text(node => (node.term < 0 ? '' : t('term', node.term)));
+    const fit = text => page.fit(text, CARD.width - 14, FONT + 'px');
+    groups.select('.part').text(node => (role(node) === 'leader' ? '★ ' : '') + t('role.' + role(node)));
+    groups.select('.detail').text(node => fit(detailOf(node, frame)));
     groups
-      .select('.part')
-      .text(
-        node =>
-          (({ leader: '★ ', stale: '☆ ', candidate: '◆ ', 'pre-candidate': '◇ ' })[role(node)] || '') +
-          t('role.' + role(node)),
-      );
-    const vote = node =>
-      node.raft.term === node.term && !node.down ? describeVote(node.raft, role(node), frame.nodes.length) : '';
-    groups.select('.indexes').text(node => (node.raft ? vote(node) : index('commit', node.commit)));
-    groups
-      .select('.applied')
-      .text(node => (node.raft ? index('commit', node.raft.commit) : index('applied', node.applied)));
-    groups
-      .select('.value')
-      .text(node => (node.raft?.value && !node.down ? page.fit(t('value', node.raft.value), 66, '700 12.5px') : ''));
-    const tagWidth = node => page.textWidth(trouble(node), '700 11.5px') + 18;
+      .select('.timer')
+      .attr('display', node => (node.timer >= 0 && !node.down && role(node) !== 'leader' ? null : 'none'))
+      .select('.elapsed')
+      .attr('width', node => Math.min(1, node.timer ?? 0) * (CARD.width - 20));
+    const tagWidth = node => page.textWidth(trouble(node), FONT + 'px') + 18;
     groups
       .select('.tag rect')
       .attr('x', node => -tagWidth(node) / 2)
@@ -286,28 +306,80 @@ function topology(element, onSelect, onInspect) {
       .text(trouble);
   }
 
-  /** Returns the transform that puts a message on its lane, between the sender's edge (0) and the receiver's (1). */
-  function along({ from, to }, progress) {
+  /** Draws the client with its latest call, and a line to each node that it waits for or has just heard from. */
+  function drawClient(calls) {
+    const [x, y] = places.get(CLIENT),
+      width = CARD.width + 12;
+    const shown = [...new Map(calls.map(call => [call.node, call])).values()].filter(
+      call => (call.pending || call.current) && places.has(call.node),
+    );
+    const latest = shown.find(call => call.current) ?? shown.at(-1);
+    const kind = call => (call.pending ? 'pending' : call.offending ? 'offending' : call.outcome);
+    const groups = callLayer
+      .selectAll('g')
+      .data(shown, call => call.node)
+      .join(enter => enter.append('g').call(group => ['line', 'path'].forEach(shape => group.append(shape))))
+      .attr('class', call => 'request ' + kind(call));
+    const end = call => places.get(call.node);
+    groups
+      .select('line')
+      .attr('x1', x)
+      .attr('y1', y)
+      .attr('x2', call => end(call)[0])
+      .attr('y2', call => end(call)[1]);
+    groups
+      .select('path')
+      .attr('d', call => (call.pending ? 'M-11,-11L13,0L-11,11z' : 'M11,-11L-13,0L11,11z'))
+      .attr('transform', call => {
+        const [dx, dy] = [end(call)[0] - x, end(call)[1] - y];
+        return `translate(${x + 0.45 * dx},${y + 0.45 * dy}) rotate(${(Math.atan2(dy, dx) * 180) / Math.PI})`;
+      });
+    const text = latest && (latest.pending ? requestOf(latest) : latest.label).replace(/^key [^:]*: /, '');
+    clientLayer.attr('transform', `translate(${x},${y})`).attr('class', 'client ' + (latest ? kind(latest) : ''));
+    clientLayer
+      .selectAll('rect')
+      .data([0])
+      .join('rect')
+      .attr('x', -width / 2)
+      .attr('y', -33)
+      .attr('width', width)
+      .attr('height', 66)
+      .attr('rx', 33);
+    clientLayer
+      .selectAll('text')
+      .data(text ? [t('client'), page.fit(text, width - 16, FONT + 'px')] : [t('client')])
+      .join('text')
+      .attr('y', (line, i) => (text ? 24 * i - 7 : 7))
+      .text(line => line);
+  }
+
+  /**
+   * Returns the transform that puts a message beside its lane, between the sender's edge (0) and the receiver's (1), and
+   * a number of places further on.
+   */
+  function along({ from, to }, progress, place = 0) {
     const [ax, ay] = places.get(from),
       [bx, by] = places.get(to),
-      [dx, dy] = [bx - ax, by - ay];
-    const edge = Math.min((CARD.width / 2 + 14) / Math.abs(dx), (CARD.height / 2 + 14) / Math.abs(dy)),
-      share = edge + progress * (1 - 2 * edge),
-      aside = (LANE + 4) / Math.hypot(dx, dy);
-    return `translate(${ax + share * dx + aside * dy},${ay + share * dy - aside * dx})`;
+      [dx, dy] = [bx - ax, by - ay],
+      length = Math.hypot(dx, dy);
+    const edge = Math.min((CARD.width / 2 + DOT + 8) / Math.abs(dx), (CARD.height / 2 + DOT + 8) / Math.abs(dy)),
+      share = edge + progress * (1 - 2 * edge) + (place * (2 * DOT + 3)) / length,
+      aside = (DOT + 1) / length;
+    return `translate(${ax + share * dx + aside * dy}px,${ay + share * dy - aside * dx}px)`;
   }
 
   const isPlaced = message => places.has(message.from) && places.has(message.to);
 
   function drawDot(group, message) {
     const symbol = symbolOfMessage(message),
-      radius = symbol ? 9 : 3.5;
+      radius = symbol ? DOT : 8;
     group
       .append('circle')
       .attr('class', 'halo')
       .attr('r', radius + 4);
     group.append('circle').attr('r', radius);
-    group.append('text').attr('y', 4).text(symbol);
+    group.append('text').attr('y', 7).text(symbol);
+    group.append('path').attr('class', 'strike').attr('d', 'M-16,16L16,-16');
   }
 
   /** Draws the messages that stand still, because they are held or the time does. */
@@ -322,7 +394,7 @@ function topology(element, onSelect, onInspect) {
       .join(enter =>
         page
           .addTooltip(
-            operable(enter.append('g'), packet => onInspect(packet.message)),
+            operable(enter.append('g'), packet => onPacket(packet)),
             describe,
           )
           .each(function (packet) {
@@ -331,7 +403,8 @@ function topology(element, onSelect, onInspect) {
       )
       .attr('class', packet => [classOfMessage(packet.message), packet.fate, packet.current ? 'current' : ''].join(' '))
       .attr('aria-label', describe)
-      .attr('transform', packet => along(packet.message, packet.progress));
+      .attr('data-link', packet => packet.message.from + '-' + packet.message.to)
+      .style('transform', packet => along(packet.message, packet.progress ?? 0.08, packet.place));
   }
 
   /**
@@ -353,11 +426,11 @@ function topology(element, onSelect, onInspect) {
         .append('g')
         .attr('class', classOfMessage(message))
         .call(drawDot, message)
-        .attr('transform', along(message, moving ? 0 : 0.25))
+        .style('transform', along(message, moving ? 0 : 0.25))
         .transition()
         .duration(FLIGHT_MILLIS * end)
         .ease(d3.easeLinear)
-        .attr('transform', along(message, moving ? end : 0.25))
+        .style('transform', along(message, moving ? end : 0.25))
         .remove();
     }
   }
@@ -367,14 +440,13 @@ function topology(element, onSelect, onInspect) {
     places = layout(frame.nodes.map(node => node.name));
     drawLinks(frame, selected);
     drawNodes(frame, selected);
+    drawClient(frame.calls ?? []);
     drawPackets(frame.packets ?? []);
     if (sent) {
       launch(sent);
     } else {
       flyingLayer.selectChildren().remove();
     }
-    const stuck = hasTerms(frame) && !frame.nodes.some(node => reachesQuorum(node, frame));
-    setText(remark.node(), stuck ? t('no-quorum.cluster', quorumOf(frame), frame.nodes.length) : frame.note || '');
   }
 
   return { draw };

@@ -9,8 +9,8 @@ import io.schism.checkers.raft.RaftMessage;
 import io.schism.checkers.raft.RaftMessage.LogEntry;
 import io.schism.checkers.raft.RaftMessage.MessageType;
 import io.schism.results.internal.replay.TermLog;
-import io.schism.results.spi.replay.RaftReplay.Member;
-import io.schism.results.spi.replay.RaftReplay.Step;
+import io.schism.results.spi.replay.ViewerRecording.Member;
+import io.schism.results.spi.replay.ViewerRecording.Step;
 import java.util.List;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
@@ -64,7 +64,7 @@ class ReplayRecorderTest {
             pass(RaftMessage.of(MessageType.HEARTBEAT, "n1", "n2", 1));
         }
 
-        List<Step> steps = recorder.replay().steps();
+        List<Step> steps = recorder.trace().steps();
         assertThat(steps).hasSizeLessThan(CAPACITY);
         assertThat(steps.subList(0, 2)).extracting("message.type", "message.id").containsOnly(tuple("vote", 1L));
     }
@@ -75,7 +75,7 @@ class ReplayRecorderTest {
             send(append("n1", "n2", 1, index, index));
         }
 
-        RaftReplay replay = recorder.replay();
+        ViewerRecording.Trace replay = recorder.trace();
         assertThat(replay.steps()).hasSize(CAPACITY);
         assertThat(replay.members().get(0).log().last()).isEqualTo(100 - CAPACITY);
     }

@@ -37,7 +37,7 @@ class ReportTest {
         assertThat(html).doesNotContain("<script>alert", "<img src=x", "<!--\u2028");
         assertThat(html.split("</script>", -1))
                 .as("the page's own scripts and data")
-                .hasSize(10);
+                .hasSize(18);
         assertThat(text).doesNotContain("\u001b");
         assertThat(Report.picture(run).flatMap(Page::image))
                 .as("a well-formed SVG")

@@ -3,6 +3,7 @@ package io.schism.core.spi.run;
 import io.schism.checkers.Verdict;
 import io.schism.core.spi.plugin.Plugins;
 import io.schism.core.spi.verdict.Baseline;
+import io.schism.results.spi.replay.ViewerRecording;
 import io.schism.results.spi.store.RunStore;
 import io.schism.results.spi.store.RunStoreException;
 import java.io.IOException;
@@ -12,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.ServiceLoader;
+import java.util.function.Function;
 
 /**
  * Plays one kind of recording again, for {@code replay}, {@code bisect} and the regression files of a campaign. A module
@@ -147,5 +149,76 @@ public interface Replayer {
                 case INCONCLUSIVE -> "inconclusive: " + reason;
             };
         }
+    }
+
+    /**
+     * A replayer of schedules that also lets its caller choose further steps, each after seeing the last. Steps are lines of a schedule
+     * file, and going back means playing a shorter schedule. Thread-safe.
+     */
+    interface Stepwise {
+        /**
+         * Returns the installed one.
+         *
+         * @throws IllegalArgumentException if there is none
+         */
+        static Stepwise installed() {
+            return ServiceLoader.load(Replayer.class).stream()
+                    .map(ServiceLoader.Provider::get)
+                    .filter(Stepwise.class::isInstance)
+                    .map(Stepwise.class::cast)
+                    .findFirst()
+                    .orElseThrow(
+                            () -> new IllegalArgumentException("lock-step needs the module schism-explore; add it"));
+        }
+
+        /**
+         * Starts a cluster, applies the steps of a schedule and then those that the caller chooses, and stops the cluster.
+         * A step that does not apply is skipped.
+         *
+         * @param schedule the text of a schedule file, which need not have a step
+         * @param binary the value of {@code --binary}
+         * @param settings the values of {@code --set}, which override those of the schedule
+         * @param next returns the next step, or empty to end; it may block
+         * @return the last state
+         * @throws IllegalArgumentException if the schedule, a step or an option is invalid, or rules out lock-step
+         * @throws IOException if the harness or the machine fails; the message is one line
+         */
+        State play(
+                Plugins plugins,
+                String schedule,
+                Optional<String> binary,
+                Map<String, String> settings,
+                Function<State, Optional<String>> next)
+                throws IOException;
+
+        /**
+         * An episode so far.
+         *
+         * @param software the name and version of the servers
+         * @param header the lines of its schedule file that precede the steps
+         * @param steps the steps that have applied, each with its recording
+         * @param moments the cluster before the first step, and after each
+         * @param divergence how the first step of the schedule that differed from its recording did so; empty if none did
+         */
+        record State(
+                String software,
+                String header,
+                List<String> steps,
+                List<Moment> moments,
+                ViewerRecording recording,
+                Verdict verdict,
+                String divergence) {}
+
+        /**
+         * The cluster between two steps.
+         *
+         * @param timers for each node, the time since it last restarted its election timer, as a fraction of the shortest
+         *     election timeout
+         * @param waiting the messages that can be delivered, oldest first
+         */
+        record Moment(Map<String, Double> timers, List<Waiting> waiting) {}
+
+        /** A message, and the step that delivers it. */
+        record Waiting(String step, ViewerRecording.Message message) {}
     }
 }

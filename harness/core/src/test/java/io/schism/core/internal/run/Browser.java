@@ -135,9 +135,14 @@ final class Browser implements AutoCloseable, WebSocket.Listener {
 
     /** Sets the viewport width in pixels and the color scheme. */
     void setViewport(int width, boolean dark) {
+        setViewport(width, 900, dark);
+    }
+
+    /** Sets the viewport size in pixels and the color scheme. */
+    void setViewport(int width, int height, boolean dark) {
         call(
                 "Emulation.setDeviceMetricsOverride",
-                Map.of("width", width, "height", 900, "deviceScaleFactor", 1, "mobile", false));
+                Map.of("width", width, "height", height, "deviceScaleFactor", 1, "mobile", false));
         Map<String, String> scheme = Map.of("name", "prefers-color-scheme", "value", dark ? "dark" : "light");
         // Without a GPU, animations would take the CPU that a cluster needs.
         Map<String, String> motion = Map.of("name", "prefers-reduced-motion", "value", "reduce");
@@ -219,6 +224,13 @@ final class Browser implements AutoCloseable, WebSocket.Listener {
                 "Input.dispatchKeyEvent",
                 Map.of("type", "keyDown", "key", "Enter", "text", "\r", "windowsVirtualKeyCode", 13));
         call("Input.dispatchKeyEvent", Map.of("type", "keyUp", "key", "Enter", "windowsVirtualKeyCode", 13));
+    }
+
+    /** Presses a key that types nothing, such as {@code ArrowRight}. */
+    void press(String key) {
+        for (String type : List.of("keyDown", "keyUp")) {
+            call("Input.dispatchKeyEvent", Map.of("type", type, "key", key));
+        }
     }
 
     /** Evaluates a JavaScript expression in the page. */

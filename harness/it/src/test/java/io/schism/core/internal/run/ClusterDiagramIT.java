@@ -103,6 +103,14 @@ class ClusterDiagramIT {
                             + " n3 served the read as leader of term 1 at 7.0 s.");
             assertThat(text(browser, ".violation-call.offending")).contains("read → 1");
             assertThat(text(browser, ".violation-call:not(.offending)")).contains("write");
+            assertThat(text(browser, "#step")).as("the viewer's first moment").startsWith("Stale read");
+            assertThat(count(browser, ".lane.cut"))
+                    .as("links that are cut at that moment")
+                    .isEqualTo(4);
+            assertThat(count(browser, "#node-n3[data-role=stale]")).isOne();
+            assertThat(count(browser, "details.section[open]")).isZero();
+            browser.evaluate("location.hash = 't=5.0'");
+            browser.await("$('step').textContent === 'n1 leads term 2'");
             assertThat(count(browser, ".role.stale")).as("stale leader").isPositive();
             assertThat(count(browser, ".partition line"))
                     .as("partition between n2 and n3")
@@ -131,6 +139,8 @@ class ClusterDiagramIT {
             for (int width : new int[] {400, 1400}) {
                 browser.setViewport(width, false);
                 browser.open(stored.reportFile());
+                browser.evaluate("$('logs').open = true");
+                browser.settle();
                 assertThat(text(browser, CURRENT)).contains("7.000 s", "violation", "read → 1");
                 assertThat(browser.evaluate(CURRENT_IN_VIEW).asBoolean()).isTrue();
                 assertThat(browser.evaluate(FLOATING).asInt())
@@ -145,12 +155,7 @@ class ClusterDiagramIT {
                 assertThat(browser.evaluate(
                                 "[...document.querySelectorAll('.cluster .strip text')].map(e => e.textContent)"))
                         .extracting(JsonNode::asText)
-                        .containsExactly(
-                                "add a learner",
-                                "delay around n2",
-                                "add a learner",
-                                "add a learner",
-                                "partition n3 | n1,n2");
+                        .containsExactly("add a learner", "delay around n2", "partition n3 | n1,n2");
             }
 
             press(browser, ".strip[data-label^=delay]", "Enter");

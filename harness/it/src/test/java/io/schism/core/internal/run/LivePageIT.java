@@ -6,23 +6,22 @@ import io.schism.api.Await;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Verdict;
 import io.schism.checkers.history.FaultPeriod;
-import io.schism.cli.Main;
-import io.schism.core.spi.options.RunConfiguration;
-import io.schism.core.spi.options.RunOptions;
+import io.schism.cli.CommandRun;
 import io.schism.core.spi.plugin.Plugins;
 import io.schism.core.spi.verdict.RunOutcome;
-import io.schism.learn.internal.lessons.Experiment.ClusterRun;
-import io.schism.learn.internal.lessons.Phrases;
-import io.schism.learn.internal.lessons.Scores;
-import io.schism.learn.internal.lessons.WebLessons;
 import io.schism.learn.internal.play.PlayOptions;
 import io.schism.learn.internal.play.PlayRun;
 import io.schism.learn.internal.play.Playground;
 import io.schism.learn.internal.play.Stage;
+import io.schism.learn.internal.play.SteppedPlay;
 import io.schism.linux.Requires;
+import io.schism.linux.spi.SteppedProcess;
+import io.schism.nemesis.Polling;
 import io.schism.nemesis.schedule.PlannedFault;
 import io.schism.results.spi.store.RunStore;
+import java.io.IOException;
 import java.net.URI;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -33,17 +32,22 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
-import picocli.CommandLine;
 
 /** Uses the live page in a browser, as its user would. */
 @Timeout(600)
 class LivePageIT {
     private static final String OVERFLOWS = "document.documentElement.scrollWidth > innerWidth";
+
+    /** The size in pixels of the smallest text that the viewer shows. */
+    private static final String SMALLEST_TYPE = """
+            Math.min(...[...$('viewer').querySelectorAll('*')]
+              .filter(e => e.checkVisibility() && [...e.childNodes].some(child => child instanceof Text))
+              .map(e => parseFloat(getComputedStyle(e).fontSize) * (e.getScreenCTM?.().a ?? 1)))""";
 
     /** Starting a browser is slow, so the tests share one. */
     @SuppressWarnings("NullAway.Init")
@@ -88,8 +92,11 @@ class LivePageIT {
                         .isTrue();
                 assertThat(text("inspector")).contains("this run does not offer kill");
                 assertThat(callUntilOk("read", old)).containsPattern("read \\d+");
-                assertThat(text("violation")).contains("Stale read: read on " + old, "was partitioned");
-                assertThat(text("moment")).startsWith("Frozen at");
+                browser.await("$('step').textContent.includes('was partitioned')");
+                assertThat(text("step")).startsWith("Stale read: read on " + old);
+                assertThat(count(".request.offending")).isOne();
+                assertThat(count(".lane.cut")).isEqualTo(4);
+                assertThat(text("replication")).contains("x=");
                 assertThat(callUntilOk("read", old)).matches("\\? read \\d+ \\(no longer checked\\)");
 
                 // A new tab on a phone shows the same.
@@ -100,6 +107,7 @@ class LivePageIT {
                 assertThat(browser.evaluate(OVERFLOWS).asBoolean()).isFalse();
                 browser.setViewport(1400, false);
 
+                browser.clickOn("#settings summary");
                 browser.evaluate("$('set-read').value = 'linearizable'");
                 browser.clickOn("#restart");
                 browser.await("$('subject').textContent.includes('read=linearizable')");
@@ -131,7 +139,7 @@ class LivePageIT {
             try {
                 browser.setViewport(1400, false);
                 browser.open(stage.address());
-                browser.await("document.querySelector('.member .value')?.textContent");
+                browser.await("document.querySelector('.member .detail')?.textContent.startsWith('x =')");
 
                 // No vote request arrives and no leader is heard, so two nodes stand in one term, however slow they
                 // are.
@@ -139,16 +147,16 @@ class LivePageIT {
                 browser.await("document.querySelectorAll('.fault-row').length === 1");
                 browser.evaluate("$('kind').value = 'appends'; $('kind').dispatchEvent(new Event('change'))");
                 browser.clickOn("#discard");
-                browser.await("$('remark').textContent.startsWith('Votes are split')");
+                browser.await("$('remark').textContent.startsWith('Split vote')");
                 assertThat(text("held-list")).contains("vote request", "last entry");
 
                 // Stepping starts from the end, and leaves the votes held.
                 browser.clickOn("#back");
-                browser.await("$('moment').textContent.startsWith('Rewound')");
+                browser.await("!$('live').disabled");
                 browser.evaluate("$('position').value = 0; $('position').dispatchEvent(new Event('input'))");
                 browser.evaluate("$('forward').focus()");
                 List<String> steps = new ArrayList<>();
-                while (steps.stream().noneMatch(step -> step.startsWith("Fault: hold vote"))
+                while (steps.stream().noneMatch(step -> step.startsWith("Fault: hold vote messages on all links"))
                         || !remark().startsWith("Split vote in term")) {
                     assertThat(browser.evaluate("$('position').value < +$('position').max")
                                     .asBoolean())
@@ -157,10 +165,8 @@ class LivePageIT {
                     browser.pressEnter();
                     steps.add(text("step"));
                 }
-                assertThat(steps).anyMatch(step -> step.contains("vote granted"));
-                assertThat(text("step")).contains("vote");
+                assertThat(steps).anyMatch(step -> step.contains("wins term"));
                 assertThat(count(".member[data-role=candidate]")).isGreaterThan(1);
-                assertThat(count(".packet.election.current")).isOne();
 
                 browser.clickOn("#live");
                 String release = browser.await("document.querySelector('.held-row button')?.id")
@@ -181,37 +187,98 @@ class LivePageIT {
     }
 
     @Test
-    @Tag("soak")
-    void playsLessonOnRealServersAndShowsEachStep() {
-        try (Stage stage = new Stage(Stage.Mode.LEARN, "en", 0)) {
-            WebLessons lessons = new WebLessons(
-                    stage, Phrases.in("en"), Scores.of(Map.of(), runs), lesson -> Optional.empty(), this::configure);
-            CompletableFuture<Void> session = CompletableFuture.runAsync(lessons::run);
+    void keepsSplitVoteWhileTimeStandsStillAndContinuesFromEarlierStep() throws IOException {
+        Requires.etcd();
+        SteppedProcess.unsupportedReason().ifPresent(Assumptions::abort);
+        String empty = "system etcd\ncluster voters=3\nset pre-vote=off\n";
+        SteppedPlay.Options options =
+                new SteppedPlay.Options(Plugins.installed(), empty, Optional.empty(), Map.of(), runs);
+        try (SteppedPlay play = new SteppedPlay(options, "en", 0)) {
+            CompletableFuture<URI> address = new CompletableFuture<>();
+            CompletableFuture<Verdict> session = CompletableFuture.supplyAsync(() -> play.run(address::complete));
             try {
-                browser.setViewport(1400, false);
-                browser.open(stage.address());
-                browser.clickOn("#lesson-17");
+                browser.setViewport(1280, 720, false);
+                browser.open((URI) CompletableFuture.anyOf(address, session).join());
+                step("#node-n2", 1);
+                step("#node-n3", 2);
+                assertThat(remark()).isEqualTo("Split vote in term 3: n2, n3 each voted for itself.");
 
-                choose("Only n2.");
-                browser.clickOn("#" + buttonWith("n1 commits A"));
-                browser.await("document.querySelector('#log-n2 .entry b')?.textContent === 'A'");
-                assertThat(count("#log-n3 .entry b")).isZero();
-                browser.clickOn("#" + buttonWith("stored on n3"));
-                browser.await("document.querySelector('#log-n3 .entry b')?.textContent === 'A'");
-                assertThat(count("#node-n2[data-role=leader]")).isOne();
+                // Ten election timeouts in real time. The step afterwards shows the term that the servers are in.
+                Polling.sleep(Duration.ofSeconds(10));
+                step(".packet[data-link=n2-n3]", 3);
+                assertThat(text("step")).startsWith("n3 refuses: it has voted for itself");
+                assertThat(text("undelivered")).contains("n3 → n2: vote refusedterm 3");
+                assertThat(browser.evaluate("document.documentElement.scrollHeight")
+                                .asInt())
+                        .isEqualTo(720);
+
+                browser.clickOn("#back");
+                browser.clickOn("#back");
+                browser.await("$('moment').textContent === 'step 1'");
+                step("#tick-n3", 2);
+                assertThat(count(".member[data-role=candidate]")).isOne();
+                assertThat(browser.evaluate("+document.querySelector('#node-n3 .elapsed').getAttribute('width')")
+                                .asDouble())
+                        .isPositive();
+                browser.clickOn("#save");
+                assertThat(text("saved")).endsWith("1.schedule");
                 assertThat(browser.consoleErrors()).isEmpty();
             } finally {
-                lessons.stop();
-                session.join();
+                play.stop();
             }
+            assertThat(session.join()).isEqualTo(Verdict.VALID);
         }
+        assertThat(Files.readAllLines(runs.resolve("play/1.schedule")))
+                .filteredOn(line -> line.contains("->"))
+                .extracting(line -> line.substring(0, line.indexOf("->")).strip())
+                .containsExactly("timeout n2", "tick n3");
     }
 
-    private RunConfiguration configure(ClusterRun experiment, int attempt) {
-        RunOptions options = new RunOptions();
-        Main.withConventions(new CommandLine(options))
-                .parseArgs(experiment.arguments().split(" "));
-        return options.seed(attempt).runs(runs).build();
+    @Test
+    void opensExportedFigure8FromFileAndStepsThroughItInLargeType() {
+        CommandRun export = CommandRun.of("learn", "--export", runs.toString());
+        assertThat(export.exit()).as(export.err()).isZero();
+        browser.setViewport(1280, 720, false);
+        browser.open(runs.resolve("18.html"));
+
+        assertThat(List.of("n1", "n2", "n3", "n4", "n5").stream().map(LivePageIT::namedEntries))
+                .containsExactly("AC", "A", "AC", "", "B");
+        assertThat(count(".packet.lost")).isPositive();
+        assertThat(browser.evaluate("$('position').value === $('position').max").asBoolean())
+                .as("the outcome is hidden")
+                .isTrue();
+
+        browser.clickOn("#choice-a");
+        browser.clickOn("#lecture");
+        while (!text("step").startsWith("n3 refuses: its last term is 4")) {
+            assertThat(browser.evaluate("$('position').value === $('position').max")
+                            .asBoolean())
+                    .isFalse();
+            browser.press("ArrowRight");
+        }
+        URI moment = URI.create(browser.evaluate("location.href").asText());
+        assertThat(moment.getFragment()).contains("lecture", "step=");
+        browser.open(URI.create("about:blank"));
+        browser.open(moment);
+        assertThat(text("step")).startsWith("n3 refuses: its last term is 4");
+        assertThat(browser.evaluate(SMALLEST_TYPE).asDouble()).isGreaterThanOrEqualTo(20);
+
+        browser.press("End");
+        assertThat(namedEntries("n2")).isEqualTo("B");
+        assertThat(browser.consoleErrors()).isEmpty();
+    }
+
+    private static String namedEntries(String node) {
+        return browser.evaluate(
+                        "[...document.querySelectorAll('#log-" + node + " .entry b')].map(b => b.textContent).join('')")
+                .asText();
+    }
+
+    /** Clicks something in lock-step, and waits until it has become the step with the given number. */
+    private static void step(String selector, int number) {
+        browser.await("$('app').ariaBusy === 'false'");
+        browser.clickOn(selector);
+        browser.await("$('app').ariaBusy === 'false' && $('moment').textContent === 'step " + number + "'");
     }
 
     private static String remark() {
@@ -221,18 +288,6 @@ class LivePageIT {
     private static int count(String selector) {
         return browser.evaluate("document.querySelectorAll('" + selector + "').length")
                 .asInt();
-    }
-
-    private static void choose(String answer) {
-        String id = buttonWith(answer);
-        browser.clickOn("#" + id);
-        browser.await("$('" + id + "').disabled");
-    }
-
-    private static String buttonWith(String text) {
-        return browser.await("[...document.querySelectorAll('#lessons button:enabled')]"
-                        + ".find(button => button.textContent.includes('" + text + "'))?.id")
-                .asText();
     }
 
     /** Returns the isolated node. */
@@ -256,7 +311,7 @@ class LivePageIT {
     private static String callUntilOk(String f, String node) {
         while (true) {
             String result = call(f, node);
-            if (result.startsWith("✓") || result.startsWith("✗") || result.startsWith("? read")) {
+            if (result.startsWith("←") || result.startsWith("✗") || result.startsWith("? read")) {
                 return result;
             }
         }

@@ -76,6 +76,9 @@ class ReportPageIT {
                         .asText())
                 .startsWith("register on Apache Ratis 3.");
         assertThat(count("[data-chart] .tick")).as("ticks of the charts").isGreaterThan(5);
+        assertThat(count("#viewer .member[data-role=leader]"))
+                .as("the viewer of a valid run")
+                .isOne();
         assertThat(count(".role.leader"))
                 .as("leader intervals parsed from the node's log")
                 .isPositive();
@@ -156,6 +159,8 @@ class ReportPageIT {
         browser().setViewport(width, dark);
         browser().consoleErrors();
         browser().open(page);
+        browser().evaluate("document.querySelectorAll('details').forEach(details => details.open = true)");
+        browser().settle();
         assertThat(browser().consoleErrors()).as("errors on the console").isEmpty();
     }
 

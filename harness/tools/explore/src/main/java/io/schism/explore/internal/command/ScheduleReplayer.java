@@ -4,10 +4,12 @@ import io.schism.api.environment.EnvironmentException;
 import io.schism.api.system.DatabaseProvider;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Verdict;
+import io.schism.core.spi.plugin.Plugins;
 import io.schism.core.spi.run.Replayer;
 import io.schism.core.spi.verdict.RunOutcome;
 import io.schism.explore.internal.engine.Episode;
 import io.schism.explore.internal.run.FailureStory;
+import io.schism.explore.internal.run.InteractivePlayer;
 import io.schism.explore.internal.run.LockStepTarget;
 import io.schism.explore.internal.run.Replaying;
 import io.schism.explore.internal.schedule.Reproducer;
@@ -21,9 +23,21 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Function;
 
 /** Replays the schedules of {@code explore} in lock-step. */
-public final class ScheduleReplayer implements Replayer {
+public final class ScheduleReplayer implements Replayer, Replayer.Stepwise {
+    @Override
+    public State play(
+            Plugins plugins,
+            String schedule,
+            Optional<String> binary,
+            Map<String, String> settings,
+            Function<State, Optional<String>> next)
+            throws IOException {
+        return InteractivePlayer.play(plugins, schedule, binary, settings, next);
+    }
+
     @Override
     public Optional<Recording> read(Path path, Options options) throws IOException {
         Path file = Files.isDirectory(path) ? path.resolve("reproducer.schedule") : path;

@@ -65,6 +65,11 @@ public final class SteppedNode {
         return !started || rejoins;
     }
 
+    /** Returns the reading of its clocks, in nanoseconds since the epoch. */
+    public long clock() {
+        return clock;
+    }
+
     /** Returns whether its process is running. */
     public boolean running() {
         return process != null;

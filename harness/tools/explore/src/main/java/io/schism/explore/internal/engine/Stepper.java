@@ -351,7 +351,8 @@ public final class Stepper {
         };
     }
 
-    private Episode check() throws IOException {
+    /** Checks the episode so far. */
+    public Episode check() throws IOException {
         EpisodeLog log = cluster.log;
         RaftChecker rules = new RaftChecker();
         log.trace.forEach(rules);

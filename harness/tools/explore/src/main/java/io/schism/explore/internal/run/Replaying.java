@@ -70,8 +70,13 @@ public final class Replaying {
     public Replaying(LockStepTarget target, Reproducer schedule) {
         this.target = target;
         this.schedule = schedule;
+        requirePlainSettings(schedule, target.settings());
+    }
+
+    /** Rejects a schedule with a setting of free text that is not among the user's. */
+    static void requirePlainSettings(Reproducer schedule, Map<String, String> trusted) {
         schedule.shape().settings().forEach((name, value) -> {
-            if (!PLAIN_VALUE.matcher(value).matches() && !target.settings().containsKey(name)) {
+            if (!PLAIN_VALUE.matcher(value).matches() && !trusted.containsKey(name)) {
                 throw new IllegalArgumentException("the schedule sets " + name + " to a value that could name a file;"
                         + " read it, and repeat it with --set " + name + "=VALUE if you trust it");
             }
@@ -125,7 +130,7 @@ public final class Replaying {
         return new Played(episode, divergences.stream().findFirst());
     }
 
-    private static Optional<String> compare(Line expected, Optional<Line> actual) {
+    static Optional<String> compare(Line expected, Optional<Line> actual) {
         if (actual.isEmpty()) {
             return Optional.of("did not apply");
         }

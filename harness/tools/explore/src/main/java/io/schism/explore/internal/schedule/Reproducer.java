@@ -16,6 +16,8 @@ import java.util.regex.Pattern;
  */
 public record Reproducer(String system, ClusterShape shape, List<Line> lines) {
     private static final String ARROW = "->";
+    private static final String INCOMPLETE =
+            "a schedule needs a line \"system NAME\", a line \"cluster voters=3\", and at least one step";
     private static final int STEP_WIDTH = 36;
     private static final Pattern SYSTEM = Pattern.compile("system +([\\w.-]+)");
     private static final Pattern CLUSTER =
@@ -27,7 +29,14 @@ public record Reproducer(String system, ClusterShape shape, List<Line> lines) {
      *
      * @param reaction what the cluster did in response; empty if the step was written by hand
      */
-    public record Line(ScheduleStep step, Optional<String> reaction) {}
+    public record Line(ScheduleStep step, Optional<String> reaction) {
+        /** Returns the line as a file has it. */
+        @Override
+        public String toString() {
+            return reaction.map(text -> ("%-" + STEP_WIDTH + "s %s %s").formatted(step, ARROW, text))
+                    .orElse(step.toString());
+        }
+    }
 
     public Reproducer {
         lines = List.copyOf(lines);
@@ -42,11 +51,7 @@ public record Reproducer(String system, ClusterShape shape, List<Line> lines) {
                 + (shape.disks() ? "on" : "off"));
         shape.settings().forEach((name, value) -> text.add("set " + name + "=" + value));
         text.add("");
-        for (Line line : lines) {
-            text.add(line.reaction()
-                    .map(reaction -> ("%-" + STEP_WIDTH + "s %s %s").formatted(line.step(), ARROW, reaction))
-                    .orElse(line.step().toString()));
-        }
+        lines.forEach(line -> text.add(line.toString()));
         return String.join("\n", text) + "\n";
     }
 
@@ -56,6 +61,15 @@ public record Reproducer(String system, ClusterShape shape, List<Line> lines) {
      * @throws IllegalArgumentException if it is malformed; the message names the line, but does not quote it
      */
     public static Reproducer parse(String text) {
+        Reproducer schedule = parsePrefix(text);
+        if (schedule.lines().isEmpty()) {
+            throw new IllegalArgumentException(INCOMPLETE);
+        }
+        return schedule;
+    }
+
+    /** Like {@link #parse}, but the text need not have a step. */
+    public static Reproducer parsePrefix(String text) {
         Parser parser = new Parser();
         List<String> all = text.lines().map(String::strip).toList();
         for (int i = 0; i < all.size(); i++) {
@@ -112,9 +126,8 @@ public record Reproducer(String system, ClusterShape shape, List<Line> lines) {
         }
 
         Reproducer finish() {
-            if (system.isEmpty() || cluster.isEmpty() || lines.isEmpty()) {
-                throw new IllegalArgumentException(
-                        "a schedule needs a line \"system NAME\", a line \"cluster voters=3\", and at least one step");
+            if (system.isEmpty() || cluster.isEmpty()) {
+                throw new IllegalArgumentException(INCOMPLETE);
             }
             ClusterShape shape = cluster.get();
             return new Reproducer(

@@ -6,13 +6,15 @@ import io.schism.cli.spi.console.HelpPosition;
 import io.schism.cli.spi.console.Interrupts;
 import io.schism.cli.spi.console.Subcommand;
 import io.schism.cli.spi.console.UsageException;
+import io.schism.learn.internal.lessons.Experiment;
 import io.schism.learn.internal.lessons.Lesson;
 import io.schism.learn.internal.lessons.LessonCatalog;
+import io.schism.learn.internal.lessons.LessonSite;
 import io.schism.learn.internal.lessons.Phrases;
 import io.schism.learn.internal.lessons.Playthrough;
+import io.schism.learn.internal.lessons.Recordings;
 import io.schism.learn.internal.lessons.Scores;
-import io.schism.learn.internal.lessons.WebLessons;
-import io.schism.learn.internal.play.Stage;
+import io.schism.learn.internal.play.LiveServer;
 import io.schism.process.spi.SearchPath;
 import io.schism.results.spi.report.CommandLine;
 import java.io.BufferedReader;
@@ -21,12 +23,17 @@ import java.io.InputStreamReader;
 import java.io.PrintWriter;
 import java.io.UncheckedIOException;
 import java.nio.charset.Charset;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Random;
+import java.util.concurrent.CountDownLatch;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -59,11 +66,23 @@ public final class LearnCommand extends Subcommand {
             description = "en or zh (default: the machine's language if supported, otherwise en).")
     private @Nullable String language;
 
-    @Option(names = "--web", description = "Play the lessons in your browser, beside a live view of the cluster.")
+    @Option(names = "--web", description = "Take the lessons in your browser, with recordings of real runs.")
     private boolean web;
 
     @Option(names = "--port", paramLabel = "N", description = "With --web: port of the page (default: any free port).")
     private @Nullable Integer port;
+
+    @Option(
+            names = "--export",
+            paramLabel = "DIR",
+            description = "Write the lessons as static pages, which need no Java.")
+    private @Nullable Path export;
+
+    @Option(
+            names = "--lessons",
+            paramLabel = "DIR",
+            description = "Add the lessons in this directory, and record their experiments there.")
+    private @Nullable Path lessons;
 
     @Option(names = "--workloads", description = "List the lessons' workloads whose clients have a deliberate bug.")
     private boolean workloads;
@@ -88,18 +107,31 @@ public final class LearnCommand extends Subcommand {
             listWorkloads(out);
             return ExitCode.VALID.number();
         }
+        LessonCatalog catalog = UsageException.ifInvalid(() -> new LessonCatalog(Optional.ofNullable(lessons)));
+        if (export != null) {
+            if (web || number != null) {
+                throw new UsageException("--export writes all lessons; remove " + (web ? "--web" : "the number"));
+            }
+            return export(catalog, phrases, export, out);
+        }
         if (web) {
-            return serve(phrases, scores, out);
+            return serve(catalog, phrases, out);
         }
         if (port != null) {
             throw new UsageException("--port has no effect without --web; add --web");
         }
         if (number == null) {
-            out.print(list(phrases, scores));
+            out.print(list(catalog, phrases, scores));
             out.flush();
             return ExitCode.VALID.number();
         }
-        return play(lesson(number), phrases, scores, out);
+        Lesson lesson = lesson(catalog, number);
+        // A schedule is told from its recording, which a new one gets first.
+        Recordings recordings = recordings(catalog, phrases, out);
+        lesson.experiments().stream()
+                .filter(Experiment.Stepped.class::isInstance)
+                .forEach(schedule -> UsageException.ifInvalid(() -> recordings.of(schedule)));
+        return play(lesson, phrases, scores, out);
     }
 
     private void listWorkloads(PrintWriter out) {
@@ -113,29 +145,52 @@ public final class LearnCommand extends Subcommand {
         out.flush();
     }
 
-    private int serve(Phrases phrases, Scores scores, PrintWriter out) {
+    private int serve(LessonCatalog catalog, Phrases phrases, PrintWriter out) {
         if (yes) {
             throw new UsageException("--yes has no effect with --web, which always asks; remove one of them");
         }
         int chosenPort = port == null ? 0 : port;
         PlayCommand.checkPort(chosenPort);
-        Optional<Lesson> first = Optional.ofNullable(number).map(LearnCommand::lesson);
-        first.ifPresent(lesson -> requireSystems(lesson, phrases));
-        try (Stage stage = new Stage(Stage.Mode.LEARN, language(), chosenPort)) {
-            WebLessons lessons = new WebLessons(
-                    stage,
-                    phrases,
-                    scores,
-                    this::missingSystem,
-                    (run, attempt) -> LessonRuns.configuration(run, attempt, runs));
-            first.ifPresent(lessons::open);
-            try (Interrupts interrupts = Interrupts.handledBy(lessons::stop)) {
-                out.println(phrases.format("open", stage.address()));
-                out.flush();
-                lessons.run();
-            }
+        String first =
+                number == null ? "" : LessonSite.file(lesson(catalog, number).number(), language());
+        Map<String, Supplier<String>> files = site(catalog, phrases, out);
+        CountDownLatch stop = new CountDownLatch(1);
+        try (LiveServer server = new LiveServer(chosenPort);
+                Interrupts interrupts = Interrupts.handledBy(stop::countDown)) {
+            files.forEach(server::page);
+            server.page("", Objects.requireNonNull(files.get(LessonSite.file("index", language()))));
+            out.println(phrases.format("open", server.address() + first));
+            out.flush();
+            stop.await();
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
         }
         return ExitCode.VALID.number();
+    }
+
+    private int export(LessonCatalog catalog, Phrases phrases, Path directory, PrintWriter out) {
+        try {
+            Files.createDirectories(directory);
+            for (Map.Entry<String, Supplier<String>> file :
+                    site(catalog, phrases, out).entrySet()) {
+                Files.writeString(
+                        directory.resolve(file.getKey()), file.getValue().get());
+            }
+        } catch (IOException e) {
+            throw new EnvironmentException("cannot write to " + directory + " (" + e + "); choose another --export", e);
+        }
+        out.println(phrases.format(
+                "exported", catalog.all().size(), directory.resolve(LessonSite.file("index", language()))));
+        out.flush();
+        return ExitCode.VALID.number();
+    }
+
+    private Map<String, Supplier<String>> site(LessonCatalog catalog, Phrases phrases, PrintWriter out) {
+        return UsageException.ifInvalid(new LessonSite(catalog, recordings(catalog, phrases, out))::files);
+    }
+
+    private Recordings recordings(LessonCatalog catalog, Phrases phrases, PrintWriter out) {
+        return new Recordings(catalog, plugins(), new LessonRuns(runs, phrases, out));
     }
 
     private void requireSystems(Lesson lesson, Phrases phrases) {
@@ -148,7 +203,9 @@ public final class LearnCommand extends Subcommand {
         requireSystems(lesson, phrases);
         Phrases lessonPhrases = phrases.of(lesson);
         print(out, lessonPhrases.format("head", lesson.number(), lessonPhrases.format("title")));
-        print(out, lessonPhrases.format("duration", lesson.seconds()));
+        if (lesson.seconds() > 0) {
+            print(out, lessonPhrases.format("duration", lesson.seconds()));
+        }
         try {
             LessonRuns laboratory = new LessonRuns(runs, lessonPhrases, out);
             Random random = new Random();
@@ -181,6 +238,11 @@ public final class LearnCommand extends Subcommand {
     }
 
     private String language() {
+        return language(language);
+    }
+
+    /** Returns the language that a value of {@code --lang} selects, or else the machine's. */
+    static String language(@Nullable String language) {
         if (language == null) {
             String systemLanguage = Locale.getDefault().getLanguage();
             return Phrases.LANGUAGES.contains(systemLanguage) ? systemLanguage : Phrases.LANGUAGES.get(0);
@@ -193,41 +255,44 @@ public final class LearnCommand extends Subcommand {
         return chosen;
     }
 
-    private static Lesson lesson(int number) {
-        return UsageException.ifInvalid(() -> LessonCatalog.byNumber(number));
+    private static Lesson lesson(LessonCatalog catalog, int number) {
+        return UsageException.ifInvalid(() -> catalog.byNumber(number));
     }
 
-    private String list(Phrases phrases, Scores scores) {
+    private String list(LessonCatalog catalog, Phrases phrases, Scores scores) {
         StringBuilder text = new StringBuilder(phrases.format("list.head")).append("\n\n");
-        List<Lesson> lessons = LessonCatalog.all();
-        int widest = lessons.stream()
+        List<Lesson> all = catalog.all();
+        int widest = all.stream()
                 .mapToInt(lesson -> Wrapping.columns(phrases.of(lesson).format("title")))
                 .max()
                 .orElse(0);
         Optional<Lesson> next = Optional.empty();
-        for (Lesson lesson : lessons) {
-            String title = phrases.of(lesson).format("title");
-            OptionalInt points = scores.of(lesson);
-            Optional<String> missing = missingSystem(lesson);
-            next = next.isEmpty() && points.isEmpty() && missing.isEmpty() ? Optional.of(lesson) : next;
-            text.append(String.format(Locale.ROOT, "%4d  ", lesson.number()))
-                    .append(title)
-                    .append(" ".repeat(widest - Wrapping.columns(title) + 2))
-                    .append(
-                            missing.isPresent()
-                                    ? phrases.format("list.missing", missing.get())
-                                    : phrases.format("list.takes", lesson.seconds()))
-                    .append(
-                            points.isEmpty()
-                                    ? ""
-                                    : "  " + phrases.format("list.done", points.getAsInt(), lesson.points()))
-                    .append('\n');
+        for (List<Lesson> chapter : catalog.chapters(phrases).values()) {
+            text.append(phrases.of(chapter.get(0)).format("chapter")).append('\n');
+            for (Lesson lesson : chapter) {
+                String title = phrases.of(lesson).format("title");
+                OptionalInt points = scores.of(lesson);
+                Optional<String> missing = missingSystem(lesson);
+                next = next.isEmpty() && points.isEmpty() && missing.isEmpty() ? Optional.of(lesson) : next;
+                text.append(String.format(Locale.ROOT, "%4d  ", lesson.number()))
+                        .append(title)
+                        .append(" ".repeat(widest - Wrapping.columns(title) + 2))
+                        .append(
+                                missing.isPresent()
+                                        ? phrases.format("list.missing", missing.get())
+                                        : lesson.seconds() == 0
+                                                ? phrases.format("list.recorded")
+                                                : phrases.format("list.takes", lesson.seconds()))
+                        .append(
+                                points.isEmpty()
+                                        ? ""
+                                        : "  " + phrases.format("list.done", points.getAsInt(), lesson.points()))
+                        .append('\n');
+            }
+            text.append('\n');
         }
-        return text.append('\n')
-                .append(phrases.format(
-                        "list.foot",
-                        next.orElse(lessons.get(0)).number(),
-                        CommandLine.of(List.of(CommandLine.launcher()))))
+        return text.append(phrases.format(
+                        "list.foot", next.orElse(all.get(0)).number(), CommandLine.of(List.of(CommandLine.launcher()))))
                 .append('\n')
                 .toString();
     }

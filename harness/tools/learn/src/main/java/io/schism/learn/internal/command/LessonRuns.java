@@ -11,7 +11,6 @@ import io.schism.core.spi.run.TestRun;
 import io.schism.learn.internal.lessons.Experiment.ClusterRun;
 import io.schism.learn.internal.lessons.Inspection;
 import io.schism.learn.internal.lessons.LessonResult;
-import io.schism.learn.internal.lessons.LessonScript;
 import io.schism.learn.internal.lessons.Phrases;
 import io.schism.learn.internal.lessons.Playthrough;
 import java.io.PrintWriter;
@@ -36,7 +35,7 @@ final class LessonRuns implements Playthrough.ExperimentRunner {
     }
 
     /** Returns the configuration of one attempt at an experiment. */
-    static RunConfiguration configuration(ClusterRun run, int attempt, Path runs) {
+    private static RunConfiguration configuration(ClusterRun run, int attempt, Path runs) {
         RunOptions options = new RunOptions();
         List<String> arguments = new ArrayList<>(List.of(run.arguments().split(" ")));
         arguments.addAll(List.of("--seed", Integer.toString(attempt), "--runs", runs.toString()));
@@ -49,15 +48,7 @@ final class LessonRuns implements Playthrough.ExperimentRunner {
     @Override
     public LessonResult attempt(ClusterRun run, int attempt) {
         RunConfiguration configuration = configuration(run, attempt, runs);
-        if (run.scripted()) {
-            LearnCommand.print(out, phrases.format("running.script", configuration.nodes()));
-            LessonScript script = new LessonScript(run, configuration);
-            return follow(script.run().test(), script.run()::stop, script::execute);
-        }
-        LearnCommand.print(
-                out,
-                phrases.format(
-                        "running", configuration.nodes(), ClusterRun.expectedSeconds(configuration.timeLimit())));
+        LearnCommand.print(out, phrases.format("running", configuration.nodes(), run.expectedSeconds()));
         TestRun test = new TestRun(configuration, line -> {});
         return follow(test, test::stop, () -> Inspection.of(run, test.execute()));
     }

@@ -2,6 +2,7 @@ package io.schism.learn.internal.command;
 
 import io.schism.api.environment.provider.OwnEnvironment;
 import io.schism.api.system.DatabaseProvider;
+import io.schism.api.system.LockStep;
 import io.schism.api.system.TestDefaults;
 import io.schism.checkers.Verdict;
 import io.schism.cli.spi.console.ExitCode;
@@ -10,13 +11,19 @@ import io.schism.cli.spi.console.Interrupts;
 import io.schism.cli.spi.console.Subcommand;
 import io.schism.cli.spi.console.UsageException;
 import io.schism.core.spi.verdict.RunOutcome;
+import io.schism.learn.internal.lessons.LessonCatalog;
 import io.schism.learn.internal.play.PlayOptions;
 import io.schism.learn.internal.play.PlayRun;
 import io.schism.learn.internal.play.Playground;
 import io.schism.learn.internal.play.Stage;
+import io.schism.learn.internal.play.SteppedPlay;
 import io.schism.results.spi.report.CommandLine;
 import io.schism.results.spi.report.ConsoleSummary;
+import java.io.IOException;
 import java.io.PrintWriter;
+import java.net.URI;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -29,6 +36,8 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.ParseResult;
 
 /** {@code schism play}: a cluster to break by hand, in the browser. */
 @Command(
@@ -43,6 +52,16 @@ public final class PlayCommand extends Subcommand {
     private static final int DEFAULT_NODES = 3;
     private static final int MAX_NODES = 7;
     private static final int MAX_PORT = 65_535;
+    private static final long MAX_SCHEDULE_BYTES = 1 << 20;
+
+    @Parameters(
+            paramLabel = "SCHEDULE",
+            arity = "0..1",
+            description = "A schedule to continue in lock-step: a file, or that of a lesson.")
+    private @Nullable Path schedule;
+
+    @Option(names = "--lock-step", description = "Stop the time: you deliver each message, and time out each node.")
+    private boolean lockStep;
 
     @Option(names = "--system", paramLabel = "NAME", description = "System to run, as for test.")
     private @Nullable String system;
@@ -73,6 +92,9 @@ public final class PlayCommand extends Subcommand {
     @Option(names = "--time-limit", paramLabel = "TIME", description = "Time after which a run ends (default: 2h).")
     private Duration timeLimit = PlayOptions.DEFAULT_TIME_LIMIT;
 
+    @Option(names = "--lang", paramLabel = "LANG", description = "Language of the page, as for learn.")
+    private @Nullable String language;
+
     @Option(names = "--port", paramLabel = "N", description = "Port of the page (default: any free port).")
     private int port;
 
@@ -85,17 +107,18 @@ public final class PlayCommand extends Subcommand {
     public Integer call() {
         checkPort(port);
         try {
+            if (lockStep || schedule != null) {
+                return ExitCode.of(playInLockStep()).number();
+            }
             PlayRun first = new PlayRun(options(), this::progress);
-            try (Stage stage = new Stage(Stage.Mode.PLAY, "en", port)) {
+            try (Stage stage = new Stage(Stage.Mode.PLAY, LearnCommand.language(language), port)) {
                 Playground playground = new Playground(stage, first, this::progress);
                 Runnable stop = () -> {
                     progress("finishing (press Ctrl-C again to exit immediately)");
                     playground.stop();
                 };
                 try (Interrupts interrupts = Interrupts.handledBy(stop)) {
-                    PrintWriter out = out();
-                    out.println("Open " + stage.address() + " (Ctrl-C to finish)");
-                    out.flush();
+                    announce(stage.address());
                     playground.run(this::print);
                 }
             }
@@ -103,6 +126,64 @@ public final class PlayCommand extends Subcommand {
             throw new UsageException(String.valueOf(e.getMessage()));
         }
         return ExitCode.of(verdict).number();
+    }
+
+    private void announce(URI page) {
+        PrintWriter out = out();
+        out.println("Open " + page + " (Ctrl-C to finish)");
+        out.flush();
+    }
+
+    private Verdict playInLockStep() {
+        ParseResult given = spec.commandLine().getParseResult();
+        for (String option : schedule == null
+                ? List.of("--faults", "--time-limit")
+                : List.of("--faults", "--time-limit", "--system", "--nodes")) {
+            if (given.hasMatchedOption(option)) {
+                throw new UsageException(option + " has no effect "
+                        + (schedule == null ? "in lock-step" : "with a schedule") + "; remove it");
+            }
+        }
+        SteppedPlay.Options options = new SteppedPlay.Options(
+                plugins(),
+                schedule == null ? emptySchedule() : read(schedule),
+                Optional.ofNullable(binary),
+                settings,
+                runs);
+        try (SteppedPlay session = new SteppedPlay(options, LearnCommand.language(language), port);
+                Interrupts interrupts = Interrupts.handledBy(session::stop)) {
+            try {
+                return session.run(this::announce);
+            } finally {
+                session.save().ifPresent(file -> progress("saved the steps in " + file));
+            }
+        }
+    }
+
+    private String emptySchedule() {
+        DatabaseProvider provider =
+                system == null ? plugins().defaultSystem() : plugins().system(system);
+        StringBuilder text = new StringBuilder("system " + provider.name() + "\ncluster voters="
+                + Objects.requireNonNullElse(nodes, DEFAULT_NODES) + "\n");
+        if (provider instanceof LockStep stepped) {
+            stepped.lockStepSettings().get(0).forEach((name, value) -> text.append("set " + name + "=" + value + "\n"));
+        }
+        return text.toString();
+    }
+
+    /** Reads a file, or else the schedule of a lesson that has this name. */
+    private static String read(Path file) {
+        try {
+            if (Files.isRegularFile(file) && Files.size(file) <= MAX_SCHEDULE_BYTES) {
+                return new String(Files.readAllBytes(file), StandardCharsets.UTF_8);
+            }
+            if (file.toString().matches("[\\w-]+\\.schedule")) {
+                return LessonCatalog.builtIn().schedule(file.toString());
+            }
+        } catch (IOException | IllegalArgumentException missing) {
+            // Reported below.
+        }
+        throw new UsageException(file + " is neither a readable schedule nor that of a lesson");
     }
 
     static void checkPort(int port) {

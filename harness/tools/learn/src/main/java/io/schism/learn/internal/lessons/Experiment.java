@@ -1,8 +1,11 @@
 package io.schism.learn.internal.lessons;
 
-import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
+import java.util.regex.MatchResult;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 
 /** An experiment that a lesson runs to answer a question. Immutable. */
 public sealed interface Experiment {
@@ -20,22 +23,19 @@ public sealed interface Experiment {
         INVALID,
         /** After the fault, clients are served by a new leader. */
         NEW_LEADER,
-        /** After the fault, the cluster is unavailable. */
-        UNAVAILABLE,
         /** The leader does not change, and clients are unaffected. */
         SAME_LEADER,
-        /** The leader changes repeatedly. */
-        MANY_LEADERS,
-        /** An entry has survived a change of leader. */
-        KEPT,
-        /** A later leader has overwritten an entry. */
-        OVERWRITTEN,
         /** The run was inconclusive and may be retried. */
         INCONCLUSIVE;
 
         /** Returns the key of the sentence that announces this outcome. */
         String key() {
-            return "outcome." + name().toLowerCase(Locale.ROOT).replace('_', '-');
+            return "outcome." + id();
+        }
+
+        /** Returns its name in the file of a lesson. */
+        String id() {
+            return name().toLowerCase(Locale.ROOT).replace('_', '-');
         }
     }
 
@@ -44,36 +44,46 @@ public sealed interface Experiment {
      *
      * @param arguments the arguments of {@code ./schism test}, without the seed and the run directory
      * @param requiredEvent the event that must occur for a valid run to be conclusive
-     * @param script the steps of a {@link LessonScript}, which replace the workload and the faults; usually none
      */
-    record ClusterRun(String arguments, RequiredEvent requiredEvent, Outcome expected, List<String> script)
-            implements Experiment {
+    record ClusterRun(String arguments, RequiredEvent requiredEvent, Outcome expected) implements Experiment {
         /** Approximate time for startup, shutdown and checking on two cores, in seconds. */
         private static final int OVERHEAD_SECONDS = 14;
 
-        public ClusterRun {
-            script = List.copyOf(script);
+        private static final Pattern TIME_LIMIT = Pattern.compile("--time-limit (\\d{1,6})s");
+        private static final Pattern CLUSTER_OPTION = Pattern.compile("--(system|nodes|set) \\S+");
+
+        /** Returns the approximate duration of the run. */
+        public long expectedSeconds() {
+            Matcher limit = TIME_LIMIT.matcher(arguments);
+            return (limit.find() ? Long.parseLong(limit.group(1)) : 0) + OVERHEAD_SECONDS;
         }
 
-        /** Creates an ordinary run, without a script. */
-        public ClusterRun(String arguments, RequiredEvent requiredEvent, Outcome expected) {
-            this(arguments, requiredEvent, expected, List.of());
-        }
-
-        /** Returns whether a script steers the run. */
-        public boolean scripted() {
-            return !script.isEmpty();
-        }
-
-        /** Returns the approximate duration of a run whose workload has the given time limit. */
-        public static long expectedSeconds(Duration timeLimit) {
-            return timeLimit.toSeconds() + OVERHEAD_SECONDS;
+        /** Returns the command that starts the same cluster, to break it by hand. */
+        String playCommand() {
+            return CLUSTER_OPTION
+                    .matcher(arguments)
+                    .results()
+                    .map(MatchResult::group)
+                    .collect(Collectors.joining(" ", "./schism play ", ""));
         }
 
         /** Returns the value of {@code --system}, which the arguments must include. */
         String system() {
             List<String> words = List.of(arguments.split(" "));
             return words.get(words.indexOf("--system") + 1);
+        }
+    }
+
+    /**
+     * A schedule, played in lock-step.
+     *
+     * @param name the name of its file
+     * @param schedule the text of that file
+     */
+    record Stepped(String name, String schedule, Outcome expected) implements Experiment {
+        /** Returns the command that plays it, and lets the learner choose other steps. */
+        public String command() {
+            return "./schism play --lock-step " + name;
         }
     }
 

@@ -11,7 +11,7 @@ import java.util.Optional;
  *
  * @param timeline the observed events in chronological order, one sentence each
  * @param report the HTML report of the run, if any
- * @param illustration what the live page shows for the events, if anything
+ * @param illustration what the viewer shows of it, if anything
  */
 public record LessonResult(
         Outcome outcome, List<Phrase> timeline, Optional<Path> report, Optional<Illustration> illustration) {

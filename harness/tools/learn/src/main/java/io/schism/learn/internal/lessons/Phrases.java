@@ -13,7 +13,7 @@ import java.util.regex.Pattern;
 
 /**
  * The translated messages of the lessons (questions, choices and explanations) in one language, loaded from
- * {@code LANGUAGE/general.txt} and {@code LANGUAGE/NUMBER.txt}. Each entry is a {@code [key]} line followed by the
+ * {@code general.LANGUAGE.txt} and the {@linkplain LessonFile lesson}. Each entry of the former is a {@code [key]} line followed by the
  * message, with blank lines between paragraphs. {@code {0}} is the placeholder for the first argument. Immutable.
  */
 public final class Phrases {
@@ -48,18 +48,25 @@ public final class Phrases {
 
     /** Returns the messages shared by all lessons in the given language. */
     public static Phrases in(String language) {
-        return new Phrases(language, read(language, "general"));
+        return new Phrases(language, read(language));
     }
 
     /** Returns a copy that also contains the messages of the given lesson. */
     public Phrases of(Lesson lesson) {
         Map<String, String> mergedTexts = new LinkedHashMap<>(texts);
-        mergedTexts.putAll(read(language, Integer.toString(lesson.number())));
+        for (String known : List.of(LANGUAGES.get(0), language)) {
+            mergedTexts.putAll(lesson.texts().getOrDefault(known, Map.of()));
+        }
         return new Phrases(language, mergedTexts);
     }
 
-    private static Map<String, String> read(String language, String name) {
-        String file = language + "/" + name + ".txt";
+    /** Returns the ISO code of the language. */
+    public String language() {
+        return language;
+    }
+
+    private static Map<String, String> read(String language) {
+        String file = "general." + language + ".txt";
         try (InputStream source = Phrases.class.getResourceAsStream(file)) {
             if (source == null) {
                 throw new IllegalArgumentException(
@@ -112,9 +119,12 @@ public final class Phrases {
         if (text == null) {
             throw new IllegalArgumentException("missing lesson text [" + phrase.key + "] for language " + language);
         }
-        return ARGUMENT.matcher(text).replaceAll(placeholder -> {
-            Object argument = phrase.arguments.get(Integer.parseInt(placeholder.group(1)));
-            return Matcher.quoteReplacement(argument instanceof Phrase inner ? format(inner) : argument.toString());
-        });
+        return phrase.arguments.isEmpty()
+                ? text
+                : ARGUMENT.matcher(text).replaceAll(placeholder -> {
+                    Object argument = phrase.arguments.get(Integer.parseInt(placeholder.group(1)));
+                    return Matcher.quoteReplacement(
+                            argument instanceof Phrase inner ? format(inner) : argument.toString());
+                });
     }
 }

@@ -3,6 +3,7 @@ package io.schism.learn.internal.lessons;
 import io.schism.learn.internal.lessons.Experiment.ClusterRun;
 import io.schism.learn.internal.lessons.Experiment.HandWritten;
 import io.schism.learn.internal.lessons.Experiment.Outcome;
+import io.schism.learn.internal.lessons.Experiment.Stepped;
 import io.schism.learn.internal.lessons.Lesson.Prediction;
 import io.schism.learn.internal.lessons.Lesson.Remedy;
 import io.schism.learn.internal.lessons.Lesson.Scene;
@@ -30,28 +31,6 @@ public final class Playthrough {
     public interface Learner {
         /** Displays one or more paragraphs to the learner. */
         void display(String text);
-
-        /** Displays the response to an answer. */
-        default void respond(String text, boolean correct) {
-            display(text);
-        }
-
-        /** Displays a question. {@code choices} are in the order of their letters. */
-        default void ask(Scene scene, String question, List<String> choices) {
-            display(question);
-            display(IntStream.range(0, choices.size())
-                    .mapToObj(i -> "  " + (char) ('a' + i) + "  " + choices.get(i))
-                    .collect(Collectors.joining("\n")));
-        }
-
-        /** Displays the result of an experiment. */
-        default void show(Experiment experiment, LessonResult result, Phrases phrases) {
-            display(phrases.format(result.outcome().key()));
-            if (!result.timeline().isEmpty()) {
-                display(result.timeline().stream().map(phrases::format).collect(Collectors.joining("\n")));
-            }
-            result.report().ifPresent(page -> display(phrases.format("report", page)));
-        }
 
         /**
          * Waits for the learner's choice, a letter starting at {@code a}. Returns empty in non-interactive mode.
@@ -122,14 +101,13 @@ public final class Playthrough {
         char answer = ask(scene, order);
         Optional<LessonResult> observation = observe(scene.experiment());
         observation.ifPresent(result -> {
-            learner.show(scene.experiment(), result, phrases);
+            show(result);
             boolean correct = answer == scene.correctChoice();
             points += correct ? 1 : 0;
             if (interactive) {
                 String verdict = phrases.format(correct ? "right" : "wrong", order.label(scene.correctChoice()));
-                learner.respond(
-                        correct ? verdict : verdict + " " + phrases.format(scene.name() + "." + answer + ".why"),
-                        correct);
+                learner.display(
+                        correct ? verdict : verdict + " " + phrases.format(scene.name() + "." + answer + ".why"));
             }
             print(scene.name() + ".why");
         });
@@ -146,8 +124,8 @@ public final class Playthrough {
             if (observation.isEmpty()) {
                 return false;
             }
-            learner.show(change, observation.get(), phrases);
-            learner.respond(phrases.format(scene.name() + "." + answer + ".why"), answer == scene.correctChoice());
+            show(observation.get());
+            print(scene.name() + "." + answer + ".why");
             if (answer == scene.correctChoice()) {
                 points++;
                 return true;
@@ -159,8 +137,7 @@ public final class Playthrough {
 
     /** Asks the question and returns the chosen answer's letter in the lesson's text file, not its shuffled letter. */
     private char ask(Scene scene, ChoiceOrder order) {
-        learner.ask(
-                scene,
+        ask(
                 phrases.format(scene.name() + ".question"),
                 order.keys().stream()
                         .map(key -> phrases.format(scene.name() + "." + key))
@@ -184,7 +161,7 @@ public final class Playthrough {
                 return Optional.of(observation);
             }
             if (observation.outcome() == Outcome.INVALID) {
-                learner.show(experiment, observation, phrases);
+                show(observation);
                 print("not-expected");
                 return Optional.empty();
             }
@@ -197,9 +174,37 @@ public final class Playthrough {
     }
 
     private LessonResult attempt(Experiment experiment, int attempt) {
+        if (experiment instanceof Stepped stepped) {
+            return replay(stepped);
+        }
         return experiment instanceof HandWritten written
                 ? WrittenHistory.of(written)
                 : runner.attempt((ClusterRun) experiment, attempt);
+    }
+
+    /** Tells a schedule by its comments. Its recording has shown the expected outcome. */
+    private LessonResult replay(Stepped stepped) {
+        print("recorded", stepped.command());
+        List<Phrase> story = Commentary.of(stepped.schedule(), phrases.language()).remarks().stream()
+                .map(remark -> Phrase.of("saw.step", "%3d".formatted(remark.step()), remark.text()))
+                .toList();
+        return new LessonResult(stepped.expected(), story, Optional.empty(), Optional.empty());
+    }
+
+    /** Displays a question. {@code choices} are in the order of their letters. */
+    private void ask(String question, List<String> choices) {
+        learner.display(question);
+        learner.display(IntStream.range(0, choices.size())
+                .mapToObj(i -> "  " + (char) ('a' + i) + "  " + choices.get(i))
+                .collect(Collectors.joining("\n")));
+    }
+
+    private void show(LessonResult result) {
+        print(result.outcome().key());
+        if (!result.timeline().isEmpty()) {
+            learner.display(result.timeline().stream().map(phrases::format).collect(Collectors.joining("\n")));
+        }
+        result.report().ifPresent(page -> print("report", page));
     }
 
     private void print(String key, Object... arguments) {

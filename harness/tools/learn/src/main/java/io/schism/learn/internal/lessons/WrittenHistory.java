@@ -8,11 +8,14 @@ import io.schism.checkers.history.History;
 import io.schism.checkers.history.Operation;
 import io.schism.learn.internal.lessons.Experiment.HandWritten;
 import io.schism.learn.internal.lessons.Experiment.Outcome;
+import io.schism.results.RecordedCall;
 import io.schism.results.RunInfo;
 import io.schism.results.RunRecord;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /** Checks the history of a {@link HandWritten} experiment for linearizability. */
@@ -41,8 +44,9 @@ final class WrittenHistory {
             numbered.add(operation.withIndex(numbered.size()));
         }
         History history = History.of(numbered);
-        RunInfo info = Illustration.imaginaryRun(
-                CLIENTS.subList(0, experiment.requests().size()));
+        List<String> clients = CLIENTS.subList(0, experiment.requests().size());
+        RunInfo info = new RunInfo(
+                "", "", "", clients, clients.size(), 0, Instant.EPOCH, null, null, List.of(), Map.of(), Map.of());
         RunRecord run = new RunRecord(info, history, List.of(), null, List.of(), List.of());
         Verdict verdict = CheckerCatalog.named(
                         "register", CheckerOptions.ofDefaults().withInitial(0L))
@@ -55,7 +59,7 @@ final class WrittenHistory {
                     case UNKNOWN -> Outcome.INCONCLUSIVE;
                 },
                 List.of(),
-                Illustration.ofHistory(run, run.activity().end(), verdict == Verdict.INVALID));
+                Illustration.of(run, RecordedCall.of(history), verdict == Verdict.INVALID));
     }
 
     private static Operation operation(String time, int client, Operation.Type type, String f, @Nullable Long value) {

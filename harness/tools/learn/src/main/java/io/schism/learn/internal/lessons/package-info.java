@@ -1,7 +1,7 @@
 /**
- * Interactive lessons on real clusters. {@link io.schism.learn.internal.lessons.LessonCatalog} lists them and
- * {@link io.schism.learn.internal.lessons.Playthrough} plays one. The texts are in this package's resources, one directory per
- * language.
+ * Lessons about real clusters, which are Markdown files among the resources of this package. {@link
+ * io.schism.learn.internal.lessons.LessonCatalog} lists them, {@link io.schism.learn.internal.lessons.Playthrough} plays
+ * one in a terminal, and {@link io.schism.learn.internal.lessons.LessonSite} renders them as pages.
  */
 @NullMarked
 package io.schism.learn.internal.lessons;

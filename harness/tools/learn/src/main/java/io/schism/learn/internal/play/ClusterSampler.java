@@ -25,13 +25,12 @@ import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Polls the status of each node and the traffic on each link several times per second, and remembers the last two
- * minutes. Each node has its own thread, so a paused node does not delay the others. Thread-safe.
+ * Polls the status of each node and the traffic on each link several times per second.
+ * Each node has its own thread, so a paused node does not delay the others. Thread-safe.
  */
 final class ClusterSampler {
     private static final Duration PERIOD = Duration.ofMillis(150);
     private static final Duration STATUS_TIMEOUT = Duration.ofMillis(700);
-    private static final int MAX_SAMPLES = 800;
 
     /** The number of samples over which traffic is averaged, so that a link does not look idle between heartbeats. */
     private static final int RATE_SAMPLES = 6;
@@ -39,7 +38,7 @@ final class ClusterSampler {
     private final LiveCluster cluster;
     private final BooleanSupplier running;
     private final Map<String, Reading> readings = new ConcurrentHashMap<>();
-    private final Deque<Sample> samples = new ArrayDeque<>();
+    private volatile Map<Link, Long> traffic = Map.of();
 
     /**
      * The last status that a node returned.
@@ -50,8 +49,8 @@ final class ClusterSampler {
     record Reading(long time, NodeStatus status, boolean current) {}
 
     /** What was measured at one time. Both maps are empty if the system or the environment does not report them. */
-    record Sample(long time, Map<String, Reading> readings, Map<Link, Long> bytesPerSecond) {
-        static final Sample NONE = new Sample(0, Map.of(), Map.of());
+    record Sample(Map<String, Reading> readings, Map<Link, Long> bytesPerSecond) {
+        static final Sample NONE = new Sample(Map.of(), Map.of());
     }
 
     private record Counters(long time, Map<Link, Long> bytes) {}
@@ -78,14 +77,8 @@ final class ClusterSampler {
     }
 
     /** Returns the latest status of each node, with the latest traffic. */
-    synchronized Sample latest() {
-        Sample last = samples.isEmpty() ? Sample.NONE : samples.getLast();
-        return new Sample(last.time(), Map.copyOf(readings), last.bytesPerSecond());
-    }
-
-    /** Returns the last sample before a time, or {@link Sample#NONE} if it has been forgotten. */
-    synchronized Sample at(long time) {
-        return samples.stream().filter(sample -> sample.time() <= time).reduce(Sample.NONE, (earlier, later) -> later);
+    Sample latest() {
+        return new Sample(Map.copyOf(readings), traffic);
     }
 
     private void pollStatus(Node node, @Nullable ReplayRecorder values) {
@@ -130,14 +123,7 @@ final class ClusterSampler {
             now.bytes()
                     .forEach((link, bytes) ->
                             rates.put(link, Math.round((bytes - before.bytes().getOrDefault(link, 0L)) / seconds)));
-            add(new Sample(now.time(), Map.copyOf(readings), rates));
+            traffic = rates;
         } while (Polling.sleep(PERIOD) && running.getAsBoolean());
-    }
-
-    private synchronized void add(Sample sample) {
-        samples.add(sample);
-        if (samples.size() > MAX_SAMPLES) {
-            samples.remove();
-        }
     }
 }

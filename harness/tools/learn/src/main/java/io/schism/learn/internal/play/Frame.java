@@ -6,7 +6,6 @@ import io.schism.learn.internal.play.ClusterSampler.Sample;
 import io.schism.nemesis.control.Link;
 import io.schism.results.RoleChange;
 import io.schism.results.RoleChange.Role;
-import io.schism.results.RunRecord;
 import io.schism.workloads.client.Replica.NodeStatus;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -21,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * @param links both directions between any two nodes
  * @param faults the faults that are active
  */
-public record Frame(long time, List<NodeState> nodes, List<LinkState> links, List<FaultPeriod> faults) {
+record Frame(long time, List<NodeState> nodes, List<LinkState> links, List<FaultPeriod> faults) {
 
     private static final long UNKNOWN = -1;
 
@@ -32,12 +31,11 @@ public record Frame(long time, List<NodeState> nodes, List<LinkState> links, Lis
      * @param down the family of the fault that has taken the node out of service, or null
      * @param silent whether the node has stopped responding to status requests, so that its indexes are outdated
      */
-    public record NodeState(
+    record NodeState(
             String name,
             @Nullable Role role,
             long term,
             long commit,
-            long applied,
             @Nullable String down,
             boolean silent) {}
 
@@ -47,12 +45,7 @@ public record Frame(long time, List<NodeState> nodes, List<LinkState> links, Lis
      * @param impaired whether a fault degrades the link without cutting it
      * @param bytesPerSecond the traffic that is sent, delivered or not; -1 if it is not measured
      */
-    public record LinkState(String from, String to, boolean cut, boolean impaired, long bytesPerSecond) {}
-
-    /** Returns a moment of a recorded run. Indexes and traffic are unknown. */
-    public static Frame of(RunRecord run, long time) {
-        return of(run.info().nodes(), run.roles(), run.faults(), time, Sample.NONE);
-    }
+    record LinkState(String from, String to, boolean cut, boolean impaired, long bytesPerSecond) {}
 
     static Frame of(List<String> nodes, List<RoleChange> roles, List<FaultPeriod> faults, long time, Sample sample) {
         List<FaultPeriod> begun = faults.stream()
@@ -107,7 +100,6 @@ public record Frame(long time, List<NodeState> nodes, List<LinkState> links, Lis
                 died ? null : role,
                 term,
                 reading == null ? UNKNOWN : reading.status().commitIndex(),
-                reading == null ? UNKNOWN : reading.status().appliedIndex(),
                 down.orElse(null),
                 reading != null && !reading.current());
     }

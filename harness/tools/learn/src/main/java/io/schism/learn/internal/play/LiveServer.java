@@ -21,7 +21,7 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
- * Serves one page, the JSON that it polls, and the commands that it sends. Thread-safe.
+ * Serves pages, the JSON that they fetch, and the commands that they send. Thread-safe.
  *
  * <p>The server listens only on 127.0.0.1, and has three more defenses:
  *
@@ -31,7 +31,7 @@ import java.util.function.Supplier;
  *   <li>A command must carry the page's own {@code Origin}, which defeats cross-site requests even if the token leaks.
  * </ul>
  */
-final class LiveServer implements AutoCloseable {
+public final class LiveServer implements AutoCloseable {
     private static final int TOKEN_BYTES = 16;
     private static final int MAX_BODY_BYTES = 4096;
     private static final String HTML = "text/html; charset=utf-8";
@@ -61,11 +61,10 @@ final class LiveServer implements AutoCloseable {
      * @param port the port, or 0 for any free port
      * @throws EnvironmentException if the port is in use
      */
-    LiveServer(int port, String page) {
+    public LiveServer(int port) {
         byte[] token = new byte[TOKEN_BYTES];
         new SecureRandom().nextBytes(token);
         prefix = "/" + HexFormat.of().formatHex(token) + "/";
-        resources.put("", () -> new Reply(200, HTML, PAGE_POLICY, page));
         try {
             server = new LoopbackServer(port, this::handle);
         } catch (IOException e) {
@@ -74,8 +73,17 @@ final class LiveServer implements AutoCloseable {
     }
 
     /** Returns the URL of the page, which includes the token. */
-    URI address() {
+    public URI address() {
         return server.address().resolve(prefix);
+    }
+
+    /** Serves a page under a name, which is empty for the first. A name that ends in {@code .schedule} is plain text. */
+    public void page(String name, Supplier<String> content) {
+        resources.put(
+                name,
+                () -> name.endsWith(".schedule")
+                        ? Reply.text(200, content.get())
+                        : new Reply(200, HTML, PAGE_POLICY, content.get()));
     }
 
     /** Serves a value as JSON; an empty one is {@code null}. */

@@ -1,9 +1,7 @@
 package io.schism.learn.internal.play;
 
 import io.schism.api.system.DatabaseProvider;
-import io.schism.core.spi.options.RunConfiguration;
 import io.schism.core.spi.plugin.Plugins;
-import io.schism.results.spi.report.CommandLine;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
@@ -37,20 +35,6 @@ public record PlayOptions(
     public PlayOptions {
         launcher = List.copyOf(launcher);
         settings = Collections.unmodifiableMap(new LinkedHashMap<>(settings));
-    }
-
-    /** Returns the options for the same cluster as that of an ordinary run, with the given faults on offer. */
-    public static PlayOptions like(RunConfiguration configuration, String faults) {
-        return new PlayOptions(
-                configuration.plugins(),
-                List.of(CommandLine.launcher()),
-                configuration.system(),
-                configuration.nodes(),
-                configuration.program(),
-                configuration.settings(),
-                faults,
-                DEFAULT_TIME_LIMIT,
-                configuration.runs());
     }
 
     /** Returns all faults that the page has a button for, in the syntax of {@code --faults}. */

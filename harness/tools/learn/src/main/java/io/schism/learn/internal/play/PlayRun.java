@@ -154,16 +154,6 @@ public final class PlayRun {
         }
     }
 
-    /** Sends a write of the next number to a node, as its button does. */
-    public void write(String node) {
-        requests.write(indexOf(node));
-    }
-
-    /** Starts a background load of writes, in operations per second. */
-    public void load(int rate) {
-        requests.load(new Load(rate, false));
-    }
-
     void load(PageRequest request) {
         requests.load(new Load(request.number("rate", UserRequests.MAX_RATE), request.flag("reads")));
     }

@@ -2,6 +2,7 @@ package io.schism.learn.internal.play;
 
 import io.schism.api.event.RunEvent.FaultChanged;
 import io.schism.api.event.RunEvent.OperationRecorded;
+import io.schism.checkers.history.History;
 import io.schism.checkers.history.Operation;
 import io.schism.core.spi.engine.OperationCounts;
 import io.schism.core.spi.options.RunConfiguration;
@@ -16,9 +17,11 @@ import io.schism.nemesis.Polling;
 import io.schism.nemesis.event.FaultEvent;
 import io.schism.nemesis.event.Problem;
 import io.schism.nemesis.spi.thread.DaemonThread;
+import io.schism.results.RunRecord;
 import io.schism.results.spi.cluster.Diagram;
-import io.schism.results.spi.replay.RaftReplay;
 import io.schism.results.spi.replay.ReplayRecorder;
+import io.schism.results.spi.replay.ViewerRecording;
+import io.schism.results.spi.replay.ViewerRecording.Note;
 import io.schism.results.spi.report.CommandLine;
 import java.time.Duration;
 import java.util.List;
@@ -46,7 +49,7 @@ final class RunView {
     private final AtomicBoolean explaining = new AtomicBoolean();
     private final AtomicInteger notices = new AtomicInteger();
     private volatile @Nullable ClusterSampler sampler;
-    private volatile @Nullable Explanation explanation;
+    private volatile @Nullable ViewerRecording explanation;
     private volatile @Nullable Notice notice;
     private volatile @Nullable Ending ending;
     private volatile boolean closed;
@@ -61,20 +64,20 @@ final class RunView {
     /**
      * What the decoded messages show now.
      *
-     * @param held the oldest of the {@code heldCount} messages that are held
+     * @param held the newest of the {@code heldCount} messages that are held
      * @param gap why messages are no longer decoded, or null
      */
     private record Raft(
-            List<RaftReplay.Member> members,
+            List<ViewerRecording.Member> members,
             List<ReplayRecorder.Recent> recent,
             List<Held> held,
             int heldCount,
             @Nullable String gap) {}
 
     /** A held message, with the id by which the page releases or drops it. */
-    private record Held(long id, RaftReplay.Message message) {}
+    private record Held(long id, ViewerRecording.Message message) {}
 
-    private record Ending(Result result, Frame frame, Diagram.Data timeline) {}
+    private record Ending(Result result, Frame frame, ViewerRecording recording) {}
 
     private RunView(int number, TestRun run, boolean showsRegister) {
         this.showsRegister = showsRegister;
@@ -131,47 +134,46 @@ final class RunView {
     }
 
     private void explain(LiveCluster cluster, InterimVerdict verdict) {
-        Explanation found = cluster.explain(verdict)
-                .flatMap(soFar -> Explanation.of(soFar, cluster.nanos(), this::sampleAt))
-                .orElseGet(() -> new Explanation(
-                        String.join(" and ", verdict.violated())
-                                + " found a violation. The report will show the evidence when the run ends.",
-                        "",
-                        frame(cluster),
-                        null));
+        long now = cluster.nanos();
+        String text = String.join(" and ", verdict.violated()) + " found a violation.";
+        ViewerRecording found = cluster.explain(verdict)
+                .flatMap(soFar -> violation(soFar, now))
+                .orElseGet(() -> recording(
+                        cluster,
+                        List.of(new Note(now, Note.VIOLATION, "", text, "The report will show the evidence."))));
         synchronized (this) {
             explanation = ending == null ? found : explanation;
         }
     }
 
-    private Sample sampleAt(long time) {
-        ClusterSampler samples = sampler;
-        return samples == null ? Sample.NONE : samples.at(time);
+    /** Returns the recording of a run that has a violation, with the messages that newer ones will replace. */
+    private Optional<ViewerRecording> violation(RunRecord checked, long end) {
+        return Note.ofViolation(checked).map(note -> ViewerRecording.of(checked, end, raft.trace(), List.of(note)));
     }
 
     /** Records the outcome, whose final verdict replaces the interim one. */
     synchronized void conclude(RunOutcome outcome, String report) {
-        long end = outcome.record().activity().end();
-        Optional<Explanation> violation = Explanation.of(outcome.record(), end, this::sampleAt);
-        Explanation earlier = explanation;
-        explanation = violation.isPresent() && earlier != null && earlier.timeline() != null
-                ? earlier
-                : violation.orElse(null);
+        RunRecord record = outcome.record();
+        long end = record.activity().end();
+        ViewerRecording earlier = explanation;
+        explanation = violation(record, end)
+                .map(found -> earlier != null && earlier.timeline().load().firstInterval() == null ? earlier : found)
+                .orElse(null);
         ending = new Ending(
                 new Result(
                         outcome.result().verdict().id(),
                         outcome.result().reason(),
-                        outcome.record().notes(),
+                        record.notes(),
                         report,
                         outcome.directory().toString(),
-                        CommandLine.of(outcome.record().info().commandLine())),
-                Frame.of(
-                        outcome.record().info().nodes(),
-                        outcome.record().roles(),
-                        outcome.record().faults(),
-                        end,
-                        sampleAt(end)),
-                Diagram.of(outcome.record(), end));
+                        CommandLine.of(record.info().commandLine())),
+                Frame.of(record.info().nodes(), record.roles(), record.faults(), end, sample()),
+                ViewerRecording.of(record, end, raft.trace(), List.of()));
+    }
+
+    private Sample sample() {
+        ClusterSampler samples = sampler;
+        return samples == null ? Sample.NONE : samples.latest();
     }
 
     /** Stops observing. */
@@ -186,14 +188,7 @@ final class RunView {
     }
 
     private Frame frame(LiveCluster cluster) {
-        ClusterSampler samples = sampler;
-
-        return Frame.of(
-                cluster.info().nodes(),
-                cluster.roles(),
-                cluster.faults(),
-                cluster.nanos(),
-                samples == null ? Sample.NONE : samples.latest());
+        return Frame.of(cluster.info().nodes(), cluster.roles(), cluster.faults(), cluster.nanos(), sample());
     }
 
     List<Failover> failovers() {
@@ -202,7 +197,7 @@ final class RunView {
                 .orElse(List.of());
     }
 
-    Optional<Explanation> explanation() {
+    Optional<ViewerRecording> explanation() {
         return Optional.ofNullable(explanation);
     }
 
@@ -210,19 +205,25 @@ final class RunView {
     Optional<Diagram.Data> timeline() {
         Ending end = ending;
         if (end != null) {
-            return Optional.of(end.timeline());
+            return Optional.of(end.recording().timeline());
         }
         return run.cluster().map(cluster -> {
             return calls.timeline(cluster.info(), cluster.roles(), cluster.faults(), cluster.nanos());
         });
     }
 
-    /** Returns the Raft events that can be stepped through. */
-    RaftReplay replay() {
-        RaftReplay events = raft.replay();
-        return run.cluster()
-                .map(cluster -> events.with(cluster.faults(), cluster.roles()))
-                .orElse(events);
+    /** Returns what can be stepped through: the latest events, or the whole run once it has ended. */
+    Optional<ViewerRecording> recording() {
+        Ending end = ending;
+        return end != null ? Optional.of(end.recording()) : run.cluster().map(cluster -> recording(cluster, List.of()));
+    }
+
+    private ViewerRecording recording(LiveCluster cluster, List<Note> notes) {
+        RunRecord soFar = new RunRecord(
+                cluster.info(), History.of(List.of()), cluster.faults(), null, List.of(), cluster.roles());
+        long now = cluster.nanos();
+        return ViewerRecording.of(soFar, now, raft.trace(), notes)
+                .with(calls.timeline(soFar.info(), soFar.roles(), soFar.faults(), now));
     }
 
     private Optional<Raft> raft(LiveCluster cluster) {
@@ -231,7 +232,7 @@ final class RunView {
                         raft.members(),
                         raft.sentSince(cluster.nanos() - RECENT.toNanos()),
                         held.stream()
-                                .limit(MAX_HELD)
+                                .skip(Math.max(0, held.size() - MAX_HELD))
                                 .map(message -> new Held(message.id(), raft.undelivered(message.sent())))
                                 .toList(),
                         held.size(),

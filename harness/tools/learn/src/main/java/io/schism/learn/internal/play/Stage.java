@@ -26,9 +26,6 @@ import org.jspecify.annotations.Nullable;
  * reloading a tab loses nothing. Thread-safe.
  */
 public final class Stage implements AutoCloseable {
-    private static final List<String> SCRIPTS =
-            List.of("strings.js", "requests.js", "controls.js", "messages.js", "lessons.js", "live.js");
-
     /** How long {@link #close} waits for an open page to fetch the final state. */
     private static final Duration FAREWELL = Duration.ofMillis(700);
 
@@ -46,9 +43,7 @@ public final class Stage implements AutoCloseable {
         /** Shows runs, and accepts no command. */
         WATCH,
         /** Lets the user operate the cluster. */
-        PLAY,
-        /** Shows lessons beside the cluster. */
-        LEARN
+        PLAY
     }
 
     private record Scene(RunView view, TestRun run, Optional<PlayRun> controls) {}
@@ -63,20 +58,16 @@ public final class Stage implements AutoCloseable {
      * @throws io.schism.api.environment.EnvironmentException if the port is in use
      */
     public Stage(Mode mode, String language, int port) {
-        server = new LiveServer(
-                port,
-                Page.live(
-                        "Schism",
-                        ResourceText.read(Stage.class, "live.html"),
-                        ResourceText.read(Stage.class, "live.css"),
-                        SCRIPTS.stream()
-                                .map(script -> ResourceText.read(Stage.class, script))
-                                .toList(),
-                        Map.of("mode", mode.name().toLowerCase(Locale.ROOT), "language", language)));
+        server = new LiveServer(port);
+        String page = page(
+                "live.html",
+                List.of("controls.js", "messages.js", "live.js"),
+                Map.of("mode", mode.name().toLowerCase(Locale.ROOT), "language", language));
+        server.page("", () -> page);
         server.json("state", () -> Optional.of(state()));
         server.json("timeline", () -> view().flatMap(RunView::timeline));
         server.json("violation", () -> view().flatMap(RunView::explanation));
-        server.json("replay", () -> view().map(RunView::replay));
+        server.json("recording", () -> view().flatMap(RunView::recording));
         if (mode != Mode.WATCH) {
             server.command("settle", request -> controls().settle(request));
             server.command(
@@ -89,6 +80,18 @@ public final class Stage implements AutoCloseable {
             server.command("load", request -> controls().load(request));
             server.command("finish", request -> controls().finish());
         }
+    }
+
+    /** Renders a page that talks to a {@link LiveServer}, from resources of this package. */
+    static String page(String body, List<String> scripts, Object data) {
+        return Page.withScripts(
+                "Schism",
+                ResourceText.read(Stage.class, body),
+                ResourceText.read(Stage.class, "live.css"),
+                Stream.concat(Stream.of("strings.js", "requests.js"), scripts.stream())
+                        .map(script -> ResourceText.read(Stage.class, script))
+                        .toList(),
+                data);
     }
 
     /** Returns the URL of the page. It includes the token, and so lets anyone on this machine send commands. */
@@ -106,17 +109,7 @@ public final class Stage implements AutoCloseable {
         replace(new Scene(RunView.of(numbers.incrementAndGet(), run.test(), true), run.test(), Optional.of(run)));
     }
 
-    /** Shows a run that a script operates, in place of the previous one. Call this before the run is executed. */
-    public void showScripted(PlayRun run) {
-        replace(new Scene(RunView.of(numbers.incrementAndGet(), run.test(), true), run.test(), Optional.empty()));
-    }
-
-    /** Stops showing the current run. */
-    public void clear() {
-        replace(null);
-    }
-
-    private synchronized void replace(@Nullable Scene next) {
+    private synchronized void replace(Scene next) {
         earlierFailovers.addAll(currentFailovers());
         view().ifPresent(RunView::close);
         scene = next;
@@ -129,27 +122,22 @@ public final class Stage implements AutoCloseable {
     }
 
     /** Serves a report, and returns its address relative to the page. */
-    public String publish(Path report) {
+    private String publish(Path report) {
         String name = "report-" + numbers.incrementAndGet() + ".html";
         server.report(name, report);
         return name;
     }
 
     /** Adds a member to the state that the page polls. */
-    public void addState(String name, Supplier<?> value) {
+    void addState(String name, Supplier<?> value) {
         parts.put(name, value);
-    }
-
-    /** Serves a JSON value that the page fetches on demand. */
-    public void addResource(String name, Supplier<Optional<?>> value) {
-        server.json(name, value);
     }
 
     /**
      * Accepts a command from the page. It may throw {@link IllegalArgumentException} or {@link IllegalStateException}
      * with a message for the user.
      */
-    public void addCommand(String name, Consumer<PageRequest> command) {
+    void addCommand(String name, Consumer<PageRequest> command) {
         server.command(name, command);
     }
 

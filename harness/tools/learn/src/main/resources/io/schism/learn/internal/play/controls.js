@@ -62,7 +62,7 @@ function drawInspector(selected, frame, offer, decoded) {
       ({ action }) => offer.unavailable[action],
     );
     return [
-      h('h3', {}, selected.length === 1 ? selected[0] : t('link', ...selected)),
+      h('h2', {}, selected.length === 1 ? selected[0] : t('link', ...selected)),
       h(
         'div',
         { class: 'buttons', role: 'group' },
@@ -83,14 +83,18 @@ function drawInspector(selected, frame, offer, decoded) {
         ),
       ),
       decoded && messageControls(selected, offer),
-      reasons.map(([reason, [{ action, nodes }]]) =>
-        h('p', { class: 'hint' }, t('do.' + action, ...nodes) + ': ' + reason),
-      ),
+      reasons.length > 0 &&
+        h(
+          'details',
+          { class: 'hint' },
+          h('summary', {}, t('unavailable')),
+          reasons.map(([reason, [{ action, nodes }]]) => h('p', {}, t('do.' + action, ...nodes) + ': ' + reason)),
+        ),
     ];
   });
 }
 
-/** `afterViolation` is true if the call completed after the first violation, where the checker stops. */
+/** `afterViolation` is true if the call completed after the first violation, where the checker stops. A response has no check mark, because the checker may not have seen it yet. */
 function describeCall(call, offending, afterViolation) {
   if (offending) {
     return ['outcome-invalid', '✗ ' + t('call.ok.' + call.f, call.value ?? t('call.nothing'))];
@@ -104,13 +108,13 @@ function describeCall(call, offending, afterViolation) {
   }
   return {
     invoke: ['pending', '… ' + t('call.pending.' + call.f, value)],
-    ok: ['ok', '✓ ' + t('call.ok.' + call.f, value)],
+    ok: ['ok', '← ' + t('call.ok.' + call.f, value)],
     fail: ['unavailable', '✕ ' + t('call.fail.' + call.f, value)],
     info: ['info', '? ' + t('call.info.' + call.f, value)],
   }[call.type];
 }
 
-/** Shows the client. `violation` is null unless the checker has found one. */
+/** Shows the client. `violation` is the time of the violation that the checker has found, or undefined. */
 function drawClient(run, controls, violation) {
   const offer = controls?.offer,
     panel = $('client');
@@ -123,7 +127,7 @@ function drawClient(run, controls, violation) {
   const sendLoad = () => send('load', { rate: +$input('rate').value, reads: $input('reads').checked });
   const showRate = () => setText($('rate-value'), t('load.rate', $input('rate').value));
   render(panel, run.number, () => [
-    h('div', { class: 'heading' }, h('h2', {}, t('client')), h('p', {}, t('client.about'))),
+    h('h2', { title: t('client.about') }, t('client')),
     names.map(node =>
       h(
         'div',
@@ -173,30 +177,31 @@ function drawClient(run, controls, violation) {
     $('write-' + node).setAttribute('aria-label', t('write.at', nextValue, node));
     const call = calls.findLast(call => call.node === i),
       result = $('result-' + node);
-    const offending = !!call && !!violation && call.completed === violation.frame.time;
-    const afterViolation = !!call && !!violation && call.completed > violation.frame.time;
+    const offending = !!call && call.completed === violation;
+    const afterViolation = !!call && call.completed > violation;
     render(result, [call, offending, afterViolation], () => {
       const [kind, text] = call ? describeCall(call, offending, afterViolation) : [];
-      return (
-        call && [
-          h('span', { class: 'outcome ' + kind, title: call.error || null }, text),
-          h('small', {}, formatSeconds(call.time)),
-        ]
-      );
+      return call && h('span', { class: 'outcome ' + kind, title: call.error || null }, text);
     });
   });
 }
 
 function drawFaults(frame, operable) {
-  const faults = frame.faults.map(({ id, name, happened, evidence }) => ({ id, name, verified: !!happened, evidence }));
+  const faults = frame.faults.map(fault => ({
+    id: fault.id,
+    name: nameOfFault(fault),
+    verified: !!fault.happened,
+    // Measurements are described in English only.
+    evidence: page.data.language === 'en' ? fault.evidence : '',
+  }));
+  $('active').hidden = !faults.length;
   render($('active'), [faults, operable], () => [
     h(
       'div',
       { class: 'heading' },
       h('h2', {}, t('faults')),
-      operable && button('heal-all', t('heal.all'), () => send('heal-all'), { disabled: !faults.length }),
+      operable && button('heal-all', t('heal.all'), () => send('heal-all')),
     ),
-    faults.length === 0 && h('p', { class: 'hint' }, t('faults.none')),
     faults.map(fault =>
       h(
         'div',
@@ -224,9 +229,9 @@ function drawFaults(frame, operable) {
 
 function drawFailovers(failovers) {
   const longest = d3.max(failovers, ({ failover }) => failover.nanos);
+  $('failovers').hidden = !failovers.length;
   render($('failovers'), failovers, () => [
-    h('div', { class: 'heading' }, h('h2', {}, t('failovers')), h('p', {}, t('failovers.about'))),
-    failovers.length === 0 && h('p', { class: 'hint' }, t('failovers.none')),
+    h('h2', { title: t('failovers.about') }, t('failovers')),
     failovers
       .slice()
       .reverse()
@@ -280,44 +285,9 @@ function drawSettings(run, controls, ready) {
     send('restart', { settings: Object.fromEntries(new FormData(event.target)) });
   };
   render(panel, run.number, () => [
-    h('div', { class: 'heading' }, h('h2', {}, t('settings')), h('p', {}, t('settings.about'))),
+    h('summary', {}, t('settings')),
+    h('p', { class: 'hint' }, t('settings.about')),
     h('form', { onsubmit: restart }, controls.settings.map(field), h('button', { id: 'restart' }, t('settings.apply'))),
   ]);
   $('restart').toggleAttribute('disabled', !ready);
-}
-
-/** Draws a bar per log, if its entries are unknown: solid up to the applied index, and light up to the commit index. */
-function drawLogProgress(element, frame) {
-  const nodes = frame.nodes.filter(node => node.applied >= 0),
-    end = node => Math.max(node.commit, node.applied);
-  render(
-    element,
-    ['progress', nodes.map(node => node.name)],
-    () =>
-      nodes.length > 0 && [
-        h('div', { class: 'heading' }, h('h3', {}, t('logs')), h('p', { class: 'range' })),
-        nodes.map(node =>
-          h(
-            'div',
-            { class: 'replica' },
-            h('b', {}, node.name),
-            h('div', { class: 'track' }, h('i', { class: 'committed' }), h('i', { class: 'applied' })),
-            h('span', { class: 'lag' }),
-          ),
-        ),
-      ],
-  );
-  if (nodes.length) {
-    const last = d3.max(nodes, end),
-      first = Math.max(0, d3.min(nodes, node => node.applied) - 40);
-    const width = index => (100 * (index - first)) / Math.max(1, last - first) + '%';
-    const rows = d3.select(element).selectAll('.replica').data(nodes);
-    rows.select('.committed').style('width', node => width(end(node)));
-    rows.select('.applied').style('width', node => width(node.applied));
-    // Nodes are polled at slightly different times, so a small difference means nothing.
-    rows
-      .select('.lag')
-      .text(node => formatCount(end(node)) + (last - end(node) > 5 ? ' (−' + formatCount(last - end(node)) + ')' : ''));
-    setText(element.querySelector('.range'), t('logs.range', formatCount(first), formatCount(last)));
-  }
 }

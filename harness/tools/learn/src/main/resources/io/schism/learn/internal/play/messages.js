@@ -39,11 +39,11 @@ function messageControls(selected, offer) {
   );
 }
 
-/** Lists the oldest held messages. Rows are keyed, so that new arrivals do not swallow a click. */
+/** Lists the held messages, those of the latest term first. Rows are keyed, so that new arrivals do not swallow a click. */
 function drawHeld(raft, operable) {
-  const ROWS = 6,
+  const ROWS = 4,
     panel = $('held'),
-    held = raft?.held.slice(0, ROWS) ?? [];
+    held = raft?.held.toSorted((a, b) => (b.message.term ?? 0) - (a.message.term ?? 0)).slice(0, ROWS) ?? [];
   panel.hidden = !held.length;
   const settle = (id, deliver) =>
     button((deliver ? 'release-' : 'lose-') + id, t(deliver ? 'release' : 'do.discard'), () =>
@@ -67,7 +67,7 @@ function drawHeld(raft, operable) {
         ),
       ),
     );
-  setText($('held-count'), raft?.heldCount > ROWS ? t('held.oldest', ROWS, formatCount(raft.heldCount)) : '');
+  setText($('held-count'), raft?.heldCount > ROWS ? t('held.some', ROWS, formatCount(raft.heldCount)) : '');
 }
 
 /** Adds what the messages show to a live frame. A node's own status is more recent about who leads. */
@@ -79,11 +79,7 @@ function withRaft(frame, raft) {
       ? { ...node, raft: member, role: member.role, term: Math.max(node.term, member.term) }
       : { ...node, raft: member };
   });
-  const packets = d3
-    .groups(raft.held, ({ message }) => message.from + '>' + message.to)
-    .flatMap(([, queue]) =>
-      queue.slice(0, 3).map(({ message }, i) => ({ message, progress: 0.3 - 0.15 * i, fate: 'held' })),
-    );
+  const packets = queued(raft.held.map(({ id, message }) => ({ message, heldId: id, fate: 'held' })));
   // Candidates move on to later terms, but a request that is held still shows whom its sender voted for.
   const candidacies = [
     ...nodes.filter(node => node.role === 'candidate' && !node.down).map(({ name, term }) => ({ from: name, term })),
@@ -95,7 +91,7 @@ function withRaft(frame, raft) {
       some => [...new Set(some.map(each => each.from))].sort(),
       each => each.term,
     )
-    .find(([, rivals]) => rivals.length > 1);
-  const note = split ? t('rivals', split[0], split[1].join(', ')) : '';
-  return { ...frame, nodes, packets, note };
+    .findLast(([, rivals]) => rivals.length > 1);
+  const remark = split ? t('split-vote', split[0], split[1].join(', ')) : '';
+  return { ...frame, nodes, packets, remark };
 }

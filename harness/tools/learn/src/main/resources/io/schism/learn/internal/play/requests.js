@@ -40,3 +40,9 @@ async function send(name, body = {}) {
     return false;
   }
 }
+
+/** Shows the verdict in the header. `kind` is a verdict, or "none". */
+function drawVerdict(kind, text) {
+  $('verdict').className = kind;
+  setText($('verdict'), ({ valid: '✓ ', invalid: '✗ ', unknown: '? ' }[kind] || '') + text);
+}

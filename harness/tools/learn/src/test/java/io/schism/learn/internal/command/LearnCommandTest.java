@@ -19,7 +19,7 @@ class LearnCommandTest {
         CommandRun run = CommandRun.of("learn", "--lang", language);
 
         assertThat(run.exit()).isZero();
-        assertThat(LessonCatalog.all().stream().map(Lesson::number))
+        assertThat(LessonCatalog.builtIn().all().stream().map(Lesson::number))
                 .allSatisfy(number -> assertThat(run.out()).containsPattern("(?m)^ +" + number + "  \\S"));
         assertThat(run.out().lines()).allMatch(line -> Wrapping.columns(line) <= 100);
     }

@@ -22,7 +22,7 @@ class MissingSystemTest {
         Subprocess.Result result = CommandRun.withoutSystems("learn", "--lang", "en");
 
         assertThat(result.exitCode()).isZero();
-        assertThat(result.output().lines().filter(line -> line.matches(" +[23] .*")))
+        assertThat(result.output().lines().filter(line -> line.matches(" +[13] .*")))
                 .hasSize(2)
                 .allMatch(line -> line.contains("needs ratis, which is not installed"));
     }

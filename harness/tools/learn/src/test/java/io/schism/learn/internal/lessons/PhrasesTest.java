@@ -23,7 +23,7 @@ class PhrasesTest {
 
     static Stream<Arguments> lessons() {
         return Phrases.LANGUAGES.stream()
-                .flatMap(language -> LessonCatalog.all().stream()
+                .flatMap(language -> LessonCatalog.builtIn().all().stream()
                         .map(lesson -> Arguments.of(language, Named.of("lesson " + lesson.number(), lesson))));
     }
 
@@ -33,6 +33,8 @@ class PhrasesTest {
         Phrases english = Phrases.in("en").of(lesson);
         Phrases other = Phrases.in(language).of(lesson);
 
+        assertThat(lesson.texts().get(language))
+                .containsOnlyKeys(lesson.texts().get("en").keySet());
         assertThat(other.keys()).isEqualTo(english.keys());
         for (String key : english.keys()) {
             assertThat(arguments(other, key)).as(key).isEqualTo(arguments(english, key));
@@ -54,7 +56,7 @@ class PhrasesTest {
     @MethodSource("lessons")
     void hasNoMissingOrUnusedTexts(String language, Lesson lesson) {
         StringBuilder answers = new StringBuilder();
-        Set<String> requiredKeys = new TreeSet<>(Set.of("title", "introduction", "summary"));
+        Set<String> requiredKeys = new TreeSet<>(Set.of("title", "chapter", "introduction", "summary"));
         for (Scene scene : lesson.scenes()) {
             requiredKeys.add(scene.name() + ".question");
             if (scene instanceof Remedy remedy) {

@@ -23,8 +23,8 @@ class PlaythroughTest {
     private static final Experiment FIXED = new ClusterRun("fixed", RequiredEvent.FAULTS, Outcome.VALID);
     private static final Lesson LESSON = new Lesson(
             3,
-            1,
-            List.of(new Prediction("predict", 'b', BROKEN), new Remedy("fix", 'b', List.of(STILL_BROKEN, FIXED))));
+            List.of(new Prediction("q1", 'b', BROKEN), new Remedy("q2", 'b', List.of(STILL_BROKEN, FIXED))),
+            LessonCatalog.builtIn().byNumber(3).texts());
     private static final Phrases ENGLISH = Phrases.in("en");
 
     private final List<String> output = new ArrayList<>();

@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class ScoresTest {
-    private static final Lesson LESSON = LessonCatalog.all().get(0);
+    private static final Lesson LESSON = LessonCatalog.builtIn().all().get(0);
 
     @TempDir
     Path home;

@@ -27,7 +27,7 @@ class FrameTest {
     void pausedLeaderKeepsItsRole() {
         Frame frame = at(150);
 
-        assertThat(frame.nodes().get(0)).isEqualTo(new NodeState("n1", Role.LEADER, 1, -1, -1, "pause", false));
+        assertThat(frame.nodes().get(0)).isEqualTo(new NodeState("n1", Role.LEADER, 1, -1, "pause", false));
         assertThat(frame.leader()).contains("n2");
         assertThat(frame.links())
                 .filteredOn(LinkState::cut)
@@ -36,8 +36,8 @@ class FrameTest {
 
     @Test
     void killedLeaderHasNoRoleUntilItReportsOne() {
-        assertThat(at(320).nodes().get(1)).isEqualTo(new NodeState("n2", null, 2, -1, -1, "kill", false));
-        assertThat(at(450).nodes().get(1)).isEqualTo(new NodeState("n2", null, 2, -1, -1, null, false));
+        assertThat(at(320).nodes().get(1)).isEqualTo(new NodeState("n2", null, 2, -1, "kill", false));
+        assertThat(at(450).nodes().get(1)).isEqualTo(new NodeState("n2", null, 2, -1, null, false));
         assertThat(at(450).faults()).isEmpty();
     }
 

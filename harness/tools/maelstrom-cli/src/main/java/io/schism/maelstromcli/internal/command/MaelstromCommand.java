@@ -212,10 +212,20 @@ public final class MaelstromCommand extends Subcommand {
                     .rate(rate)
                     .concurrency(concurrency)
                     .faults(faults.isEmpty() ? "none" : String.join(",", faults))
-                    .settings(settings());
+                    .settings(changedSettings());
             return seed == null
                     ? options.faultInterval(seconds(interval))
                     : options.faultInterval(seconds(interval)).seed(seed);
+        }
+
+        /** Leaves out the defaults, which would clutter the headers of the summary and the report. */
+        private Map<String, String> changedSettings() {
+            Map<String, String> settings = settings();
+            plugins()
+                    .system("maelstrom")
+                    .parameters()
+                    .forEach(known -> settings.remove(known.name(), known.defaultValue()));
+            return settings;
         }
 
         private Map<String, String> settings() {

@@ -146,10 +146,7 @@ final class ElectionSteps {
     }
 
     /** The view model of the HTML page's template. */
-    private record Model(String conditions, Drawing cluster, List<Row> rows) {}
-
-    /** The view model of the cluster diagram. */
-    private record Drawing(boolean empty, String cause, String messages, String extent, List<String> facts) {}
+    private record Model(String conditions, List<Row> rows) {}
 
     private record Row(String time, String event, boolean fault) {}
 
@@ -165,11 +162,7 @@ final class ElectionSteps {
         data.put("axis", Map.of("end", end.toNanos(), "marks", List.of()));
         data.put("timelines", List.of());
         data.put("charts", null);
-        return Page.withCharts(
-                "simulated elections",
-                "simulation",
-                new Model(conditions, new Drawing(false, "", "", "", List.of()), rows),
-                data);
+        return Page.withCharts("simulated elections", "simulation", new Model(conditions, rows), data);
     }
 
     private Diagram diagram() {

@@ -1,0 +1,38 @@
+# Publishes the lessons on GitHub Pages. In the repository's settings, the source of Pages must be GitHub Actions.
+name: Lessons
+on:
+  push:
+    branches: [main]
+    paths: ["harness/tools/learn/**", "results/**", ".github/workflows/lessons.yml"]
+  workflow_dispatch:
+permissions:
+  contents: read
+concurrency:
+  group: pages
+
+jobs:
+  export:
+    runs-on: ubuntu-latest
+    timeout-minutes: 15
+    steps:
+      - uses: actions/checkout@v5
+        with: {persist-credentials: false}
+      - uses: actions/setup-java@v5
+        with: {distribution: temurin, java-version: "17", cache: maven}
+      - run: ./schism learn --export "$RUNNER_TEMP/site"
+      - uses: actions/upload-pages-artifact@v3
+        with: {path: "${{ runner.temp }}/site"}
+
+  publish:
+    needs: export
+    runs-on: ubuntu-latest
+    timeout-minutes: 10
+    permissions:
+      pages: write
+      id-token: write
+    environment:
+      name: github-pages
+      url: ${{ steps.deployment.outputs.page_url }}
+    steps:
+      - id: deployment
+        uses: actions/deploy-pages@v4

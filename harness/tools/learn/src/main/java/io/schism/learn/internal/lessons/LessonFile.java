@@ -1,0 +1,166 @@
+package io.schism.learn.internal.lessons;
+
+import io.schism.learn.internal.lessons.Experiment.ClusterRun;
+import io.schism.learn.internal.lessons.Experiment.HandWritten;
+import io.schism.learn.internal.lessons.Experiment.Outcome;
+import io.schism.learn.internal.lessons.Experiment.RequiredEvent;
+import io.schism.learn.internal.lessons.Experiment.Stepped;
+import io.schism.learn.internal.lessons.Lesson.Prediction;
+import io.schism.learn.internal.lessons.Lesson.Remedy;
+import io.schism.learn.internal.lessons.Lesson.Scene;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.function.UnaryOperator;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/**
+ * The Markdown file of a lesson, which {@code docs/how-to/write-a-lesson.md} describes. A translation has the same
+ * sections and choices, and no experiments. Not thread-safe.
+ */
+final class LessonFile {
+    private static final Pattern CHOICE = Pattern.compile("- \\[([ x])] (.+)");
+    private static final Pattern EXPERIMENT =
+            Pattern.compile("Experiment(?: \\(([a-z-]+)(?:, after ([a-z-]+))?\\))?: (.+)");
+    private static final int MAX_CHOICES = 4;
+
+    private final Map<String, String> texts = new LinkedHashMap<>();
+
+    /** The experiment of a question or a choice, by its key. */
+    private final Map<String, Matcher> experiments = new HashMap<>();
+
+    private final Map<String, Character> answers = new LinkedHashMap<>();
+
+    /** Parses a file. Each section that has choices is a question, and any other is the summary. */
+    LessonFile(String markdown) {
+        String[] sections = markdown.replace("\r\n", "\n").split("(?m)^## .*$", -1);
+        for (String line : sections[0].lines().toList()) {
+            if (line.startsWith("# ")) {
+                append("title", line.substring("# ".length()));
+            } else if (line.startsWith("Chapter: ")) {
+                append("chapter", line.substring("Chapter: ".length()));
+            } else {
+                append("introduction", line);
+            }
+        }
+        for (int i = 1; i < sections.length; i++) {
+            if (sections[i].lines().anyMatch(CHOICE.asMatchPredicate())) {
+                question("q" + i, sections[i]);
+            } else {
+                append("summary", sections[i]);
+            }
+        }
+        texts.replaceAll((key, text) -> text.strip().replaceAll("\n{3,}", "\n\n"));
+        texts.values().removeIf(String::isEmpty);
+    }
+
+    private void question(String name, String section) {
+        String choice = "";
+        int choices = 0;
+        answers.put(name, ' ');
+        for (String line : section.lines().toList()) {
+            Matcher item = CHOICE.matcher(line);
+            Matcher experiment = EXPERIMENT.matcher(line.strip());
+            // What is indented below a choice belongs to it.
+            choice = line.isBlank() || line.startsWith("  ") ? choice : "";
+            if (item.matches()) {
+                char letter = (char) ('a' + choices++);
+                choice = name + "." + letter;
+                append(choice, item.group(2));
+                answers.compute(name, (key, old) -> item.group(1).equals("x") ? Character.valueOf(letter) : old);
+            } else if (experiment.matches()) {
+                experiments.put(choice.isEmpty() ? name : choice, experiment);
+            } else if (line.startsWith("Yourself: ")) {
+                append(name + ".yourself", line.substring("Yourself: ".length()));
+            } else if (!choice.isEmpty()) {
+                append(choice + ".why", line.strip());
+            } else {
+                append(name + (choices == 0 ? ".question" : ".why"), line);
+            }
+        }
+    }
+
+    private void append(String key, String line) {
+        texts.merge(key, line, (before, added) -> before + "\n" + added);
+    }
+
+    /** Returns the wording, under the keys of {@link Phrases}. */
+    Map<String, String> texts() {
+        return Map.copyOf(texts);
+    }
+
+    /**
+     * Returns the questions.
+     *
+     * @param schedules returns the text of a schedule file
+     * @throws IllegalArgumentException if a part of the lesson is missing
+     */
+    List<Scene> scenes(UnaryOperator<String> schedules) {
+        Stream.of("title", "chapter", "introduction", "summary")
+                .forEach(key -> require(texts.containsKey(key), "the " + key));
+        require(!answers.isEmpty(), "a question");
+        List<Scene> scenes = new ArrayList<>();
+        answers.forEach((name, answer) -> {
+            String where = " in section " + name.substring(1);
+            require(texts.containsKey(name + ".question"), "the question" + where);
+            require(answer != ' ', "a choice that is marked with [x]" + where);
+            boolean remedy = !experiments.containsKey(name);
+            require(remedy || texts.containsKey(name + ".why"), "the explanation below the choices" + where);
+            List<Experiment> changes = new ArrayList<>();
+            for (char letter = 'a'; texts.containsKey(name + "." + letter); letter++) {
+                String choice = name + "." + letter;
+                require(letter < 'a' + MAX_CHOICES, "a question with at most " + MAX_CHOICES + " choices" + where);
+                require(
+                        texts.containsKey(choice + ".why") || (!remedy && letter == answer),
+                        "an explanation of each choice" + where);
+                if (remedy) {
+                    changes.add(experiment(choice, where, schedules));
+                }
+            }
+            scenes.add(
+                    remedy
+                            ? new Remedy(name, answer, changes)
+                            : new Prediction(name, answer, experiment(name, where, schedules)));
+        });
+        return scenes;
+    }
+
+    private Experiment experiment(String key, String where, UnaryOperator<String> schedules) {
+        Matcher line = experiments.get(key);
+        if (line == null) {
+            throw new IllegalArgumentException("expected an experiment for the question, or for each choice" + where);
+        }
+        Outcome expected = line.group(1) == null ? Outcome.VALID : constant(Outcome.values(), line.group(1));
+        String what = line.group(3);
+        if (what.startsWith("test ")) {
+            RequiredEvent event =
+                    line.group(2) == null ? RequiredEvent.FAULTS : constant(RequiredEvent.values(), line.group(2));
+            return new ClusterRun(what.substring("test ".length()), event, expected);
+        }
+        if (what.startsWith("history ")) {
+            return new HandWritten(List.of(what.substring("history ".length()).split(", ")), expected);
+        }
+        require(what.matches("[\\w-]+\\.schedule"), "NAME.schedule as the experiment" + where);
+        return new Stepped(what, schedules.apply(what), expected);
+    }
+
+    private static <E extends Enum<E>> E constant(E[] constants, String id) {
+        return Stream.of(constants)
+                .filter(constant ->
+                        constant.name().equals(id.toUpperCase(Locale.ROOT).replace('-', '_')))
+                .findFirst()
+                .orElseThrow(() ->
+                        new IllegalArgumentException("an experiment cannot expect " + id + "; use valid or invalid"));
+    }
+
+    private static void require(boolean present, String what) {
+        if (!present) {
+            throw new IllegalArgumentException("expected " + what);
+        }
+    }
+}

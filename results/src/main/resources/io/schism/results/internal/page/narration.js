@@ -1,0 +1,164 @@
+// Says in one sentence what happened in a step of the viewer. See recording.js for the events.
+'use strict';
+
+/** What a step is told by, from the least to the most telling. */
+const TOPICS = ['input', 'message', 'progress', 'log', 'call', 'vote', 'commit', 'role', 'fault', 'note', 'violation'];
+
+/** Names a range of entries in a log: by their names if it is short and has some, and otherwise by their indexes. */
+function describeEntries(log, from, to, names) {
+  const MAX_NAMED = 6,
+    named =
+      to - from < MAX_NAMED ? d3.range(from, to + 1).flatMap(i => names[i + '/' + termOfEntry(log, i)] ?? []) : [];
+  if (named.length) {
+    const others = to - from + 1 - named.length;
+    return others ? t('field.more', named.join(', '), others) : named.join(', ');
+  }
+  return from === to ? t('field.entry', from) : t('field.entries', from, to);
+}
+
+/** Gives the first reason that the Raft paper has for a refusal, as far as the member's state is known. */
+function describeRefusal(response, request, member) {
+  const { name, log } = member,
+    lastTerm = termOfEntry(log, log.last),
+    { term = 0, index = 0, logTerm = 0 } = request ?? {};
+  if (request && term < response.term) {
+    return t('step.refuses.term', name, response.term);
+  }
+  if (response.type === 'append-response') {
+    return t(request && termOfEntry(log, index) !== logTerm ? 'step.refuses.mismatch' : 'step.refuses', name);
+  }
+  if (response.type === 'vote-response' && member.vote && member.vote !== response.to) {
+    return t(member.vote === name ? 'step.refuses.candidate' : 'step.refuses.vote', name, member.vote);
+  }
+  if (request?.type.endsWith('vote') && lastTerm > logTerm) {
+    return t('step.refuses.last-term', name, lastTerm);
+  }
+  const longer = request?.type.endsWith('vote') && lastTerm === logTerm && log.last > index;
+  return t(longer ? 'step.refuses.length' : 'step.refuses', name);
+}
+
+/** Returns [topic, sentence] for each change that an event has made to its member. */
+function describeChanges({ member, before, state, members }, names) {
+  const { role, term, log, votes, commit } = state,
+    changes = [];
+  if (role === 'leader' && (before.role !== role || before.term !== term)) {
+    changes.push(['role', t(votes.length > 1 ? 'step.elected' : 'step.leader', member, term, votes.join(', '))]);
+  } else if (role.endsWith('candidate') && (before.role !== role || before.term !== term)) {
+    changes.push(['role', t('step.' + role, member, term)]);
+  } else if (before.role === 'leader' && role !== 'leader') {
+    changes.push(['role', t(term > before.term ? 'step.deposed' : 'step.stepped-down', member, term)]);
+  } else if (role === 'candidate' && votes.length > before.votes.length) {
+    changes.push(['progress', t('step.counts', member, votes.length, Object.keys(members ?? {}).length)]);
+  }
+  const replaced = [...before.log.runs, ...log.runs]
+    .map(run => run.from)
+    .sort(d3.ascending)
+    .find(i => termOfEntry(before.log, i) && termOfEntry(log, i) && termOfEntry(before.log, i) !== termOfEntry(log, i));
+  if (replaced) {
+    const [old, added] = [before.log, log].map(each => describeEntries(each, replaced, each.last, names));
+    changes.push(['commit', t('step.overwrites', member, old, added)]);
+  } else if (log.last > before.log.last) {
+    const added = describeEntries(log, before.log.last + 1, log.last, names);
+    changes.push(
+      role === 'leader' ? ['vote', t('step.appends', member, added)] : ['log', t('step.stores', member, added)],
+    );
+  }
+  if (commit > before.commit) {
+    const entries = describeEntries(log, before.commit + 1, commit, names);
+    changes.push(
+      role === 'leader'
+        ? ['commit', t('step.commits', member, entries)]
+        : ['progress', t('step.learns', member, entries)],
+    );
+  }
+  return changes;
+}
+
+/** Returns [topic, sentence, details] for a message that is sent or delivered. */
+function describeTransfer({ events, flights, lockStep }, index) {
+  const { event, message, members, time } = events[index],
+    { type, from, to, rejected } = message;
+  const plain = t('step.' + event, from, to, nameOfMessage(message)),
+    lost = flights.find(flight => flight.message.id === message.id).delivered === undefined;
+  const details = fieldsOfMessage(message) + (lost && !lockStep ? ' · ' + t('message.lost') : '');
+  if (event === 'sent' && rejected) {
+    const request = events.findLast(
+      ({ event: kind, message: other }, i) =>
+        i < index && kind === 'delivered' && other.to === from && other.from === to && type.startsWith(other.type),
+    )?.message;
+    const asked = request && `${to}: ${nameOfMessage(request)} · ${fieldsOfMessage(request)}`;
+    return ['vote', describeRefusal(message, request, members[from]), asked ?? details];
+  }
+  if (event === 'sent' && type.endsWith('vote-response')) {
+    return ['vote', t(type === 'vote-response' ? 'step.votes' : 'step.would-vote', from, to), details];
+  }
+  const reacts = () => stepAt(events[index + 1]?.time) === stepAt(time) && events[index + 1].member === to;
+  if (lockStep && event === 'delivered' && type.endsWith('vote') && !reacts()) {
+    return ['vote', t('step.ignores', to, from), t('step.ignores.why')];
+  }
+  return ['message', plain, details];
+}
+
+/** Returns [topic, sentence, details] for an event itself. */
+function describeEvent(run, index) {
+  const { event, member, message, state, fault, call, note, role, term, resigns } = run.events[index];
+  if (message) {
+    return describeTransfer(run, index);
+  }
+  if (event === 'step') {
+    const [kind, node] = note.text.split(' ');
+    return [kind === 'heal' ? 'fault' : 'input', hasText('step.' + kind) ? t('step.' + kind, node) : note.text];
+  }
+  if (note) {
+    return [event === 'violation' ? event : 'note', [note.node, note.text].filter(Boolean).join(' '), note.details];
+  }
+  if (call) {
+    const text = event === 'completed' && call.outcome === 'ok' ? call.label : requestOf(call);
+    const key = run.clientsOnly ? 'client.' + event : event === 'invoked' ? event : call.outcome;
+    return ['call', t('step.' + key, call.node, text)];
+  }
+  if (fault) {
+    return ['fault', fault.sentences?.[event] ?? t('step.' + event, nameOfFault(fault))];
+  }
+  if (event === 'role') {
+    return [
+      'role',
+      t(resigns ? 'step.stepped-down' : hasText('step.' + role) ? 'step.' + role : 'role.unknown', member, term),
+    ];
+  }
+  const text = t('step.' + (event === 'started' && run.lockStep ? 'restarted' : event), member, state?.value);
+  return [['written', 'synced', 'applied', 'begun'].includes(event) ? 'message' : 'fault', text];
+}
+
+/** Returns the sentence for the events from `first` to `last`, its topic, and the next most telling thing as details. */
+function narrate(run, first, last) {
+  const { members, time, event } = run.events[last],
+    leader = Object.values(members ?? {}).find(member => member.role === 'leader');
+  if (run.lockStep && time < STEP_NANOS && first === 0 && event !== 'violation' && leader) {
+    return { topic: 'input', text: t('step.ready', leader.name, leader.term), details: '' };
+  }
+  const told = d3
+    .range(first, last + 1)
+    .flatMap(index => {
+      const { before, event: kind } = run.events[index];
+      return [
+        describeEvent(run, index),
+        ...(before && kind !== 'started' ? describeChanges(run.events[index], run.names) : []),
+      ];
+    })
+    .sort(([a], [b]) => TOPICS.indexOf(b) - TOPICS.indexOf(a));
+  const [topic, text, details] = told[0],
+    next = told.find(([other, sentence]) => sentence !== text && other !== 'input' && topic !== 'note');
+  return { topic, text, details: details || (next ? [next[1], next[2]].filter(Boolean).join(' · ') : '') };
+}
+
+/** Returns what keeps the cluster in a frame from making progress, or an empty string. */
+function remarkOn(frame) {
+  if (hasTerms(frame) && !frame.nodes.some(node => reachesQuorum(node, frame))) {
+    return t('no-quorum.cluster', quorumOf(frame), frame.nodes.length);
+  }
+  const latest = d3.max(frame.nodes, node => node.term),
+    inRole = role => frame.nodes.filter(node => node.term === latest && node.role?.toLowerCase() === role);
+  const candidates = inRole('candidate').map(node => node.name);
+  return candidates.length > 1 && !inRole('leader').length ? t('split-vote', latest, candidates.join(', ')) : '';
+}

@@ -1,0 +1,9 @@
+// Shows the run in the report's viewer.
+(() => {
+  'use strict';
+  const view = viewer($('viewer'));
+  view.open(page.data.recording);
+  const followLink = () => view.followLink() && $('viewer').scrollIntoView({ block: 'center' });
+  addEventListener('hashchange', followLink);
+  followLink();
+})();
