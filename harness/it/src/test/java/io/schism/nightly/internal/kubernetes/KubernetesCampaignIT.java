@@ -140,7 +140,7 @@ class KubernetesCampaignIT {
                 "-cp",
                 System.getProperty("java.class.path"),
                 Main.class.getName()));
-        // The plan ends the campaign, and not the clock. A quarter of this budget is too short to begin shrinking.
+        // The plan ends the campaign, and not the clock. A known bug is not shrunk.
         command.addAll(List.of(("--plugin plugin nightly --on kubernetes --shards 2 --image " + OneNodeCluster.IMAGE
                         + " --namespace " + NAMESPACE + " --pod-cpu 500m --pod-memory 3Gi --matrix nightly.yaml"
                         + " --name evicted --seed 1 --max-runs 3 --budget 11m")
