@@ -59,6 +59,7 @@ class ExploringCampaignIT {
         Path baseline = Files.write(
                 directory.resolve("baseline.yaml"),
                 failures.findValuesAsText("id").stream()
+                        .distinct()
                         .map(id -> "- {id: '" + id + "', reason: a test}")
                         .toList());
         CommandRun accepted = CommandRun.of((replay + " --runs=" + directory + " --baseline=" + baseline).split(" "));
