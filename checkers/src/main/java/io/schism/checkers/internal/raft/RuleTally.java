@@ -145,7 +145,7 @@ public final class RuleTally {
                     .toList();
             boolean excusedByDeviation = known.filter(Deviation::excused).isPresent();
             String caveat = known.filter(deviation -> !deviation.excused())
-                    .map(deviation -> " (as in " + deviation.name() + ", which is not excused for this build)")
+                    .map(deviation -> " (as in " + deviation.name() + ", which this run does not excuse)")
                     .orElse("");
             firstViolations.put(
                     key,

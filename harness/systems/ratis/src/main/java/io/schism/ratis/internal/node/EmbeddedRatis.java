@@ -13,10 +13,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.apache.ratis.conf.RaftProperties;
-import org.apache.ratis.grpc.GrpcConfigKeys;
 import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
 import org.apache.ratis.proto.RaftProtos.RoleInfoProto;
 import org.apache.ratis.protocol.ClientId;
@@ -97,7 +95,10 @@ public final class EmbeddedRatis implements EmbeddedNode {
                 "joining=" + !context.voters().contains(context.name())));
         context.voters().forEach(voter -> arguments.add("peer." + voter + "=" + address(voter)));
         NodeOptions options = NodeOptions.parse(arguments);
-        grpc = new SteppedGrpc(context, new RatisDecoder(options.commonBootstrap()));
+        grpc = new SteppedGrpc(
+                context,
+                new RatisDecoder(options.commonBootstrap()),
+                options.heartbeat().multipliedBy(2));
         stateMachine = new ReplicatedStore(options);
         server = RaftServer.newBuilder()
                 .setServerId(RaftPeerId.valueOf(options.name()))
@@ -127,9 +128,6 @@ public final class EmbeddedRatis implements EmbeddedNode {
         RaftServerConfigKeys.Log.Appender.setSnapshotChunkSizeMax(properties, SizeInBytes.ONE_MB);
         RaftServerConfigKeys.Log.Appender.setWaitTimeMin(properties, TimeDuration.ZERO);
         RaftServerConfigKeys.Log.Appender.setRetryPolicy(properties, "1ms,1000000");
-        GrpcConfigKeys.Server.setInstallSnapshotRequestElementLimit(properties, 1);
-        GrpcConfigKeys.Server.setInstallSnapshotRequestTimeout(
-                properties, TimeDuration.valueOf(options.heartbeat().toNanos(), TimeUnit.NANOSECONDS));
         return properties;
     }
 

@@ -5,6 +5,7 @@ import io.schism.checkers.raft.RaftMessage;
 import io.schism.ratis.internal.raft.RatisDecoder;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.HashMap;
 import java.util.Map;
@@ -37,7 +38,10 @@ import org.jspecify.annotations.Nullable;
  * thread of a node runs at a time.
  */
 final class SteppedGrpc {
+    private static final Status RESET = Status.UNAVAILABLE.withDescription("connection reset");
+
     private final EmbeddedNode.Context context;
+    private final Duration resetAfter;
     private final RatisDecoder decoder;
     private final Map<String, ServerMethodDefinition<?, ?>> methods = new HashMap<>();
     private final Map<Long, Outgoing<?, ?>> outgoing = new HashMap<>();
@@ -64,7 +68,9 @@ final class SteppedGrpc {
 
     private record CallError(long call, Status status, Metadata trailers) {}
 
-    SteppedGrpc(EmbeddedNode.Context context, RatisDecoder decoder) {
+    /** Creates the transport. A stream that has been closed fails unless it has ended within {@code resetAfter}. */
+    SteppedGrpc(EmbeddedNode.Context context, RatisDecoder decoder, Duration resetAfter) {
+        this.resetAfter = resetAfter;
         this.context = context;
         this.decoder = decoder;
     }
@@ -87,7 +93,7 @@ final class SteppedGrpc {
     private void serve(CallKey key, CallRequest request) throws IOException {
         Incoming<?, ?> call = incoming.get(key);
         if (!serving || (call == null && request.established())) {
-            fail(key, Status.UNAVAILABLE.withDescription("connection reset"), new Metadata());
+            fail(key, RESET, new Metadata());
             return;
         }
         if (call == null) {
@@ -144,13 +150,14 @@ final class SteppedGrpc {
             listener = responses;
             outgoing.put(id, this);
             if (options.getDeadline() != null) {
-                var unused = new CompletableFuture<Status>()
-                        .completeOnTimeout(
-                                Status.DEADLINE_EXCEEDED,
-                                options.getDeadline().timeRemaining(TimeUnit.NANOSECONDS),
-                                TimeUnit.NANOSECONDS)
-                        .thenAccept(status -> close(status, new Metadata()));
+                closeAfter(options.getDeadline().timeRemaining(TimeUnit.NANOSECONDS), Status.DEADLINE_EXCEEDED);
             }
+        }
+
+        private void closeAfter(long nanos, Status status) {
+            var unused = new CompletableFuture<Status>()
+                    .completeOnTimeout(status, nanos, TimeUnit.NANOSECONDS)
+                    .thenAccept(expired -> close(expired, new Metadata()));
         }
 
         @Override
@@ -192,9 +199,16 @@ final class SteppedGrpc {
         @Override
         public void request(int count) {}
 
-        /** The receiver infers the end of a call from its {@linkplain CallRequest#last last request}. */
+        /**
+         * Sends nothing, because the receiver knows the {@linkplain CallRequest#last last request}. A real connection
+         * loses a message only by breaking, so the caller must not wait forever.
+         */
         @Override
-        public void halfClose() {}
+        public void halfClose() {
+            if (options.getDeadline() == null) {
+                closeAfter(resetAfter.toNanos(), RESET);
+            }
+        }
     }
 
     private final class Incoming<Q, R> extends ServerCall<Q, R> {
