@@ -263,12 +263,12 @@ class CampaignIT {
 
         assertThat(preview(etcd)).anyMatch(line -> line.matches(" +3 +etcd custom, lock-step +explore"));
         assertThat(preview(etcd + "faults: [kill]\nexplore: true")).anyMatch(line -> line.endsWith(" explore"));
+        assertThat(preview("targets: [{system: ratis}]")).anyMatch(line -> line.endsWith(" explore"));
         for (String yaml : List.of(
                 etcd + "explore: false",
                 etcd + "faults: [kill]",
                 etcd + "workloads: [store]",
-                "targets: [{system: etcd, environment: ssh, hosts: [a.invalid]}]",
-                "targets: [{system: ratis, set: {read: logged}}]")) {
+                "targets: [{system: etcd, environment: ssh, hosts: [a.invalid]}]")) {
             assertThat(preview(yaml)).as(yaml).noneMatch(line -> line.contains("explore"));
         }
     }

@@ -1,0 +1,85 @@
+package io.schism.explore;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import io.schism.cli.CommandRun;
+import io.schism.linux.Requires;
+import io.schism.ratis.internal.RatisProvider;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Runs Ratis in lock-step, from the command line and from a test. */
+@Timeout(600)
+class RatisLockStepIT {
+    private static final String WRITE_AT_A_QUORUM = """
+            write n1
+            deliver append n1>n2
+            deliver append-response n2>n1
+            """;
+
+    @TempDir
+    Path directory;
+
+    @Test
+    void findsAStaleReadFromATest() {
+        Explorer explorer = explorer().nodes(3).seed(1).set("read", "stale").shrinkLimit(Duration.ZERO);
+
+        assertThatThrownBy(explorer.timeLimit(Duration.ofMinutes(5))::explore)
+                .isInstanceOf(AssertionError.class)
+                .hasMessageContainingAll("INVALID  explore on Apache Ratis", "seed 1", "reproducer.schedule");
+    }
+
+    @Test
+    void aStaleReadNeedsTheSettingThatAllowsIt() throws IOException {
+        Path schedule = schedule("voters=3", WRITE_AT_A_QUORUM + "read n3\ncrash n1\ncrash n2\nheal");
+
+        assertThatThrownBy(() -> explorer().set("read", "stale").replay(schedule))
+                .hasMessageContaining("Stale read: n3 returned the writes [] in step 4");
+        assertThat(explorer().replay(schedule).resolve("report.html")).exists();
+    }
+
+    @Test
+    void losesAWriteInAPowerFailureOnlyIfItWasAcknowledgedBeforeItsSync() throws IOException {
+        Requires.fuse();
+        Path schedule = schedule("voters=1 disks=on", "hold-sync n1\nwrite n1\npower n1\nheal");
+
+        run(1, "replay " + schedule + " --set flush=unsafe");
+        run(0, "replay " + schedule);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"ratis-ignored-configuration", "ratis-skipped-joint-consensus"})
+    void replaysAKnownBugExactly(String bug) throws IOException {
+        JsonNode result = run(1, "replay ../../docs/found/" + bug + ".schedule --repeat 3");
+
+        assertThat(result.get("failed").asInt()).isEqualTo(3);
+        assertThat(result.get("diverged").asInt()).isZero();
+        assertThat(result.get("reason").asText()).contains(bug);
+    }
+
+    private Explorer explorer() {
+        return Explorer.of(new RatisProvider()).runs(directory);
+    }
+
+    private Path schedule(String cluster, String steps) throws IOException {
+        return Files.writeString(
+                Files.createTempFile(directory, "test", ".schedule"),
+                "system ratis\ncluster " + cluster + "\nset election-timeout=300ms\nset step-down-wait=0s\n" + steps);
+    }
+
+    private JsonNode run(int exit, String command) throws IOException {
+        CommandRun run = CommandRun.of((command + " --json --runs " + directory).split(" "));
+        assertThat(run.exit()).as(run.out() + run.err()).isEqualTo(exit);
+        return new ObjectMapper().readTree(run.out());
+    }
+}
