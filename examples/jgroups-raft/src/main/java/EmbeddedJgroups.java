@@ -2,10 +2,22 @@ import io.schism.api.system.EmbeddedNode;
 import io.schism.api.system.LockStep.Request;
 import io.schism.checkers.raft.RaftMessage;
 import io.schism.statemachine.KeyValueStateMachine;
-import java.util.*;
-import java.util.concurrent.*;
-import org.jgroups.*;
-import org.jgroups.protocols.raft.*;
+import java.util.Collection;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executors;
+import java.util.concurrent.TimeUnit;
+import org.jgroups.Address;
+import org.jgroups.EmptyMessage;
+import org.jgroups.Event;
+import org.jgroups.Message;
+import org.jgroups.View;
+import org.jgroups.protocols.raft.ELECTION;
+import org.jgroups.protocols.raft.RAFT;
+import org.jgroups.protocols.raft.RaftHeader;
 import org.jgroups.protocols.raft.election.LeaderElected;
 import org.jgroups.raft.util.Utils;
 import org.jgroups.stack.Protocol;
@@ -30,7 +42,9 @@ public class EmbeddedJgroups extends Protocol implements EmbeddedNode {
     @Override
     public void start(Context context) throws Exception {
         this.context = context;
-        raft.raftId(context.name()).members(context.voters()).logDir(context.data().toString());
+        raft.raftId(context.name())
+                .members(context.voters())
+                .logDir(context.data().toString());
         raft.stateMachine(new JgroupsNode.Adapter(store, () -> !view.isEmpty()));
         raft.maxLogSize(Long.parseLong(context.setting("snapshot-bytes"))).resendInterval(JgroupsStore.TICK_MS);
         raft.setDownProtocol(election.voteTimeout(JgroupsStore.TICK_MS).setDownProtocol(this));
@@ -40,7 +54,12 @@ public class EmbeddedJgroups extends Protocol implements EmbeddedNode {
         }
         raft.start();
         replicator = new JgroupsNode(raft, context.setting("read").equals("logged"));
-        install(context.voters().stream().filter(voter -> !voter.equals(context.name())).findAny().orElse(context.name()), null);
+        install(
+                context.voters().stream()
+                        .filter(voter -> !voter.equals(context.name()))
+                        .findAny()
+                        .orElse(context.name()),
+                null);
         Executors.newScheduledThreadPool(1)
                 .scheduleAtFixedRate(this::tick, JgroupsStore.TICK_MS, JgroupsStore.TICK_MS, TimeUnit.MILLISECONDS);
     }
@@ -52,7 +71,8 @@ public class EmbeddedJgroups extends Protocol implements EmbeddedNode {
     private void tick() {
         if (raft.isLeader()) {
             install(context.name(), null);
-            down(new EmptyMessage().putHeader(election.getId(), new LeaderElected(raft.leader()).currTerm(raft.currentTerm())));
+            down(new EmptyMessage()
+                    .putHeader(election.getId(), new LeaderElected(raft.leader()).currTerm(raft.currentTerm())));
         } else if (++silentTicks > JgroupsStore.SUSPECT_TICKS && raft.members().contains(context.name())) {
             silentTicks = 0;
             install(context.name(), raft.leader() == null ? null : Utils.extractRaftId(raft.leader()));
@@ -68,7 +88,8 @@ public class EmbeddedJgroups extends Protocol implements EmbeddedNode {
         members.remove(suspect);
         if (!view.equals(List.copyOf(members))) {
             view = List.copyOf(members);
-            List<Address> addresses = view.stream().map(EmbeddedJgroups::address).toList();
+            List<Address> addresses =
+                    view.stream().map(EmbeddedJgroups::address).toList();
             raft.down(new Event(Event.VIEW_CHANGE, View.create(addresses.get(0), 0, addresses)));
         }
     }
@@ -81,11 +102,16 @@ public class EmbeddedJgroups extends Protocol implements EmbeddedNode {
     @Override
     public Object down(Message message) {
         message.setSrc(address(context.name()));
-        RaftHeader header = (RaftHeader) message.getHeaders().values().iterator().next();
+        RaftHeader header =
+                (RaftHeader) message.getHeaders().values().iterator().next();
         for (String to : message.dest() == null ? view : List.of(Utils.extractRaftId(message.dest()))) {
             if (!to.equals(context.name())) {
                 Optional<RaftMessage> meaning = headers.describe(header, message, to);
-                context.send(to, meaning.map(known -> known.type().id()).orElse("elected"), new Packet(message, meaning), meaning);
+                context.send(
+                        to,
+                        meaning.map(known -> known.type().id()).orElse("elected"),
+                        new Packet(message, meaning),
+                        meaning);
             } else if (!(header instanceof LeaderElected || message.isFlagSet(Message.TransientFlag.DONT_LOOPBACK))) {
                 CompletableFuture.runAsync(() -> election.up(message));
             }
@@ -97,7 +123,8 @@ public class EmbeddedJgroups extends Protocol implements EmbeddedNode {
     public void receive(String from, Object received) {
         Packet packet = (Packet) received;
         packet.meaning().ifPresent(headers::received);
-        if (packet.message().getHeader(election.getId()) instanceof LeaderElected elected && elected.currTerm() >= raft.currentTerm()) {
+        if (packet.message().getHeader(election.getId()) instanceof LeaderElected elected
+                && elected.currTerm() >= raft.currentTerm()) {
             silentTicks = 0;
             install(Utils.extractRaftId(elected.leader()), null);
         }
@@ -129,6 +156,8 @@ public class EmbeddedJgroups extends Protocol implements EmbeddedNode {
         if (request instanceof Request.Add add) {
             return raft.addServer(add.member().name());
         }
-        return request instanceof Request.Remove remove ? raft.removeServer(remove.member().name()) : raft.snapshotAsync();
+        return request instanceof Request.Remove remove
+                ? raft.removeServer(remove.member().name())
+                : raft.snapshotAsync();
     }
 }

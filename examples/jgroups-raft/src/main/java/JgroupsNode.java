@@ -1,5 +1,3 @@
-import java.util.function.BooleanSupplier;
-import org.jgroups.raft.Settable;
 import io.schism.statemachine.KeyValueStateMachine;
 import io.schism.statemachine.Replicator;
 import io.schism.statemachine.TcpServer;
@@ -13,9 +11,11 @@ import java.net.InetSocketAddress;
 import java.util.Arrays;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
 import org.jgroups.JChannel;
 import org.jgroups.protocols.raft.RaftLeaderException;
 import org.jgroups.raft.RaftHandle;
+import org.jgroups.raft.Settable;
 import org.jgroups.raft.StateMachine;
 
 /** A node: replicates Schism's state machine with jgroups-raft. {@link JgroupsStore} sets its system properties. */
@@ -100,7 +100,8 @@ public record JgroupsNode(Settable raft, boolean loggedReads) implements Replica
             byte[] snapshot = new byte[in.readInt()];
             in.readFully(snapshot);
             store.load(new ByteArrayInputStream(snapshot));
-            System.out.println(connected.getAsBoolean() ? "installed the leader's snapshot" : "loaded its own snapshot");
+            System.out.println(
+                    connected.getAsBoolean() ? "installed the leader's snapshot" : "loaded its own snapshot");
         }
     }
 }

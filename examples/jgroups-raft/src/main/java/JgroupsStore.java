@@ -1,11 +1,11 @@
-import io.schism.checkers.raft.Quorums;
-import io.schism.api.system.EmbeddedLibrary;
 import io.schism.api.bugs.KnownBug;
 import io.schism.api.bugs.KnownBugs;
 import io.schism.api.bugs.Signature;
 import io.schism.api.process.ProcessNode;
 import io.schism.api.process.StateMachineCluster;
 import io.schism.api.system.ElectionTimeout;
+import io.schism.api.system.EmbeddedLibrary;
+import io.schism.checkers.raft.Quorums;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

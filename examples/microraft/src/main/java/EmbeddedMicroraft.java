@@ -73,17 +73,23 @@ public class EmbeddedMicroraft implements EmbeddedNode, Transport {
         } else if (request instanceof Request.Add add) {
             return change(add.member(), MembershipChangeMode.ADD_OR_PROMOTE_TO_FOLLOWER);
         } else if (request instanceof Request.Promote promote) {
+            if (!members().contains(promote.member().name())) {
+                throw new IllegalArgumentException("MicroRaft would add " + promote.member() + " under its old ID");
+            }
             return change(promote.member(), MembershipChangeMode.ADD_OR_PROMOTE_TO_FOLLOWER);
         } else if (request instanceof Request.Remove remove) {
             return change(remove.member(), MembershipChangeMode.REMOVE_MEMBER);
         } else if (request instanceof Request.Transfer transfer) {
-            return raft.transferLeadership(new PeerNetwork.Peer(transfer.member().name()));
+            return raft.transferLeadership(
+                    new PeerNetwork.Peer(transfer.member().name()));
         }
         return raft.takeSnapshot();
     }
 
     private CompletableFuture<?> change(Node member, MembershipChangeMode mode) {
         return raft.changeMembership(
-                new PeerNetwork.Peer(member.name()), mode, raft.getCommittedMembers().getLogIndex());
+                new PeerNetwork.Peer(member.name()),
+                mode,
+                raft.getCommittedMembers().getLogIndex());
     }
 }

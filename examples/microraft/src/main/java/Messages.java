@@ -21,9 +21,8 @@ import java.util.function.Function;
 /** Describes MicroRaft's messages for the rules of Raft, in real time and in lock-step. */
 class Messages {
     /** MicroRaft commits with half of an even group. */
-    static final Quorums QUORUMS = Quorums.majorities(Quorums.Changes.ON_APPEND)
-            .withCommitQuorum(4, 2)
-            .withCommitQuorum(6, 3);
+    static final Quorums QUORUMS =
+            Quorums.majorities(Quorums.Changes.ON_APPEND).withCommitQuorum(4, 2).withCommitQuorum(6, 3);
 
     static Optional<RaftMessage> describe(io.microraft.model.message.RaftMessage message, Object to) {
         Function<MessageType, RaftMessage> as =
@@ -41,7 +40,8 @@ class Messages {
             meaning = as.apply(MessageType.APPEND)
                     .at(append.getPreviousLogTerm(), append.getPreviousLogIndex())
                     .withCommit(append.getCommitIndex())
-                    .withEntries(append.getLogEntries().stream().map(Messages::entry).toList());
+                    .withEntries(
+                            append.getLogEntries().stream().map(Messages::entry).toList());
         } else if (message instanceof AppendEntriesSuccessResponse ack) {
             meaning = as.apply(MessageType.APPEND_RESPONSE).at(0, ack.getLastLogIndex());
         } else if (message instanceof AppendEntriesFailureResponse) {

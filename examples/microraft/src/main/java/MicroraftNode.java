@@ -1,7 +1,3 @@
-import io.microraft.transport.Transport;
-import java.util.function.UnaryOperator;
-import java.nio.file.Path;
-import io.schism.statemachine.SharedRaftTrace;
 import io.microraft.Ordered;
 import io.microraft.QueryPolicy;
 import io.microraft.RaftConfig;
@@ -10,22 +6,24 @@ import io.microraft.RaftNode;
 import io.microraft.model.impl.DefaultRaftModelFactory;
 import io.microraft.statemachine.StateMachine;
 import io.microraft.store.sqlite.RaftSqliteStore;
+import io.microraft.transport.Transport;
 import io.schism.statemachine.KeyValueStateMachine;
 import io.schism.statemachine.Replicator;
+import io.schism.statemachine.SharedRaftTrace;
 import io.schism.statemachine.TcpServer;
 import io.schism.workloads.client.StoreException.Kind;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
-import java.io.File;
 import java.io.IOException;
 import java.io.Serializable;
 import java.io.UncheckedIOException;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
+import java.util.function.UnaryOperator;
 
 /** A node: replicates Schism's state machine with MicroRaft. {@link MicroraftStore} sets its system properties. */
 public record MicroraftNode(RaftNode raft, QueryPolicy readPolicy) implements Replicator {

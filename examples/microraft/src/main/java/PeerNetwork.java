@@ -1,8 +1,8 @@
-import io.schism.statemachine.SharedRaftTrace;
 import io.microraft.RaftEndpoint;
 import io.microraft.RaftNode;
 import io.microraft.model.message.RaftMessage;
 import io.microraft.transport.Transport;
+import io.schism.statemachine.SharedRaftTrace;
 import java.io.BufferedInputStream;
 import java.io.BufferedOutputStream;
 import java.io.IOException;

@@ -1,6 +1,3 @@
-import java.util.List;
-import io.schism.statemachine.SharedRaftTrace;
-import io.schism.checkers.raft.Quorums;
 import com.alipay.sofa.jraft.Closure;
 import com.alipay.sofa.jraft.JRaftUtils;
 import com.alipay.sofa.jraft.Node;
@@ -16,14 +13,17 @@ import com.alipay.sofa.jraft.option.ReadOnlyOption;
 import com.alipay.sofa.jraft.rpc.RaftRpcServerFactory;
 import com.alipay.sofa.jraft.rpc.RpcServer;
 import com.alipay.sofa.jraft.util.Endpoint;
+import io.schism.checkers.raft.Quorums;
 import io.schism.statemachine.KeyValueStateMachine;
 import io.schism.statemachine.Replicator;
+import io.schism.statemachine.SharedRaftTrace;
 import io.schism.statemachine.TcpServer;
 import io.schism.workloads.client.StoreException.Kind;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 

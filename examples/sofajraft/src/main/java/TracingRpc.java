@@ -39,7 +39,8 @@ public class TracingRpc extends BoltRaftRpcFactory {
     public RpcClient createRpcClient(ConfigHelper<RpcClient> helper) {
         RpcClient client = new BoltRpcClient(new com.alipay.remoting.rpc.RpcClient()) {
             @Override
-            public void invokeAsync(Endpoint to, Object request, InvokeContext context, InvokeCallback callback, long ms)
+            public void invokeAsync(
+                    Endpoint to, Object request, InvokeContext context, InvokeCallback callback, long ms)
                     throws InterruptedException, RemotingException {
                 Optional<RaftMessage> sent = describe(request);
                 sent.ifPresent(trace::sending);
@@ -124,13 +125,17 @@ public class TracingRpc extends BoltRaftRpcFactory {
             return Optional.of(RaftMessage.of(type, vote.getServerId(), vote.getPeerId(), vote.getTerm())
                     .at(vote.getLastLogTerm(), vote.getLastLogIndex()));
         } else if (request instanceof AppendEntriesRequest append) {
-            return Optional.of(RaftMessage.of(MessageType.APPEND, append.getServerId(), append.getPeerId(), append.getTerm())
-                    .at(append.getPrevLogTerm(), append.getPrevLogIndex())
-                    .withCommit(append.getCommittedIndex())
-                    .withEntries(entries(append)));
+            return Optional.of(
+                    RaftMessage.of(MessageType.APPEND, append.getServerId(), append.getPeerId(), append.getTerm())
+                            .at(append.getPrevLogTerm(), append.getPrevLogIndex())
+                            .withCommit(append.getCommittedIndex())
+                            .withEntries(entries(append)));
         } else if (request instanceof InstallSnapshotRequest snapshot) {
-            return Optional.of(RaftMessage.of(MessageType.SNAPSHOT, snapshot.getServerId(), snapshot.getPeerId(), snapshot.getTerm())
-                    .at(snapshot.getMeta().getLastIncludedTerm(), snapshot.getMeta().getLastIncludedIndex()));
+            return Optional.of(RaftMessage.of(
+                            MessageType.SNAPSHOT, snapshot.getServerId(), snapshot.getPeerId(), snapshot.getTerm())
+                    .at(
+                            snapshot.getMeta().getLastIncludedTerm(),
+                            snapshot.getMeta().getLastIncludedIndex()));
         }
         return Optional.empty();
     }
@@ -148,7 +153,11 @@ public class TracingRpc extends BoltRaftRpcFactory {
         boolean acknowledges = type == MessageType.APPEND_RESPONSE || type == MessageType.SNAPSHOT_RESPONSE;
         return Optional.ofNullable(type)
                 .map(known -> RaftMessage.of(known, request.to(), request.from(), request.term())
-                        .at(0, acknowledges ? request.index() + request.entries().size() : 0));
+                        .at(
+                                0,
+                                acknowledges
+                                        ? request.index() + request.entries().size()
+                                        : 0));
     }
 
     private static List<LogEntry> entries(AppendEntriesRequest append) {
@@ -160,7 +169,11 @@ public class TracingRpc extends BoltRaftRpcFactory {
                     ? new Change(List.of(), List.of(), entry.getPeersList(), entry.getOldPeersList())
                     : null;
             long index = append.getPrevLogIndex() + entries.size() + 1;
-            entries.add(new LogEntry(entry.getTerm(), index, append.getData().substring(offset, end).hashCode(), change));
+            entries.add(new LogEntry(
+                    entry.getTerm(),
+                    index,
+                    append.getData().substring(offset, end).hashCode(),
+                    change));
             offset = end;
         }
         return entries;

@@ -95,11 +95,11 @@ final class BugPage {
 
                 ## ratis-ignored-configuration
 
-                Apache Ratis 3.3.0. A server ignores a configuration that arrives in an append which truncates its log, and can then lead without a quorum.
+                Apache Ratis 3.3.0. A server ignores a configuration that arrives in an append which truncates its log, and can then lead without a quorum. See [the report](../found/ratis-ignored-configuration.md).
 
                 ## ratis-skipped-joint-consensus
 
-                Apache Ratis 3.3.0. A new leader leaves a joint configuration that is not committed.
+                Apache Ratis 3.3.0. A new leader leaves a joint configuration that is not committed. See [the report](../found/ratis-skipped-joint-consensus.md).
 
                 ## ratis-forgotten-vote
 
