@@ -77,7 +77,8 @@ public final class Report {
      */
     public static String html(RunRecord run, RunDirectory directory, LogFormat logFormat) {
         String path = directory.path().toString();
-        Optional<BugLabel> bug = directory.readBugLabel();
+        Stored stored = new Stored(
+                directory.readBugLabel(), directory.readCards().stream().findFirst());
         MergedLog logs = logs(run, directory, logFormat, MAX_LOG_BYTES);
         long violation =
                 run.result() == null ? -1 : run.result().firstViolationTime().orElse(-1);
@@ -88,29 +89,28 @@ public final class Report {
                         .map(FaultPeriod::id)
                         .collect(Collectors.toSet()));
         ViewerRecording recording = TraceExcerpt.of(run, Optional.of(directory.path()));
-        String html = html(run, path, bug, points, recording, logs, EvidenceSections.MAX_SECTIONS);
+        String html = html(run, path, stored, points, recording, logs, EvidenceSections.MAX_SECTIONS);
         if (bytes(html) <= MAX_BYTES) {
             return html;
         }
-        Fitted bare = withoutLogs(run, path, bug, points, recording);
+        Fitted bare = withoutLogs(run, path, stored, points, recording);
         long room = Math.min(MAX_LOG_BYTES, MAX_BYTES - LOG_MARKUP_BYTES - bytes(bare.html()));
         return room <= 0
                 ? bare.html()
-                : html(run, path, bug, points, recording, logs(run, directory, logFormat, room), bare.sections());
+                : html(run, path, stored, points, recording, logs(run, directory, logFormat, room), bare.sections());
     }
+
+    /** What a run has stored about its failures. */
+    private record Stored(Optional<BugLabel> bug, Optional<Failure.Card> card) {}
 
     /** A page, and the maximum number of evidence sections with which it was rendered. */
     private record Fitted(String html, int sections) {}
 
     /** Renders the page without node logs, and halves the evidence until it fits. Large values can fill a page. */
     private static Fitted withoutLogs(
-            RunRecord run,
-            String directory,
-            Optional<BugLabel> bug,
-            CrashPointTable points,
-            ViewerRecording recording) {
+            RunRecord run, String directory, Stored stored, CrashPointTable points, ViewerRecording recording) {
         for (int sections = EvidenceSections.MAX_SECTIONS; ; sections /= 2) {
-            String html = html(run, directory, bug, points, recording, MergedLog.EMPTY, sections);
+            String html = html(run, directory, stored, points, recording, MergedLog.EMPTY, sections);
             if (bytes(html) <= MAX_BYTES || sections == 0) {
                 return new Fitted(html, sections);
             }
@@ -124,7 +124,11 @@ public final class Report {
      */
     public static String html(RunRecord run, String directory) {
         return withoutLogs(
-                        run, directory, Optional.empty(), CrashPointTable.EMPTY, TraceExcerpt.of(run, Optional.empty()))
+                        run,
+                        directory,
+                        new Stored(Optional.empty(), Optional.empty()),
+                        CrashPointTable.EMPTY,
+                        TraceExcerpt.of(run, Optional.empty()))
                 .html();
     }
 
@@ -155,7 +159,7 @@ public final class Report {
     private static String html(
             RunRecord run,
             String directory,
-            Optional<BugLabel> label,
+            Stored stored,
             CrashPointTable points,
             ViewerRecording recording,
             MergedLog logs,
@@ -175,8 +179,10 @@ public final class Report {
         Headline headline = lockStep
                 ? Headline.of(run.result())
                 : Headline.of(run.result()).withWeaknessWarning(metrics, availability.longestGapMs());
-        // The stored label does not apply if the history was checked again with another result.
-        Optional<BugLabel> bug = label.filter(unused -> headline.verdict().equals(Verdict.INVALID.id()));
+        // What is stored does not apply if the history was checked again with another result.
+        boolean invalid = headline.verdict().equals(Verdict.INVALID.id());
+        Optional<BugLabel> bug = stored.bug().filter(unused -> invalid);
+        Optional<Failure.Card> card = stored.card().filter(unused -> invalid);
         String heading = heading(info, headline, evidence);
         LeaseIds leaseIds = LeaseIds.of(run, cluster, logs.format());
         Model model = new Model(
@@ -186,6 +192,9 @@ public final class Report {
                 heading,
                 subheading(info),
                 bug.orElse(null),
+                card.orElse(null),
+                card.filter(lead -> !headline.reason().contains(lead.violation()))
+                        .isPresent(),
                 IssueText.of(run, heading, bug, cluster, logs, Path.of(directory)),
                 logs,
                 leaseIds,
@@ -320,6 +329,8 @@ public final class Report {
             String heading,
             String subheading,
             @Nullable BugLabel bug,
+            Failure.@Nullable Card card,
+            boolean leadsWithCard,
             String issue,
             MergedLog logs,
             LeaseIds leaseIds,
@@ -356,6 +367,10 @@ public final class Report {
         /** Counts the broken rules of Raft that leave the verdict alone; null if there are none. */
         @Nullable String brokenRules() {
             return protocol.isEmpty() ? null : Formats.count(protocol.size(), "rule");
+        }
+
+        boolean cardHasFacts() {
+            return card != null && !leadsWithCard;
         }
 
         boolean hasFaults() {

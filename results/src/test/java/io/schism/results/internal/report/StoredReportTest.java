@@ -8,6 +8,7 @@ import io.schism.checkers.history.Operation;
 import io.schism.checkers.replay.StoreRequest;
 import io.schism.results.BugLabel;
 import io.schism.results.Classification;
+import io.schism.results.Failure;
 import io.schism.results.RunInfo;
 import io.schism.results.RunRecord;
 import io.schism.results.SampleRuns;
@@ -64,6 +65,25 @@ class StoredReportTest {
                 .doesNotContain("Known bug");
         assertThat(banner(Report.html(SampleRuns.valid(50), directory, LogFormat.TEXT)))
                 .doesNotContain("old-reads");
+    }
+
+    @Test
+    void showsTheCardAndLeadsWithItIfAnotherViolationCameFirst() {
+        RunRecord run = SampleRuns.invalid(300);
+        RunDirectory directory = RunStore.at(runs).create(run.info());
+
+        directory.writeCards(List.of(Report.card(run, "3fa9c2d1", Failure.in(run.result()), "r")));
+        assertThat(Report.html(run, directory, LogFormat.TEXT))
+                .containsOnlyOnce("<code>3fa9c2d1</code>")
+                .contains("./schism replay r ")
+                .doesNotContain("First new violation");
+
+        directory.writeCards(
+                List.of(new Failure.Card("3fa9c2d1", "Replicas <diverged>", List.of("n2 restarted"), "", "", "", "")));
+        assertThat(Report.html(run, directory, LogFormat.TEXT))
+                .containsSubsequence(
+                        "First new violation", "Replicas &lt;diverged&gt;", "n2 restarted", "id=\"evidence\"");
+        assertThat(Report.html(SampleRuns.valid(50), directory, LogFormat.TEXT)).doesNotContain("3fa9c2d1");
     }
 
     @Test
