@@ -85,6 +85,9 @@ step_fetch() {
   if has go; then
     .ci/fetch-etcd 3.5 3.6 || status=1
     .ci/fetch-kine 0.17.8 || status=1
+    # Debian's NATS has no sync_interval.
+    [ -x "$conda/nats/nats-server" ] ||
+      GOBIN=$conda/nats CGO_ENABLED=0 go install github.com/nats-io/nats-server/v2@v2.12.1 || status=1
   elif ! compgen -G "${SCHISM_ETCD_DIR:-${XDG_CACHE_HOME:-$HOME/.cache}/schism/etcd}/3.5.*/etcd" >/dev/null; then
     .ci/fetch-etcd trixie || .ci/fetch-etcd sid || status=1
   fi
@@ -97,7 +100,7 @@ step_fetch() {
 }
 
 step_integration() {
-  PATH=$PATH:$conda/kubernetes/bin:$conda/compose/bin
+  PATH=$PATH:$conda/kubernetes/bin:$conda/compose/bin:$conda/nats
   integration_tests '!smoke'
 }
 

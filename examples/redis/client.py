@@ -25,6 +25,9 @@ def handle(type, key=None, **body):
     if type == "init":
         server = socket.create_connection((body["host"], body["port"]), body["timeout_ms"] / 1000).makefile("rwb")
         workload = body["workload"]
+        return {"supports": ["leader"]}
+    elif type == "leader":
+        return {"is_leader": redis("ROLE")[0] == "master"}
     elif redis("ROLE")[0] != "master":
         return {"type": "error", "code": 11, "not_leader": True, "text": "this is a replica"}
     elif type == "read" and workload == "set":

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
-# Builds a stand-in for the published image of etcd, kine, postgres or Redis from a local program, so that examples can be
-# tested without a registry. Prints the image's name. The etcd and kine images have no shell.
+# Builds a stand-in for the published image of etcd, kine, NATS, postgres or Redis from a local program, so that examples can be
+# tested without a registry. Prints the image's name. The etcd, kine and NATS images have no shell.
 #
 #   stand-in-image.sh PROGRAM
 set -euo pipefail
@@ -29,6 +29,7 @@ add "$program"
 changes=(--change "ENV PATH=$(dirname "$program"):/bin")
 case $name in
   kine) changes+=(--change 'ENTRYPOINT ["kine"]' --change 'USER 65534') ;;
+  nats-server) changes+=(--change 'ENTRYPOINT ["nats-server"]') ;;
   redis-check-rdb) ln -s "$program" "$root/bin/redis-server" ;; # Debian's redis-server is a link to it
   postgres)
     bin=$(dirname "$program")

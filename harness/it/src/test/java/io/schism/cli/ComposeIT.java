@@ -51,6 +51,9 @@ class ComposeIT {
                 plan(fault(1, 3, "partition", "one"), fault(2, 2, "clock", "bump"), fault(5, 1, "kill", "one")));
 
         assertThat(result.output()).contains("n1 is etcd1:2379", "3 injected, 3 verified, 3 healed");
+        assertThat(result.output().contains("not available: Raft rules")).isEqualTo(engine == Engine.ISOLATED);
+        assertThat(run().resolve("raft.jsonl.gz").toFile().exists()).isEqualTo(engine == Engine.LOCAL);
+        assertThat(run().resolve("roles.jsonl")).content().contains("leader");
         assertThat(result.exit()).as(result.output()).isZero();
     }
 
@@ -67,6 +70,60 @@ class ComposeIT {
 
         assertThat(result.output()).contains("INVALID", "linearizable found a violation");
         assertThat(result.exit()).as(result.output()).isEqualTo(1);
+    }
+
+    /** As in many public files, etcd's data is in the container's own layer, and its volume stays empty. */
+    @Test
+    void etcdIsInvalidWithoutFsync() throws Exception {
+        String example = Files.readString(Path.of("../../examples/compose/etcd.yaml"));
+        Path file = Files.writeString(
+                directory.resolve("compose.yaml"),
+                example.replace("ETCD_DATA_DIR: /data", "ETCD_ELECTION_TIMEOUT: 1500")
+                        .replace("command: etcd", "command: etcd --unsafe-no-fsync"));
+
+        ForkedJvm.Result result = ForkedJvm.run(
+                Map.of("ETCD_IMAGE", StandInImages.of("etcd")),
+                "test",
+                "--system=etcd",
+                "--compose=" + file,
+                "--workload=store",
+                "--rate=50",
+                "--time-limit=3s",
+                "--seed=1",
+                "--runs=" + directory);
+
+        // Only membership changes, which would change the flags of a node, are missing.
+        assertThat(result.output().lines().filter(line -> line.startsWith("skipping ")))
+                .allMatch(line -> line.matches(".*(access to node data|membership:grow).*"));
+        assertThat(result.output()).contains("INVALID").containsPattern("Raft rule \\S+-synced");
+        assertThat(result.exit()).as(result.output()).isEqualTo(1);
+        assertThat(run().resolve("run.json")).content().containsPattern("\"election-timeout\" *: \"1500ms\"");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"\"2m\", 1", "always, 0"})
+    void natsLosesWritesInPowerFailureUnlessItAlwaysSyncs(String syncInterval, int exit) throws Exception {
+        assumeTrue(SearchPath.find("nats-server").isPresent(), "needs a NATS server on the PATH");
+
+        ForkedJvm.Result result = ForkedJvm.run(
+                Map.of("NATS_IMAGE", StandInImages.of("nats-server"), "SYNC_INTERVAL", syncInterval),
+                "test",
+                "--compose=../../examples/nats/compose.yaml",
+                "--client=../../examples/nats/client.py",
+                "--workload=set",
+                "--rate=30",
+                "--concurrency=1n",
+                "--time-limit=9s",
+                "--seed=1",
+                plan(fault(7, 1, "power", "all").replace(",\"parameters\":{\"nodes\":\"n1\"}", "")),
+                "--runs=" + directory);
+
+        assertThat(result.output()).contains("ready, leader is", "1 injected, 1 verified");
+        assertThat(result.exit()).as(result.output()).isEqualTo(exit);
+    }
+
+    private Path run() {
+        return directory.resolve("latest");
     }
 
     /**

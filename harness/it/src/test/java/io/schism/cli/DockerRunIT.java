@@ -55,7 +55,9 @@ class DockerRunIT {
         run.destroy();
 
         assertThat(run.waitFor(180, TimeUnit.SECONDS)).isTrue();
-        assertThat(run.exitValue()).isEqualTo(ExitCode.UNKNOWN.number());
+        assertThat(run.exitValue())
+                .as(Files.readString(runs.resolve("output.log")))
+                .isEqualTo(ExitCode.UNKNOWN.number());
         assertThat(Files.readString(directory().resolve("verdict.json")))
                 .contains("\"verdict\" : \"unknown\"")
                 .contains("the run was stopped after");

@@ -1,18 +1,22 @@
 package io.schism.docker;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.schism.api.Await;
 import io.schism.api.cluster.ClusterClient;
 import io.schism.checkers.Verdict;
 import io.schism.core.ClusterTest;
+import io.schism.core.RunningCluster;
 import io.schism.core.spi.plugin.Plugins;
 import io.schism.docker.internal.DockerEngine;
 import io.schism.docker.internal.RequiresDocker;
 import io.schism.docker.internal.image.LocalImages;
 import io.schism.linux.Requires;
 import io.schism.linux.spi.image.ImageSpec;
+import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -23,11 +27,15 @@ import java.time.Duration;
 import java.util.Base64;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.testcontainers.containers.GenericContainer;
+import org.testcontainers.containers.Network;
+import org.testcontainers.containers.wait.strategy.Wait;
 
 /** Tests etcd as a user-defined system: one container and a minimal client for its JSON API. */
 @Timeout(300)
@@ -58,6 +66,103 @@ class ContainerClusterIT {
                 .as(ClusterTest.explanation(outcome))
                 .isNotEqualTo(Verdict.INVALID);
         assertThat(outcome.record().faults()).anyMatch(fault -> Boolean.TRUE.equals(fault.happened()));
+    }
+
+    @Test
+    void injectsFaultsOnRequestIntoContainersThatItStarts() throws Exception {
+        try (Network network = Network.newNetwork()) {
+            List<GenericContainer<?>> members = members(network, "a", "b", "c");
+            RunningCluster cluster = ClusterTest.of(ContainerCluster.of("etcd", members))
+                    .workload("none")
+                    .runs(runs)
+                    .start();
+            try (cluster) {
+                String leader = cluster.leader();
+                try (var partition = cluster.isolate(leader)) {
+                    Await.until("another node leads", () -> !cluster.leader().equals(leader));
+                    assertThat(responds(cluster.address(leader))).isTrue();
+                }
+                try (var cut = cluster.cutClients("n1");
+                        var delay = cluster.delay("n2", Duration.ofMillis(20));
+                        var skew = cluster.skewClock("n3", Duration.ofHours(-1))) {
+                    assertThat(responds(cluster.address("n1"))).isFalse();
+                }
+                cluster.pause("n2").close();
+                cluster.cutPower("n1", "n2", "n3").close();
+                cluster.awaitReady();
+            }
+
+            assertThat(cluster.finish().record().faults())
+                    .hasSize(6)
+                    .allMatch(fault -> Boolean.TRUE.equals(fault.happened()));
+            assertThat(cluster.directory().resolve("raft.jsonl.gz")).isNotEmptyFile();
+            assertThat(members).allMatch(member -> member.getExposedPorts().equals(List.of(PORT)));
+        }
+    }
+
+    @Test
+    void leavesRunningContainerUsableAndTestsItAgain() throws Exception {
+        try (Network network = Network.newNetwork();
+                GenericContainer<?> member = members(network, "a").get(0)) {
+            member.start();
+            String mapped = member.getHost() + ":" + member.getMappedPort(PORT);
+            ContainerCluster containers = ContainerCluster.of("etcd", List.of(member));
+
+            try (RunningCluster cluster = ClusterTest.of(containers)
+                    .timeLimit(Duration.ofSeconds(1))
+                    .runs(runs)
+                    .start()) {
+                Await.until("the workload has ended", () -> !cluster.hasTimeLeft());
+                assertThatThrownBy(() -> cluster.cutPower("n1")).hasMessageContaining("running already");
+                cluster.cutClients("n1").close();
+                cluster.kill("n1").close();
+            }
+
+            assertThat(responds(mapped)).isTrue();
+            // The registers of the first run would be stale reads in this one.
+            ClusterTest.of(containers)
+                    .timeLimit(Duration.ofSeconds(1))
+                    .runs(runs)
+                    .verify();
+        }
+    }
+
+    /** Returns members that run as a user other than root. */
+    private static List<GenericContainer<?>> members(Network network, String... names) throws IOException {
+        Requires.etcd();
+        RequiresDocker.containers();
+        String image = StandInImages.of("etcd");
+        String all =
+                Stream.of(names).map(name -> name + "=http://" + name + ":2380").collect(Collectors.joining(","));
+        return Stream.of(names)
+                .<GenericContainer<?>>map(name -> new GenericContainer<>(image)
+                        .withNetwork(network)
+                        .withNetworkAliases(name)
+                        .withExposedPorts(PORT)
+                        .withCreateContainerCmdModifier(command -> command.withUser("65534"))
+                        .waitingFor(Wait.forHttp("/version"))
+                        .withCommand(
+                                "etcd",
+                                "--name=" + name,
+                                "--data-dir=/tmp/data",
+                                "--initial-cluster=" + all,
+                                "--listen-client-urls=http://0.0.0.0:" + PORT,
+                                "--advertise-client-urls=http://" + name + ":" + PORT,
+                                "--listen-peer-urls=http://0.0.0.0:2380",
+                                "--initial-advertise-peer-urls=http://" + name + ":2380"))
+                .toList();
+    }
+
+    private static boolean responds(String address) {
+        try {
+            var connection =
+                    URI.create("http://" + address + "/version").toURL().openConnection();
+            connection.setReadTimeout(2000);
+            connection.getInputStream().close();
+            return true;
+        } catch (IOException e) {
+            return false;
+        }
     }
 
     private static final class OneEtcd extends ContainerCluster {

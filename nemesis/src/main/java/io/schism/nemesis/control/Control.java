@@ -14,6 +14,10 @@ public record Control<P>(String description, Class<P> port) {
     /** Delays, drops, duplicates, reorders, corrupts and rate-limits packets. */
     public static final Control<NetworkControl> PACKETS = new Control<>("packet control", NetworkControl.class);
 
+    /** Acts on single packets, which a TCP proxy between the nodes would hide. */
+    public static final Control<NetworkControl> SINGLE_PACKETS =
+            new Control<>("control of single packets", NetworkControl.class);
+
     /** Holds and drops Raft messages. */
     public static final Control<MessageControl> MESSAGES = new Control<>("decoded Raft messages", MessageControl.class);
 

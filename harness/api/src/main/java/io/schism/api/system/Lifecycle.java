@@ -38,7 +38,8 @@ public interface Lifecycle {
 
     /**
      * Prepares the clients, for example by loading a library's classes, so that the first calls of the workload do not
-     * time out. Called once, when the cluster is ready and before the workload starts. Must not change any data.
+     * time out. Called once, when the cluster is ready and before the workload starts. Must not change any data. If the
+     * {@link ElectionTimeout} differs afterwards, because the nodes have reported theirs, the faults are fitted to it.
      */
     default void warmUp(Environment environment) {}
 

@@ -1,9 +1,11 @@
 package io.schism.api.system;
 
+import io.schism.api.environment.LaunchSpec;
 import io.schism.api.environment.Launcher;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalInt;
 
 /** A {@link Database} whose nodes need something unusual from the environment. Every method is optional. */
 public interface NodeRequirements {
@@ -45,6 +47,22 @@ public interface NodeRequirements {
     /** Returns a one-line reason if faults must not change the nodes' monotonic clock. Empty by default. */
     default Optional<String> monotonicClockUnsupportedReason() {
         return Optional.empty();
+    }
+
+    /**
+     * Returns the data directory of a container that the user has defined, if its command or variables tell. A relative
+     * path starts at the working directory. Empty by default, which makes Schism find it with a trial start.
+     */
+    default Optional<String> dataDirectory(LaunchSpec container) {
+        return Optional.empty();
+    }
+
+    /**
+     * Returns the port on which a container that the user has defined serves its peers without TLS, if its command or
+     * variables tell. Empty by default, so that its traffic is not {@linkplain RaftProtocol decoded}.
+     */
+    default OptionalInt peerPort(LaunchSpec container) {
+        return OptionalInt.empty();
     }
 
     /** Returns the requirements of the nodes that a launcher starts, or the defaults. */

@@ -15,6 +15,8 @@ import io.schism.api.system.TestDefaults;
 import io.schism.docker.internal.AttachedEnvironment;
 import io.schism.docker.internal.DockerCleanup;
 import io.schism.docker.internal.MappedPorts;
+import io.schism.docker.internal.NodeDefinition;
+import io.schism.docker.internal.PreparedContainers;
 import io.schism.docker.internal.UserContainers;
 import io.schism.nemesis.control.Node;
 import java.io.IOException;
@@ -37,12 +39,15 @@ import org.testcontainers.lifecycle.Startables;
  * The images need no changes. The first container is {@code n1}. To run a workload, use the client {@linkplain #of of a
  * built-in system}, or override {@link #client} and use {@link #address} to locate nodes.
  *
- * <p>Containers that are not running are started and later removed. Running ones are left running.
+ * <p>Containers that are not running are started and later removed. Only those can have {@linkplain #withDataDirectory
+ * disk faults} and a check of the Raft protocol, for which they give up their mapped ports. Running ones are left running.
  */
 public class ContainerCluster implements Cluster, OwnEnvironment {
     private final Map<Node, GenericContainer<?>> containers = new LinkedHashMap<>();
     private final int nodeCount;
     private volatile List<GenericContainer<?>> startedHere = List.of();
+    private final PreparedContainers prepared = new PreparedContainers(containers);
+    private volatile Optional<String> dataDirectory = Optional.empty();
     private volatile boolean running;
     private volatile Optional<AttachedEnvironment> environment = Optional.empty();
 
@@ -76,6 +81,18 @@ public class ContainerCluster implements Cluster, OwnEnvironment {
      */
     public static ContainerCluster of(String system, List<? extends GenericContainer<?>> nodes) {
         return new OfKnownSystem(system, nodes);
+    }
+
+    /**
+     * Names the directory in which each node stores its data, which enables disk faults and power failures. Not needed
+     * if {@linkplain #of the system} can tell it from the containers' command.
+     *
+     * @param path the path inside the containers
+     * @return this cluster
+     */
+    public ContainerCluster withDataDirectory(String path) {
+        dataDirectory = Optional.of(path);
+        return this;
     }
 
     /**
@@ -253,10 +270,30 @@ public class ContainerCluster implements Cluster, OwnEnvironment {
         }
 
         @Override
-        public Map<Node, String> start(String run) {
+        public Map<Node, NodeDefinition> definitions() {
+            return prepared.definitions(members(), dataDirectory);
+        }
+
+        private List<Node> members() {
+            return containers.keySet().stream().limit(nodeCount).toList();
+        }
+
+        @Override
+        public Optional<String> holdersUnsupportedReason() {
+            return prepared.holdersUnsupportedReason(members());
+        }
+
+        @Override
+        public String dataHint() {
+            return "with ContainerCluster.withDataDirectory";
+        }
+
+        @Override
+        public Map<Node, String> start(Preparation preparation) {
             owned = !running;
             try {
                 if (owned) {
+                    prepared.prepare(members(), preparation);
                     ContainerCluster.this.start();
                 }
             } catch (InterruptedException e) {
@@ -273,6 +310,7 @@ public class ContainerCluster implements Cluster, OwnEnvironment {
         @Override
         public void stop() {
             environment = Optional.empty();
+            prepared.reset();
             if (owned) {
                 ContainerCluster.this.stop();
             }

@@ -35,7 +35,8 @@ import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Observes faults from outside, on containers with an init program, an unprivileged user, limits and two networks. */
+/** Observes faults from outside, on containers with an init program, an unprivileged user, limits and two networks.
+ * The link rules out holders, so each container owns its network namespace. */
 @Timeout(300)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class AttachedEnvironmentIT {
@@ -51,7 +52,7 @@ class AttachedEnvironmentIT {
               restart: always
               cpus: 0.9
               networks: [front, back]
-            services: {a: *server, b: *server, other: *server}
+            services: {a: *server, b: *server, other: {<<: *server, links: [a]}}
             networks: {front: {}, back: {}}
             """;
 
@@ -69,7 +70,16 @@ class AttachedEnvironmentIT {
         List<Node> nodes = List.of(ONE, TWO);
         cluster = AttachedEnvironment.create(
                 new EnvironmentRequest(
-                        etcd, nodes, directory, List.of(), List.of(), Containers.DEFAULTS, false, false, line -> {}),
+                        etcd,
+                        nodes,
+                        directory,
+                        List.of(),
+                        List.of(),
+                        Containers.DEFAULTS,
+                        false,
+                        false,
+                        false,
+                        line -> {}),
                 new ComposeProject(compose, nodes, line -> {}));
         cluster.start(etcd);
     }

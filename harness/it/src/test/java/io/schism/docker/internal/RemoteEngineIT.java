@@ -23,8 +23,8 @@ class RemoteEngineIT {
     static final SharedCluster<DockerEnvironment> CLUSTER = ContainerRuns.etcd(
             "elsewhere-" + ProcessHandle.current().pid(),
             1,
-            (engine, options) ->
-                    DockerEnvironment.create(engine, options, Optional.empty(), HostProcesses.invisible()));
+            (engine, options) -> DockerEnvironment.create(
+                    engine, options, Optional.of("the engine is remote"), HostProcesses.invisible()));
 
     private DockerEnvironment cluster;
 

@@ -102,6 +102,7 @@ record PacketFault(LinkImpairment impairment, String verb, List<Node> nodes, Set
             Function<PlannedFault, LinkImpairment> impairment,
             Parameter<?>... parameters) {
         LinkImpairment defaults = impairment.apply(PlannedFault.DEFAULTS);
+        boolean onStreams = defaults instanceof LinkImpairment.Delay || defaults instanceof LinkImpairment.Rate;
         List<Parameter<?>> all = new ArrayList<>(List.of(parameters));
         all.add(LinkScope.LINKS);
         return FaultVariant.of(summary)
@@ -109,7 +110,9 @@ record PacketFault(LinkImpairment impairment, String verb, List<Node> nodes, Set
                         "the number of bytes or packets affected, and the success and latency of probes where supported")
                 .minIntensity(intensity)
                 .minNodes(2)
-                .needs(Control.PACKETS, packets -> packets.unsupportedReason(defaults))
+                .needs(
+                        onStreams ? Control.PACKETS : Control.SINGLE_PACKETS,
+                        packets -> packets.unsupportedReason(defaults))
                 .parameters(all.toArray(new Parameter<?>[0]))
                 .targets(Target.values())
                 .named(

@@ -16,7 +16,8 @@ import java.util.function.Consumer;
 /**
  * Decides which faults a {@link Nemesis} injects, and when: a plan, random faults, scenarios, a sweep of crash points,
  * a person at the live page, or background lag. A run has one or more sources. It calls {@link #prepare},
- * {@link #start} and {@link #missing} once each, in this order and on one thread.
+ * {@link #start} and {@link #missing} in this order and on one thread. It calls {@code prepare} a second time if the
+ * running nodes turn out to have another election timeout, or to report no leader.
  */
 public interface FaultSource {
     /** Returns a source that makes one follower after another lag, to run beside the source that the user chose. */
@@ -31,7 +32,7 @@ public interface FaultSource {
     Set<Control<?>> needs();
 
     /**
-     * Fits the faults to the cluster, whose nodes are not running yet.
+     * Fits the faults to the cluster, whose nodes need not be running.
      *
      * @return a phrase for the progress message, such as {@code with 5 faults}
      * @throws IllegalArgumentException if a fault that the user named is unavailable

@@ -18,6 +18,7 @@ import java.util.function.Consumer;
  * @param endpoints the value of {@code --endpoints}; one for each node, or none
  * @param containers the options for nodes in containers
  * @param disks whether each node needs a disk that injects faults and shows its syncs
+ * @param proxied whether the nodes' traffic should pass through a proxy, even where network faults need none
  * @param keepData whether to keep the nodes' data after the run
  * @param progress receives one-line progress messages about slow steps
  */
@@ -29,6 +30,7 @@ public record EnvironmentRequest(
         List<Endpoint> endpoints,
         Containers containers,
         boolean disks,
+        boolean proxied,
         boolean keepData,
         Consumer<String> progress) {
     public EnvironmentRequest {

@@ -1,14 +1,34 @@
 package io.schism.api.spi.tap;
 
+import io.schism.api.environment.Environment;
+import io.schism.api.environment.InternalFailure;
 import io.schism.nemesis.control.DiskControl.FileOperation;
+import io.schism.nemesis.control.NetworkControl;
 import io.schism.nemesis.control.Node;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 import java.util.Map;
+import java.util.Optional;
+import java.util.function.Function;
 import java.util.regex.Pattern;
 
 /** An environment that carries the traffic between its nodes, and can show it to a tap. */
 public interface Tappable {
+    /** Returns the environment if it carries the traffic of this run. */
+    static Optional<Tappable> of(Environment environment) {
+        return environment instanceof Tappable tappable
+                        && tappable.tapUnsupportedReason().isEmpty()
+                ? Optional.of(tappable)
+                : Optional.empty();
+    }
+
+    /** Returns why the traffic of this run cannot be shown, with a hint, or empty if it can. */
+    default Optional<String> tapUnsupportedReason() {
+        return Optional.empty();
+    }
+
     /** Installs the tap. Call this before the first node starts. */
     void tap(Tap tap);
 
@@ -19,6 +39,39 @@ public interface Tappable {
      * @throws IOException if the journal cannot be created
      */
     Journal journal(Pattern files) throws IOException;
+
+    /** A TCP proxy in this process for nodes that run elsewhere. It impairs and shows their traffic. Thread-safe. */
+    interface Relay extends NetworkControl, AutoCloseable {
+        /** An {@code EnvironmentProvider} that lends its proxy to other environments. */
+        interface Lender {
+            /** Returns a relay that has no ports yet. */
+            Relay relay();
+        }
+
+        /** Shows all later connections between two nodes to the tap. */
+        void tap(Tap tap);
+
+        /** Opens a port on the loopback interface through which clients reach a node, and returns it. */
+        InetSocketAddress openClientPort(Node node, InetSocketAddress target);
+
+        /**
+         * Opens a port through which the other nodes reach a node, and returns it.
+         *
+         * @param host the address of this machine on the nodes' network
+         * @param senders returns the node that has an address; connections from any other are reset
+         */
+        InetSocketAddress openPeerPort(
+                Node node, InetAddress host, InetSocketAddress target, Function<InetAddress, Optional<Node>> senders);
+
+        /** Records whether a node is running. While it is not, its client port refuses connections. */
+        void reachable(Node node, boolean running);
+
+        /** Returns the first internal error, whose effect could be mistaken for a fault. */
+        Optional<InternalFailure> defect();
+
+        @Override
+        void close();
+    }
 
     /** The completed writes and syncs of all nodes. Each is recorded before its system call returns. */
     interface Journal {

@@ -4,6 +4,7 @@ import io.schism.api.environment.Environment;
 import io.schism.api.environment.provider.Placement;
 import io.schism.api.event.EventStream;
 import io.schism.api.event.RunEvent.FaultChanged;
+import io.schism.api.spi.tap.Tappable;
 import io.schism.api.system.Administration;
 import io.schism.api.system.ClientContext;
 import io.schism.api.system.Database;
@@ -40,6 +41,7 @@ import io.schism.nemesis.spi.run.NemesisSummary;
 import io.schism.nemesis.spi.run.Scenarios;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -59,7 +61,10 @@ public final class FaultPlanning {
     /** The source that the options select. */
     private final FaultSource selected;
     /** That source, and any that runs beside it. */
-    private final List<FaultSource> sources;
+    private List<FaultSource> sources;
+
+    /** What {@link #prepare} has reported, so that a second call does not repeat it. */
+    private final Set<String> reported = new HashSet<>();
 
     private boolean acceptsRequests;
 
@@ -89,12 +94,13 @@ public final class FaultPlanning {
     }
 
     /**
-     * Returns whether followers lag in the background. That serves workloads that probe for stale reads, on local nodes,
+     * Returns whether followers lag in the background. That serves workloads that probe for stale reads, on nodes
      * whose traffic is proxied anyway. A plan and an interactive run have only the faults that they are given.
      */
     private boolean lags() {
         return configuration.selectedWorkload().probesForStaleReads()
-                && configuration.placement() == Placement.PROCESSES
+                && (configuration.placement() == Placement.PROCESSES
+                        || configuration.placement() == Placement.CONTAINERS)
                 && configuration.nodes() > 1
                 && configuration.plan().isEmpty()
                 && !interactive()
@@ -138,6 +144,10 @@ public final class FaultPlanning {
 
     /** Returns the controls of the run, whose events can trigger faults. */
     public Controls controls(Environment environment, Database system, MessageControl messages) {
+        if (configuration.placement() == Placement.CONTAINERS
+                && Tappable.of(environment).isEmpty()) {
+            sources = List.of(selected);
+        }
         reportedLeader.follow(events);
         Controls.Builder controls = offeredControls(environment, system, messages, reportedLeader)
                 .add(NodeReports.class, new StreamedReports(environment, system, events));
@@ -193,15 +203,23 @@ public final class FaultPlanning {
                 configuration.selectedWorkload().quietPeriod(),
                 configuration.seed(),
                 directory,
-                skipped -> {
+                once(skipped -> {
                     progress.accept("skipping " + skipped);
                     events.note("faults not tested: " + skipped);
-                },
-                progress.andThen(events::note));
+                }),
+                once(progress.andThen(events::note)));
         return sources.stream()
                 .map(source -> source.prepare(context))
                 .collect(Collectors.joining(" "))
                 .strip();
+    }
+
+    private Consumer<String> once(Consumer<String> sink) {
+        return line -> {
+            if (reported.add(line)) {
+                sink.accept(line);
+            }
+        };
     }
 
     public void start(Nemesis nemesis, FaultSource.Feedback feedback) {

@@ -23,6 +23,17 @@ public final class Environments {
      */
     public static Environment create(
             RunConfiguration configuration, Database system, Path directory, boolean disks, Consumer<String> progress) {
+        return create(configuration, system, directory, disks, false, progress);
+    }
+
+    /** Creates the environment of a run that may ask for its traffic to be {@code proxied}, in order to decode it. */
+    public static Environment create(
+            RunConfiguration configuration,
+            Database system,
+            Path directory,
+            boolean disks,
+            boolean proxied,
+            Consumer<String> progress) {
         EnvironmentRequest request = new EnvironmentRequest(
                 system,
                 configuration.members(),
@@ -31,6 +42,7 @@ public final class Environments {
                 configuration.endpoints(),
                 configuration.containers(),
                 disks,
+                proxied,
                 configuration.keepData(),
                 progress);
         if (configuration.system() instanceof OwnEnvironment own) {

@@ -161,9 +161,13 @@ public final class RunFacts {
                 info.versions());
     }
 
-    /** Adds the digests of the images that the nodes run, which a tag does not identify. */
-    public static RunInfo withImages(RunInfo info, List<String> imageIds) {
+    /**
+     * Adds what only running nodes show: what the system has learned from them, such as their timeouts, and the digests of
+     * their images, which a tag does not identify.
+     */
+    public static RunInfo ofStarted(RunInfo info, Database system, List<String> imageIds) {
         Map<String, String> versions = new LinkedHashMap<>(info.versions());
+        versions.putAll(system.description());
         if (!imageIds.isEmpty()) {
             versions.put("image-id", String.join(" ", imageIds));
         }

@@ -21,6 +21,7 @@ import io.schism.nemesis.spi.thread.DaemonThread;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
@@ -64,12 +65,24 @@ public final class ProtocolExtension implements RunExtension {
     public static MessageGate gate(ProtocolMode mode, Environment environment, Database system) {
         if (!(system instanceof RaftProtocol protocol)) {
             return new MessageGate(Optional.of("the system does not decode its Raft messages; implement RaftProtocol"));
-        } else if (!(environment instanceof Tappable)) {
-            return new MessageGate(Optional.of("this environment does not show Raft messages; use --env local"));
+
         } else if (mode == ProtocolMode.OFF) {
             return new MessageGate(Optional.of("Raft messages are not decoded; remove --protocol off"));
         }
-        return new MessageGate(protocol.raftUnsupportedReason());
+        return new MessageGate(protocol.raftUnsupportedReason().or(() -> tapUnsupportedReason(environment)));
+    }
+
+    private static Optional<String> tapUnsupportedReason(Environment environment) {
+        return environment instanceof Tappable tappable
+                ? tappable.tapUnsupportedReason()
+                : Optional.of("this environment does not show Raft messages; use --env local");
+    }
+
+    /** Returns whether the run decodes the messages of its nodes if it can see them. */
+    public static boolean decodes(ProtocolMode mode, Database system) {
+        return mode != ProtocolMode.OFF
+                && system instanceof RaftProtocol protocol
+                && protocol.raftUnsupportedReason().isEmpty();
     }
 
     /** Returns whether the nodes get disks even without disk faults, so that their syncs are observed wherever FUSE works. */
@@ -94,14 +107,16 @@ public final class ProtocolExtension implements RunExtension {
         if (expected) {
             addResult(run);
         }
-        if (!(run.environment() instanceof Tappable environment)) {
-            report = ProtocolReport.notChecked("peer traffic is visible only with --env local");
+        Tappable environment = Tappable.of(run.environment()).orElse(null);
+        if (environment == null && !(run.environment() instanceof Tappable)) {
+            report = ProtocolReport.notChecked("peer traffic is visible only with --env local or in containers");
         } else if (run.system() instanceof RaftProtocol protocol) {
             protocol.raftUnsupportedReason()
+                    .or(() -> tapUnsupportedReason(run.environment()))
                     .ifPresentOrElse(
                             reason -> report = ProtocolReport.notChecked(reason),
-                            () -> decode(run, environment, protocol));
-        } else {
+                            () -> decode(run, Objects.requireNonNull(environment), protocol));
+        } else if (environment != null) {
             SuppliedTrace trace = new SuppliedTrace(run.directory());
             environment.tap(trace);
             onDetach = () -> {

@@ -2,6 +2,7 @@ package io.schism.core.internal.run;
 
 import io.schism.api.environment.Environment;
 import io.schism.api.environment.EnvironmentException;
+import io.schism.api.environment.provider.OwnEnvironment;
 import io.schism.api.environment.provider.Placement;
 import io.schism.api.event.EventStream;
 import io.schism.api.event.RunEvent.ProcessExited;
@@ -9,6 +10,7 @@ import io.schism.api.event.RunEvent.ProcessStarting;
 import io.schism.api.event.RunExtension;
 import io.schism.api.spi.admin.Readiness;
 import io.schism.api.system.Database;
+import io.schism.api.system.ElectionTimeout;
 import io.schism.api.system.Leadership;
 import io.schism.api.system.Lifecycle;
 import io.schism.checkers.Checker;
@@ -31,13 +33,16 @@ import io.schism.core.spi.run.TestRun;
 import io.schism.nemesis.control.Control;
 import io.schism.nemesis.control.Node;
 import io.schism.nemesis.family.Controls;
+import io.schism.nemesis.schedule.Durations;
 import io.schism.results.spi.store.RunDirectory;
 import io.schism.results.spi.store.RunStore;
 import io.schism.workloads.client.Replica;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -57,6 +62,7 @@ public final class Deployment implements AutoCloseable {
     private @Nullable MessageGate messages;
     private List<Checker> systemCheckers = List.of();
     private boolean prepared;
+    private String faults = "";
 
     public Deployment(RunContext run, RunDirectory directory) {
         this.run = run;
@@ -67,21 +73,23 @@ public final class Deployment implements AutoCloseable {
     }
 
     /**
-     * Creates the environment, attaches the extensions, prepares the faults, and returns a phrase that describes them.
+     * Creates the environment, attaches the extensions, and prepares the faults.
      *
      * @param raftObserver see {@link TestRun#observeRaft}
      */
-    public String prepare(Consumer<RaftEvent> raftObserver) {
+    public void prepare(Consumer<RaftEvent> raftObserver) {
         FaultPlanning planning = run.planning();
         boolean disks = planning.needs().contains(Control.DISKS)
                 || (configuration.placement() == Placement.PROCESSES
                         && ProtocolExtension.needsDisks(configuration.protocol(), system));
-        environment = Environments.create(configuration, system, directory.path(), disks, run.progressLog());
+        boolean proxied = ProtocolExtension.decodes(configuration.protocol(), system)
+                && !planning.needs().contains(Control.SINGLE_PACKETS);
+        environment = Environments.create(configuration, system, directory.path(), disks, proxied, run.progressLog());
         messages = ProtocolExtension.gate(configuration.protocol(), environment, system);
         controls = planning.controls(environment, system, messages);
         controls.processes()
                 .observe(this::starting, node -> events.publish(new ProcessExited(events.nanos(), node, true)));
-        String faults = planning.prepare(controls, directory.path(), run.progressLog());
+        faults = planning.prepare(controls, directory.path(), run.progressLog());
         Stream.of(environment, system)
                 .filter(RunExtension.class::isInstance)
                 .map(RunExtension.class::cast)
@@ -94,6 +102,10 @@ public final class Deployment implements AutoCloseable {
         environment.prepare(planning.needs());
         Lifecycle.of(system).prepare(environment, directory.path());
         prepared = true;
+    }
+
+    /** Returns a phrase that describes the faults, such as {@code with 5 faults}. */
+    public String describeFaults() {
         return faults;
     }
 
@@ -106,7 +118,8 @@ public final class Deployment implements AutoCloseable {
         events.publish(new ProcessStarting(events.nanos(), node));
     }
 
-    /** Starts the nodes and waits until they are ready. */
+    /** Starts the nodes and waits until they are ready. Fits the faults again if the nodes turn out to have another
+     * election timeout, or to report no leader. */
     public void start() {
         Environment environment = environment();
         Consumer<String> progressLog = run.progressLog();
@@ -116,10 +129,24 @@ public final class Deployment implements AutoCloseable {
         if (configuration.endpoints().isEmpty()) {
             environment.nodes().forEach(this::starting);
         }
+        Optional<Duration> assumedTimeout = ElectionTimeout.of(system);
+        boolean assumedLeader = Leadership.of(system).findsLeader();
         environment.start(system);
         Node leader = Readiness.await(environment, system, configuration.readyTimeout());
         progressLog.accept(Leadership.of(system).knowsLeader() ? "ready, leader is " + leader : "ready");
         Lifecycle.of(system).warmUp(environment);
+        Optional<Duration> timeout = ElectionTimeout.of(system);
+        boolean otherTimeout = !timeout.equals(assumedTimeout);
+        if (otherTimeout) {
+            timeout.ifPresent(actual -> progressLog.accept("the election timeout is " + Durations.format(actual)));
+        }
+        // A cluster that starts itself may name its leader only later.
+        boolean noLeader = assumedLeader
+                && !Leadership.of(system).findsLeader()
+                && !(configuration.system() instanceof OwnEnvironment);
+        if (otherTimeout || noLeader) {
+            faults = run.planning().prepare(controls(), directory.path(), progressLog);
+        }
     }
 
     /** Lets the system examine its recovered cluster. */

@@ -95,13 +95,15 @@ public final class TestRun {
         run.events().start();
 
         Deployment deployment = new Deployment(run, directory);
-        String faults;
+
         RunRecording recording;
         try {
-            faults = deployment.prepare(raftObserver);
+            deployment.prepare(raftObserver);
             deployment.start();
+
             load.prepare(deployment.environment());
-            RunInfo started = RunFacts.withImages(info, deployment.environment().imageIds());
+            RunInfo started = RunFacts.ofStarted(
+                    info, run.system(), deployment.environment().imageIds());
             recording = new RunRecording(run.events(), directory, started, load.checking(), Clock.startingNow());
         } catch (RuntimeException | Error failure) {
             deployment.abandon(failure);
@@ -114,7 +116,7 @@ public final class TestRun {
                 StallDetector stalls = StallDetector.start(events());
                 deployment) {
             deployment.watchLogs();
-            exercise(deployment, faults, recording, conclusion);
+            exercise(deployment, recording, conclusion);
         } catch (RuntimeException | Error failure) {
             run.abort(failure);
         }
@@ -123,7 +125,7 @@ public final class TestRun {
     }
 
     /** Runs the workload under faults, heals them, and tests the recovery. */
-    private void exercise(Deployment deployment, String faults, RunRecording recording, RunConclusion conclusion) {
+    private void exercise(Deployment deployment, RunRecording recording, RunConclusion conclusion) {
         Environment environment = deployment.environment();
         JvmWatchdog watchdog =
                 JvmWatchdog.start(() -> progress().phase() == Phase.RUNNING && Heap.nearlyFull(), load::stop);
@@ -134,7 +136,7 @@ public final class TestRun {
                 Engine clients = load.connect(environment, recording);
                 Nemesis nemesis = run.planning().nemesis(deployment.controls());
                 @Nullable ReplicaWatch replicas = deployment.watchReplicas()) {
-            run.progressLog().accept("running " + configuration().workload() + " " + faults);
+            run.progressLog().accept("running " + configuration().workload() + " " + deployment.describeFaults());
             cluster = new LiveCluster(run, deployment, recording, nemesis);
             if (!baseline.entries().isEmpty()) {
                 failFast.reviewWith(violated -> recording

@@ -11,8 +11,10 @@ import io.schism.api.environment.NodeConfig;
 import io.schism.api.environment.provider.EnvironmentRequest;
 import io.schism.api.system.NodeRequirements;
 import io.schism.docker.internal.sidecar.Sidecar;
+import io.schism.linux.spi.disk.NodeDisks;
 import io.schism.nemesis.FaultException;
 import io.schism.nemesis.Polling;
+import io.schism.nemesis.control.DiskControl;
 import io.schism.nemesis.control.NetworkControl;
 import io.schism.nemesis.control.Node;
 import io.schism.nemesis.control.ProcessExit;
@@ -22,7 +24,10 @@ import java.nio.file.Files;
 import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -33,8 +38,10 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 
 /**
- * Attaches faults to {@link UserContainers}. Such a container owns its network namespace, so each restart needs a new
- * sidecar. Restart policies are suspended during the run, because they would end kills and hide crashes.
+ * Attaches faults to {@link UserContainers}. Where it can, it prepares them before they start: a holder owns a node's
+ * network namespace, as in {@link DockerEnvironment}, and a disk is mounted on its data directory. Any other container
+ * owns its namespace, so each restart needs a new sidecar. Restart policies are suspended during the run, because they
+ * would end kills and hide crashes.
  */
 public final class AttachedEnvironment extends ContainerEnvironment {
     private static final Duration LISTEN_TIMEOUT = Duration.ofMinutes(2);
@@ -44,12 +51,22 @@ public final class AttachedEnvironment extends ContainerEnvironment {
     private static final RestartPolicy NO_RESTART =
             new ObjectMapper().convertValue(Map.of("Name", "no"), RestartPolicy.class);
 
+    private static final String RUNNING =
+            "the containers were running already; let Schism start them, such as from a field that is not static";
+
     final HealingWatchdog watchdog = new HealingWatchdog();
 
     private final String run;
+    private final String helperImage;
     private final EnvironmentRequest request;
     private final UserContainers containers;
     private final ReappliedNetwork links;
+    private final Map<Node, NodeDefinition> definitions;
+
+    /** The containers that have a holder. */
+    private final Set<Node> held = ConcurrentHashMap.newKeySet();
+
+    private final Map<Node, UserContainers.DiskVolume> volumes = new HashMap<>();
     private final Set<Node> down = ConcurrentHashMap.newKeySet();
     private final Map<String, RestartPolicy> suspendedPolicies = new ConcurrentHashMap<>();
 
@@ -57,9 +74,15 @@ public final class AttachedEnvironment extends ContainerEnvironment {
     private final Map<String, Integer> networkSizes = new ConcurrentHashMap<>();
 
     private AttachedEnvironment(
-            DockerEngine engine, Setup setup, EnvironmentRequest request, UserContainers containers) {
-        super(engine, setup, HostProcesses.invisible());
+            DockerEngine engine,
+            Setup setup,
+            EnvironmentRequest request,
+            UserContainers containers,
+            Map<Node, NodeDefinition> definitions) {
+        super(engine, setup, HostProcesses.ofThisMachine());
+        this.definitions = definitions;
         this.run = setup.run();
+        this.helperImage = setup.sidecarImage();
         this.request = request;
         this.containers = containers;
         this.links =
@@ -76,14 +99,76 @@ public final class AttachedEnvironment extends ContainerEnvironment {
      */
     public static AttachedEnvironment create(EnvironmentRequest request, UserContainers containers) {
         DockerEngine engine = DockerEngine.connect();
+        String run = DockerCleanup.name(request.directory().getFileName().toString());
+        NodeRequirements system = NodeRequirements.of(request.database());
+        Map<Node, NodeDefinition> definitions = containers.definitions();
+        Map<Node, String> data = new HashMap<>();
+        definitions.forEach((node, definition) -> definition.data(system).ifPresent(path -> data.put(node, path)));
+        if (request.disks()
+                && data.size() < definitions.size()
+                && engine.limits().mounts().isEmpty()) {
+            containers.findData(run).forEach(data::putIfAbsent);
+        }
         Setup setup = new Setup(
-                DockerCleanup.name(request.directory().getFileName().toString()),
+                run,
                 request.nodes(),
                 engine.sidecarImage(request.containers().helperImage(), request.progress()),
                 request.directory().resolve("nodes"),
-                NodeRequirements.of(request.database()).monotonicClockUnsupportedReason(),
-                true);
-        return createOrCleanUp(engine, setup.run(), () -> new AttachedEnvironment(engine, setup, request, containers));
+                system.monotonicClockUnsupportedReason(),
+                true,
+                proxyUnwanted(request).or(() -> proxyUnsupportedReason(containers, definitions, system)));
+        AttachedEnvironment environment = createOrCleanUp(
+                engine, run, () -> new AttachedEnvironment(engine, setup, request, containers, definitions));
+        try {
+            if (request.disks() || environment.proxy.isPresent()) {
+                environment.mountDisks(engine, data);
+            }
+            environment.describeLosses();
+            return environment;
+        } catch (RuntimeException e) {
+            environment.close();
+            throw e;
+        }
+    }
+
+    private static Optional<String> proxyUnsupportedReason(
+            UserContainers containers, Map<Node, NodeDefinition> definitions, NodeRequirements system) {
+        if (definitions.isEmpty()) {
+            return Optional.of(RUNNING);
+        }
+        if (definitions.values().stream().anyMatch(node -> node.peerPort(system).isEmpty())) {
+            return Optional.of("the nodes name no port on which they serve peers without TLS; in a Compose file, add"
+                    + " x-schism: {peer-port: PORT}");
+        }
+        return containers.holdersUnsupportedReason();
+    }
+
+    private void mountDisks(DockerEngine engine, Map<Node, String> data) {
+        NodeDisks disks = (definitions.isEmpty()
+                        ? Optional.of(RUNNING)
+                        : engine.limits()
+                                .mounts()
+                                .or(() -> DiskVolumes.unsupportedReason(containers, definitions, data)))
+                .map(NodeDisks::unsupported)
+                .orElseGet(() -> engine.disks(request, helperImage, true));
+        useDisks(disks);
+        data.forEach((node, target) -> disks.data(node)
+                .ifPresent(disk -> volumes.put(
+                        node, new UserContainers.DiskVolume(DiskVolumes.create(client, run, node, disk), target))));
+    }
+
+    /** Says in one line what the run has asked for, but cannot have with these containers. */
+    private void describeLosses() {
+        Optional<String> noDisks = disks().flatMap(DiskControl::lossUnsupportedReason);
+        Optional<String> noProxy = tapUnsupportedReason().filter(reason -> request.proxied());
+        List<String> lost = new ArrayList<>();
+        noProxy.ifPresent(reason -> lost.add("Raft rules, message faults, lag"));
+        noProxy.or(() -> noDisks).ifPresent(reason -> {
+            if (volumes.isEmpty()) {
+                lost.add("disk faults, power failures, observed syncs");
+            }
+            request.progress().accept("not available: " + String.join(", ", lost) + " (" + reason + ")");
+        });
     }
 
     @Override
@@ -109,35 +194,34 @@ public final class AttachedEnvironment extends ContainerEnvironment {
     }
 
     @Override
-    public NetworkControl network() {
+    NetworkControl packets() {
         return links;
     }
 
     @Override
     public InetSocketAddress clientAddress(Node node) {
         OptionalInt port = containers.likelyClientPort(node);
-        return port.isPresent()
-                ? ports.address(node, port.getAsInt())
-                : InetSocketAddress.createUnresolved(node.name(), 0);
+        return port.isPresent() ? forwarded(node, port.getAsInt()) : InetSocketAddress.createUnresolved(node.name(), 0);
     }
 
-    /** Returns the local address of any port of a container, or empty until the containers have started. */
+    /** Returns the local address of a port of a container. Empty until it has started, or if the proxy lacks the port. */
     public Optional<InetSocketAddress> address(Node node, int port) {
-        return sidecar(node).container().isEmpty() ? Optional.empty() : Optional.of(ports.address(node, port));
+        boolean offered = proxy.isEmpty() || containers.clientPort(node).equals(OptionalInt.of(port));
+        return sidecar(node).container().isEmpty() || !offered ? Optional.empty() : Optional.of(forwarded(node, port));
     }
 
     @Override
     public void start(Launcher launcher) {
         try {
-            Map<Node, String> ids = containers.start(run);
+            nodes().forEach(node -> changed(node, NodeChange.STARTING));
+            Map<Node, String> ids = containers.start(new Prepared());
             ids.forEach(this::adopt);
             nodes().forEach(this::awaitListening);
-            ids.values()
-                    .forEach(id ->
-                            helpers.addresses(id).keySet().forEach(key -> networkSizes.merge(key, 1, Integer::sum)));
+            countNetworks(ids.values());
             clients = clients.withAddresses(addresses(clients.sidecarId()));
             forEachInParallel(ids.keySet(), node -> {
                 if (attach(node)) {
+                    saveLog(node); // the system may read it as soon as it is ready
                     prepareSidecar(node);
                     onFirstStart(node);
                 }
@@ -150,10 +234,57 @@ public final class AttachedEnvironment extends ContainerEnvironment {
         }
     }
 
+    private void countNetworks(Collection<String> ids) {
+        ids.forEach(id -> helpers.addresses(id).keySet().forEach(key -> networkSizes.merge(key, 1, Integer::sum)));
+    }
+
+    private final class Prepared implements UserContainers.Preparation {
+        @Override
+        public String run() {
+            return run;
+        }
+
+        @Override
+        public String helperImage() {
+            return helperImage;
+        }
+
+        @Override
+        public boolean needsHolders() {
+            return proxy.isPresent();
+        }
+
+        @Override
+        public String startHolder(Node node, String network, List<String> aliases) {
+            return helpers.holder(node, network, aliases);
+        }
+
+        @Override
+        public void hold(Map<Node, String> holders) {
+            countNetworks(holders.values());
+            forEachInParallel(holders.keySet(), node -> {
+                String holder = Objects.requireNonNull(holders.get(node));
+                sidecars.put(node, helpers.adopt(node, holder, addresses(holder), () -> onSidecarExit(node)));
+            });
+            held.addAll(holders.keySet());
+            NodeRequirements system = NodeRequirements.of(request.database());
+            proxy.ifPresent(peers -> definitions.forEach((node, definition) -> peers.add(
+                    sidecar(node),
+                    containers.clientPort(node).orElseThrow(),
+                    definition.peerPort(system).orElseThrow())));
+            redirectPeers();
+        }
+
+        @Override
+        public Optional<UserContainers.DiskVolume> disk(Node node) {
+            return Optional.ofNullable(volumes.get(node));
+        }
+    }
+
     /** Refuses a container whose faults would reach others, and suspends its restart policy. */
     private void adopt(Node node, String id) {
         HostConfig config = client.inspectContainerCmd(id).exec().getHostConfig();
-        if (Stream.of(config.getNetworkMode(), config.getPidMode())
+        if (Stream.of(held.contains(node) ? null : config.getNetworkMode(), config.getPidMode())
                 .anyMatch(mode -> mode != null && mode.matches("host|container:.*"))) {
             throw new EnvironmentException(node
                     + " shares a network or PID namespace, so its faults would hit other programs; give it its own");
@@ -183,21 +314,29 @@ public final class AttachedEnvironment extends ContainerEnvironment {
 
     private boolean hasSettled(Node node) {
         // Many set-ups rely on their restart policy until a dependency is up.
-        for (String id : suspendedPolicies.keySet()) {
-            var state = client.inspectContainerCmd(id).exec().getState();
-            if (!Boolean.TRUE.equals(state.getRunning()) && !Objects.equals(state.getExitCodeLong(), 0L)) {
-                client.startContainerCmd(id).exec();
+        sidecars.forEach((other, sidecar) -> {
+            if (suspendedPolicies.containsKey(sidecar.container())) {
+                var state =
+                        client.inspectContainerCmd(sidecar.container()).exec().getState();
+                if (!Boolean.TRUE.equals(state.getRunning()) && !Objects.equals(state.getExitCodeLong(), 0L)) {
+                    changed(other, NodeChange.STARTING);
+                    client.startContainerCmd(sidecar.container()).exec();
+                }
             }
+        });
+        Sidecar sidecar = sidecar(node);
+        Map<String, String> addresses =
+                helpers.addresses(held.contains(node) ? sidecar.sidecarId() : sidecar.container());
+        if (addresses.isEmpty() || processes.pid(node).isEmpty()) {
+            return !suspendedPolicies.containsKey(sidecar.container());
         }
-        String container = sidecar(node).container();
-        Map<String, String> addresses = helpers.addresses(container);
-        if (addresses.isEmpty()) {
-            return !suspendedPolicies.containsKey(container);
+        if (proxy.isEmpty()) {
+            joinNetworks(addresses.keySet());
         }
-        joinNetworks(addresses.keySet());
         OptionalInt port = containers.clientPort(node);
         return port.isEmpty()
-                || clients.shell()
+                || (proxy.isEmpty() ? clients : sidecar)
+                        .shell()
                         .run("timeout 1 bash -c ': </dev/tcp/"
                                 + addresses.values().iterator().next() + "/" + port.getAsInt() + "' || echo closed")
                         .isEmpty();
@@ -220,8 +359,12 @@ public final class AttachedEnvironment extends ContainerEnvironment {
                 .toList();
     }
 
-    /** Gives a container that has just started a new sidecar. Returns false if it has exited already. */
+    /** Gives a container that has just started a new sidecar, unless it has a holder. Returns false if it has exited. */
     private boolean attach(Node node) {
+        if (held.contains(node)) {
+            started(node);
+            return true;
+        }
         long start = System.nanoTime();
         Sidecar previous = sidecar(node);
         List<String> addresses = addresses(previous.container());
@@ -242,10 +385,7 @@ public final class AttachedEnvironment extends ContainerEnvironment {
                     .toList()));
             sidecars.put(node, next);
         });
-        synchronized (down) {
-            down.remove(node);
-            addresses.stream().findFirst().ifPresent(address -> ports.route(node, address));
-        }
+        started(node);
         if (impaired) {
             recordGap(node, Duration.ofNanos(System.nanoTime() - start));
         }
@@ -254,6 +394,13 @@ public final class AttachedEnvironment extends ContainerEnvironment {
             OneShotContainers.removeIfExists(client, previous.sidecarId());
         }
         return true;
+    }
+
+    private void started(Node node) {
+        synchronized (down) {
+            down.remove(node);
+            route(node);
+        }
     }
 
     /** Returns whether a helper failed because its container exited, which the engine notices with a delay. */
@@ -281,13 +428,14 @@ public final class AttachedEnvironment extends ContainerEnvironment {
         // This container may get the address of one that has crashed.
         sidecars.keySet().forEach(other -> {
             synchronized (down) {
-                if (processes.pid(other).isEmpty()) {
+                if (!held.contains(other) && processes.pid(other).isEmpty()) {
                     stopped(other);
                 }
             }
         });
+        changed(node, NodeChange.STARTING);
         client.startContainerCmd(sidecar(node).container()).exec();
-        processes.watch(node);
+        watch(node);
         containers.restarted(node);
         if (attach(node)) {
             try {
@@ -303,7 +451,7 @@ public final class AttachedEnvironment extends ContainerEnvironment {
     @Override
     public void stopped(Node node) {
         down.add(node);
-        ports.removeRoute(node);
+        removeRoute(node);
     }
 
     @Override
@@ -319,11 +467,26 @@ public final class AttachedEnvironment extends ContainerEnvironment {
     @Override
     public void close() {
         try {
+            volumes.forEach(this::reportIfUnused);
             super.close();
             suspendedPolicies.forEach(this::restorePolicy);
         } finally {
             watchdog.close();
             containers.stop();
+        }
+    }
+
+    private void reportIfUnused(Node node, UserContainers.DiskVolume disk) {
+        String[] files = request.directory()
+                .resolve("data")
+                .resolve(node.name())
+                .toFile()
+                .list();
+        if (files != null && files.length == 0 && !sidecar(node).container().isEmpty()) {
+            request.progress()
+                    .accept(node + " stored nothing in " + disk.target()
+                            + ", so no disk fault reached its data; name its" + " data directory "
+                            + containers.dataHint());
         }
     }
 

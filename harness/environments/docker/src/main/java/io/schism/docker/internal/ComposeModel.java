@@ -2,20 +2,24 @@ package io.schism.docker.internal;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.github.dockerjava.api.DockerClient;
 import io.schism.linux.spi.image.ImageSpec;
 import java.io.File;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.UUID;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /** A Compose file as {@code docker compose config} prints it, with variables, includes and short forms resolved. */
 final class ComposeModel {
@@ -95,12 +99,12 @@ final class ComposeModel {
         JsonNode extension = root.path("x-schism");
         boolean wellFormed = extension.isObject()
                 && extension.properties().stream()
-                        .allMatch(entry -> entry.getKey().equals("port")
+                        .allMatch(entry -> Set.of("port", "peer-port", "data").contains(entry.getKey())
                                 || (entry.getKey().equals("nodes")
                                         && entry.getValue().isArray()));
         refuseIf(
                 !extension.isMissingNode() && !wellFormed,
-                "x-schism is malformed; write it as {nodes: [a, b], port: 2379}");
+                "x-schism is malformed; write it as {nodes: [a, b], port: 2379, peer-port: 2380, data: /data}");
         List<String> entries = new ArrayList<>(named);
         if (entries.isEmpty()) {
             extension.path("nodes").forEach(node -> entries.add(node.asText()));
@@ -150,6 +154,50 @@ final class ComposeModel {
                 "cannot tell which of " + services()
                         + " are the nodes; name them with --compose-nodes or x-schism: {nodes: [a, b]}");
         return groups.get(0);
+    }
+
+    /** Returns how the containers of a service are started. The engine must have its image. */
+    NodeDefinition definition(DockerClient client, String name) {
+        JsonNode service = service(name);
+        Map<String, String> variables = new HashMap<>();
+        service.path("environment").forEachEntry((key, value) -> variables.put(key, value.asText("")));
+        JsonNode peerPort = root.at("/x-schism/peer-port");
+        return NodeDefinition.of(
+                client,
+                image(name),
+                new NodeDefinition.Overrides(
+                        words(service.path("entrypoint")),
+                        words(service.path("command")),
+                        variables,
+                        service.path("working_dir").textValue(),
+                        service.path("user").textValue()),
+                Optional.ofNullable(root.at("/x-schism/data").textValue()),
+                peerPort.isMissingNode() ? OptionalInt.empty() : OptionalInt.of(peerPort.asInt()));
+    }
+
+    private static @Nullable List<String> words(JsonNode list) {
+        return list.isArray() ? list.valueStream().map(JsonNode::asText).toList() : null;
+    }
+
+    /** Returns a service that has {@code links}, which name containers instead of network aliases. */
+    Optional<String> linkingService() {
+        return services().stream().filter(name -> service(name).has("links")).findFirst();
+    }
+
+    /** Returns a service that is no node, but mounts the volume which holds a directory of the given one. */
+    Optional<String> otherUserOf(String name, String directory, Set<String> nodes) {
+        Set<String> sources = service(name)
+                .path("volumes")
+                .valueStream()
+                .filter(mount -> mount.has("source")
+                        && Path.of(directory).startsWith(mount.path("target").asText()))
+                .map(mount -> mount.path("source").asText())
+                .collect(Collectors.toSet());
+        return services().stream()
+                .filter(other -> !nodes.contains(other)
+                        && service(other).path("volumes").findValuesAsText("source").stream()
+                                .anyMatch(sources::contains))
+                .findFirst();
     }
 
     int containers(List<String> names) {

@@ -7,6 +7,7 @@ import io.schism.api.environment.EnvironmentException;
 import io.schism.api.environment.provider.EnvironmentRequest.Compose;
 import io.schism.api.spi.file.ScratchFiles;
 import io.schism.docker.internal.ComposeModel.NodeService;
+import io.schism.nemesis.Polling;
 import io.schism.nemesis.control.Node;
 import io.schism.process.spi.SearchPath;
 import io.schism.process.spi.Subprocess;
@@ -15,18 +16,25 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.UUID;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.testcontainers.DockerClientFactory;
 
 /** Starts an {@linkplain ComposeModel#isolated isolated} instance of a Compose file with the user's Compose. */
 final class ComposeProject implements UserContainers {
     private static final Duration TIMEOUT = Duration.ofMinutes(10);
+    private static final Duration TRIAL_TIMEOUT = Duration.ofSeconds(5);
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(250);
     private static final String LABEL = "com.docker.compose.";
 
     /** One container of a service; numbers start at 1. */
@@ -95,8 +103,75 @@ final class ComposeProject implements UserContainers {
         return Objects.requireNonNull(instances.get(node)).clientPort;
     }
 
+    private List<Node> nodes() {
+        return instances.keySet().stream()
+                .filter(node -> clientPort(node).isPresent())
+                .toList();
+    }
+
+    private String service(Node node) {
+        return Objects.requireNonNull(instances.get(node)).service;
+    }
+
     @Override
-    public Map<Node, String> start(String run) {
+    public Map<Node, NodeDefinition> definitions() {
+        DockerClient client = DockerEngine.connect().client();
+        return nodes().stream()
+                .collect(Collectors.toMap(node -> node, node -> model.definition(client, service(node))));
+    }
+
+    @Override
+    public Optional<String> holdersUnsupportedReason() {
+        return model.linkingService().map(name -> "service " + name + " has links; use network aliases instead");
+    }
+
+    @Override
+    public Optional<String> diskUnsupportedReason(Node node, String directory) {
+        return model.otherUserOf(
+                        service(node),
+                        directory,
+                        nodes().stream().map(this::service).collect(Collectors.toSet()))
+                .map(other -> node + " shares the volume of " + directory + " with service " + other
+                        + "; give it one of its own");
+    }
+
+    @Override
+    public String dataHint() {
+        return "with x-schism: {data: PATH}";
+    }
+
+    @Override
+    public Map<Node, String> findData(String run) {
+        progress.accept("starting the services once to find their data; skip this " + dataHint());
+        DockerEngine engine = DockerEngine.connect();
+        String project = projectName();
+        Map<Node, String> found = new HashMap<>();
+        try {
+            up(model.isolated(DockerCleanup.labels(run)), project, List.of());
+            var unused = Polling.until(
+                    complete -> complete,
+                    () -> {
+                        for (Node node : nodes()) {
+                            Instance instance = Objects.requireNonNull(instances.get(node));
+                            DataFinder.find(engine.client(), container(project, instance.service, instance.number))
+                                    .ifPresent(directory -> found.put(node, directory));
+                        }
+                        return found.size() == nodes().size();
+                    },
+                    POLL_INTERVAL,
+                    TRIAL_TIMEOUT);
+            return found;
+        } finally {
+            new DockerCleanup(engine).removeOwn(run);
+        }
+    }
+
+    private static String projectName() {
+        return "schism-" + UUID.randomUUID().toString().substring(0, 8);
+    }
+
+    @Override
+    public Map<Node, String> start(Preparation preparation) {
         progress.accept(instances.entrySet().stream()
                 .map(entry -> entry.getKey()
                         + (entry.getValue().clientPort.isPresent()
@@ -104,17 +179,41 @@ final class ComposeProject implements UserContainers {
                                         + entry.getValue().clientPort.getAsInt()
                                 : " is another service"))
                 .collect(Collectors.joining(", ")));
-        String project = "schism-" + UUID.randomUUID().toString().substring(0, 8);
+        String project = projectName();
+        ObjectNode prepared = model.isolated(DockerCleanup.labels(preparation.run()));
+        ComposeOverlay overlay = new ComposeOverlay(prepared);
+        Map<Node, String> services = new LinkedHashMap<>();
+        Map<Node, String> holders = new LinkedHashMap<>();
+        instances.forEach((node, instance) -> {
+            String service = overlay.separate(instance.service, instance.number);
+            services.put(node, service);
+            preparation.disk(node).ifPresent(disk -> overlay.mount(service, disk));
+            if (holdersUnsupportedReason().isEmpty()) {
+                String name = Helpers.sidecarName(preparation.run(), node);
+                holders.put(node, overlay.addHolder(service, name, preparation.helperImage()));
+            }
+        });
+        if (!holders.isEmpty()) {
+            up(prepared, project, holders.values());
+            holders.replaceAll((node, holder) -> container(project, holder, 1));
+            preparation.hold(holders);
+        }
+        up(prepared, project, List.of());
+        services.replaceAll((node, service) -> container(project, service, 1));
+        return services;
+    }
+
+    /** Starts the given services, or all if none is given. */
+    private void up(ObjectNode prepared, String project, Collection<String> services) {
         DockerClient client = DockerEngine.connect().client();
         try {
             run(
                     file,
                     "start the services",
-                    model.isolated(DockerCleanup.labels(run)),
+                    prepared,
                     project,
-                    "up",
-                    "--detach",
-                    "--no-build");
+                    Stream.concat(Stream.of("up", "--detach", "--no-build", "--no-recreate"), services.stream())
+                            .toArray(String[]::new));
         } catch (EnvironmentException e) {
             String message = String.valueOf(e.getMessage());
             throw new EnvironmentException(
@@ -131,24 +230,25 @@ final class ComposeProject implements UserContainers {
                                     .orElse(""),
                     e);
         }
-        Map<Node, String> ids = new LinkedHashMap<>();
-        instances.forEach((node, instance) -> {
-            Map<String, String> labels = Map.of(
-                    LABEL + "project",
-                    project,
-                    LABEL + "service",
-                    instance.service,
-                    LABEL + "container-number",
-                    Integer.toString(instance.number));
-            ids.put(
-                    node,
-                    client.listContainersCmd().withShowAll(true).withLabelFilter(labels).exec().stream()
-                            .findFirst()
-                            .orElseThrow(() -> new EnvironmentException(
-                                    "Compose created no container for service " + instance.service))
-                            .getId());
-        });
-        return ids;
+    }
+
+    private static String container(String project, String service, int number) {
+        Map<String, String> labels = Map.of(
+                LABEL + "project",
+                project,
+                LABEL + "service",
+                service,
+                LABEL + "container-number",
+                Integer.toString(number));
+        return DockerClientFactory.lazyClient()
+                .listContainersCmd()
+                .withShowAll(true)
+                .withLabelFilter(labels)
+                .exec()
+                .stream()
+                .findFirst()
+                .orElseThrow(() -> new EnvironmentException("Compose created no container for service " + service))
+                .getId();
     }
 
     private static ComposeModel read(Path file) {

@@ -3,24 +3,32 @@ package io.schism.docker.internal;
 import com.github.dockerjava.api.DockerClient;
 import io.schism.api.environment.Environment;
 import io.schism.api.environment.EnvironmentException;
+import io.schism.api.environment.InternalFailure;
+import io.schism.api.environment.provider.EnvironmentRequest;
+import io.schism.api.spi.tap.Tappable;
 import io.schism.docker.internal.image.LocalImages;
 import io.schism.docker.internal.sidecar.PortForwarder;
 import io.schism.docker.internal.sidecar.Sidecar;
 import io.schism.linux.spi.clock.VdsoClocks;
+import io.schism.linux.spi.disk.NodeDisks;
 import io.schism.linux.spi.limits.CpuLimits;
 import io.schism.linux.spi.network.ContainerNetwork;
 import io.schism.nemesis.FaultException;
 import io.schism.nemesis.control.ClockControl;
 import io.schism.nemesis.control.Control;
 import io.schism.nemesis.control.CpuControl;
+import io.schism.nemesis.control.DiskControl;
 import io.schism.nemesis.control.FreezeControl;
 import io.schism.nemesis.control.MemoryControl;
 import io.schism.nemesis.control.NetworkControl;
 import io.schism.nemesis.control.Node;
 import io.schism.nemesis.control.ProcessControl;
 import io.schism.nemesis.spi.thread.DaemonThread;
+import java.io.IOException;
+import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -35,18 +43,21 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /**
  * Injects faults into containers of any origin and connects clients to them. Needs only the Docker API: a
  * sidecar in each node's network namespace filters packets, a tracer in its PID namespace skews clocks, and one more
- * sidecar carries the clients' connections. Every resource carries the run's label, which {@link #close} and
+ * sidecar carries the clients' connections. With an engine on this machine, the nodes can also use the local
+ * environment's {@linkplain PeerProxy proxy} and disks. Every resource carries the run's label, which {@link #close} and
  * {@code ./schism clean} use to remove it.
  */
-abstract class ContainerEnvironment implements Environment, ContainerProcesses.Owner {
+abstract class ContainerEnvironment implements Environment, Tappable, ContainerProcesses.Owner {
     final DockerClient client;
     final Helpers helpers;
     final Map<Node, Sidecar> sidecars = new ConcurrentHashMap<>();
-    final PortForwarder ports;
+
     final ContainerProcesses processes;
     final ContainerNetwork network;
     final Tracers tracers;
@@ -54,6 +65,14 @@ abstract class ContainerEnvironment implements Environment, ContainerProcesses.O
     /** The sidecar from which clients connect. */
     volatile Sidecar clients;
 
+    /** Carries the traffic of peers and clients. Without it, clients use the {@link #tunnel}. */
+    final Optional<PeerProxy> proxy;
+
+    private final Optional<String> noProxy;
+    private final Optional<PortForwarder> tunnel;
+    private final Map<Node, LogFollower> logs = new ConcurrentHashMap<>();
+    private volatile Optional<NodeDisks> disks = Optional.empty();
+    private volatile Tap tap = Tap.NONE;
     private final Setup setup;
     private final List<Node> nodes;
     private final DockerCleanup cleanup;
@@ -73,6 +92,7 @@ abstract class ContainerEnvironment implements Environment, ContainerProcesses.O
      * What all container environments need; see {@link DockerOptions}.
      *
      * @param foreign whether the user defined the containers, so that their processes and network devices are unknown
+     * @param noProxy why the proxy is not to be used, or empty to try it
      */
     record Setup(
             String run,
@@ -80,7 +100,8 @@ abstract class ContainerEnvironment implements Environment, ContainerProcesses.O
             String sidecarImage,
             Path logs,
             Optional<String> monotonicUnsupportedReason,
-            boolean foreign) {}
+            boolean foreign,
+            Optional<String> noProxy) {}
 
     ContainerEnvironment(DockerEngine engine, Setup setup, HostProcesses host) {
         this.client = engine.client();
@@ -90,10 +111,21 @@ abstract class ContainerEnvironment implements Environment, ContainerProcesses.O
         this.cleanup = new DockerCleanup(engine);
         this.helpers = new Helpers(client, setup.run(), setup.sidecarImage());
         this.clients = helpers.sidecar(Node.CLIENTS, () -> {});
-        this.ports = new PortForwarder(clients, LocalImages.tunnel(), () -> onSidecarExit(Node.CLIENTS));
+        this.noProxy = setup.noProxy().or(() -> PeerProxy.unsupportedReason(clients));
+        this.proxy =
+                PeerProxy.lender().filter(any -> noProxy.isEmpty()).map(lender -> new PeerProxy(lender, this::packets));
+        this.tunnel =
+                noProxy.map(any -> new PortForwarder(clients, LocalImages.tunnel(), () -> onSidecarExit(Node.CLIENTS)));
         Optional<String> noCgroups = engine.limits().control();
         Freezer freezer = new Freezer(client);
-        this.tracers = new Tracers(client, helpers, setup.foreign(), freezer, host, this::sidecar);
+        // A signal from the host would stop only PID 1, which need not be the server of a foreign container.
+        this.tracers = new Tracers(
+                client,
+                helpers,
+                setup.foreign(),
+                freezer,
+                setup.foreign() ? HostProcesses.invisible() : host,
+                this::sidecar);
         this.processes = new ContainerProcesses(client, freezer, host, this::sidecar, this);
         this.clocks = new VdsoClocks(
                 node -> processes.pid(node).map(pid -> tracers.attach(node, pid)),
@@ -111,7 +143,7 @@ abstract class ContainerEnvironment implements Environment, ContainerProcesses.O
             DockerEngine engine, String run, Supplier<E> constructor) {
         try {
             E environment = constructor.get();
-            environment.ports.awaitStart();
+            ((ContainerEnvironment) environment).tunnel.ifPresent(PortForwarder::awaitStart);
             return environment;
         } catch (RuntimeException e) {
             // docker-java throws many exception types, including on interrupt, so clean up after any of them.
@@ -120,6 +152,82 @@ abstract class ContainerEnvironment implements Environment, ContainerProcesses.O
                     ? e
                     : new EnvironmentException("cannot set up the containers: " + e.getMessage(), e);
         }
+    }
+
+    /** Returns why a run does not want the proxy, or empty if it does. */
+    static Optional<String> proxyUnwanted(EnvironmentRequest request) {
+        return request.proxied()
+                ? Optional.empty()
+                : Optional.of("peer traffic bypasses the proxy if packets are lost, duplicated, reordered or corrupted;"
+                        + " omit those faults");
+    }
+
+    /** Gives the nodes disks, which are discarded with this environment. Call this before they start. */
+    void useDisks(NodeDisks mounted) {
+        disks = Optional.of(mounted);
+    }
+
+    Optional<NodeDisks> nodeDisks() {
+        return disks;
+    }
+
+    @Override
+    public Optional<DiskControl> disks() {
+        return disks.map(all -> all);
+    }
+
+    @Override
+    public Optional<InternalFailure> internalFailure() {
+        return Stream.of(proxy.flatMap(peers -> peers.relay().defect()), disks.flatMap(NodeDisks::internalFailure))
+                .flatMap(Optional::stream)
+                .min(Comparator.comparingLong(InternalFailure::nanoTime));
+    }
+
+    @Override
+    public Optional<String> tapUnsupportedReason() {
+        return noProxy;
+    }
+
+    @Override
+    public void tap(Tap newTap) {
+        tap = newTap;
+        proxy.ifPresent(peers -> peers.relay().tap(newTap));
+        disks.ifPresent(all -> all.tap(newTap));
+    }
+
+    @Override
+    public Journal journal(Pattern files) throws IOException {
+        return disks.isPresent() ? disks.get().journal(files) : Journal.NONE;
+    }
+
+    /** Reports a change of a node that is not running to the tap. */
+    void changed(Node node, NodeChange change) {
+        if (!services().contains(node)) {
+            tap.changed(node, change);
+        }
+    }
+
+    /** Sends new connections of clients to a node that has started. */
+    void route(Node node) {
+        proxy.ifPresent(peers -> peers.relay().reachable(node, true));
+        tunnel.ifPresent(ports -> sidecar(node).addresses().stream().limit(1).forEach(at -> ports.route(node, at)));
+    }
+
+    /** Refuses connections of clients to a node that has stopped. */
+    void removeRoute(Node node) {
+        proxy.ifPresent(peers -> peers.relay().reachable(node, false));
+        tunnel.ifPresent(ports -> ports.removeRoute(node));
+    }
+
+    /** Returns the local address of a port of a node. The proxy offers only the client port. */
+    InetSocketAddress forwarded(Node node, int port) {
+        return proxy.map(peers -> peers.clientAddress(node))
+                .orElseGet(() -> tunnel.orElseThrow().address(node, port));
+    }
+
+    /** Redirects the peer traffic of all nodes, after some were added to the proxy. */
+    void redirectPeers() {
+        proxy.ifPresent(peers -> forEachInParallel(peers.nodes(), peers::redirect));
     }
 
     @Override
@@ -139,20 +247,45 @@ abstract class ContainerEnvironment implements Environment, ContainerProcesses.O
 
     /** Starts the programs that the run's network faults need in a node's sidecar. */
     void prepareSidecar(Node node) {
-        if (requiredControls.contains(Control.LINKS) || requiredControls.contains(Control.PACKETS)) {
+        boolean shapes =
+                requiredControls.contains(Control.PACKETS) || requiredControls.contains(Control.SINGLE_PACKETS);
+        if (shapes || requiredControls.contains(Control.LINKS)) {
             network.preparePartitions(node);
         }
-        if (requiredControls.contains(Control.PACKETS)) {
+        if (shapes && proxy.isEmpty()) {
             network.preparePackets(node);
         }
     }
 
     /** Watches a node after its first start, and prepares its clock faults. */
     void onFirstStart(Node node) {
-        processes.watch(node);
+        watch(node);
         if (skewsClockOf(node)) {
             clocks.prepare(node);
         }
+    }
+
+    /** Watches for the exit of a container that has just started, and follows its log. */
+    void watch(Node node) {
+        processes.watch(node);
+        followLog(node);
+    }
+
+    void followLog(Node node) {
+        log(node).follow(sidecar(node).container());
+    }
+
+    private LogFollower log(Node node) {
+        return logs.computeIfAbsent(node, any -> new LogFollower(client, logFile(node)));
+    }
+
+    private Path logFile(Node node) {
+        return setup.logs().resolve(node.name()).resolve("container.log");
+    }
+
+    @Override
+    public Optional<Path> liveLog(Node node) {
+        return Optional.of(logFile(node));
     }
 
     private boolean skewsClockOf(Node node) {
@@ -171,6 +304,11 @@ abstract class ContainerEnvironment implements Environment, ContainerProcesses.O
 
     @Override
     public NetworkControl network() {
+        return proxy.isPresent() ? proxy.get() : packets();
+    }
+
+    /** Returns the control that impairs packets, as opposed to the streams in the proxy. */
+    NetworkControl packets() {
         return network;
     }
 
@@ -234,21 +372,32 @@ abstract class ContainerEnvironment implements Environment, ContainerProcesses.O
     @Override
     public void close() {
         lost.cancel(false);
-        saveLogs();
-        ports.close();
-        clients.shell().close();
-        sidecars.values().forEach(sidecar -> sidecar.shell().close());
+        finishAll();
+        tunnel.ifPresent(PortForwarder::close);
+        // A shell's end removes its rules. With the proxy, a node that had survived could then talk unobserved.
+        proxy.ifPresentOrElse(PeerProxy::close, this::closeShells);
         tracers.close();
         host.close();
         network.close();
         executor.shutdownNow();
-        cleanup.removeOwn(setup.run());
+        try {
+            cleanup.removeOwn(setup.run());
+        } finally {
+            closeShells();
+            disks.ifPresent(NodeDisks::discard);
+        }
     }
 
-    /** Saves the logs of all nodes, giving up after a timeout if the engine hangs. */
-    private void saveLogs() {
+    /** Idempotent. */
+    private void closeShells() {
+        clients.shell().close();
+        sidecars.values().forEach(sidecar -> sidecar.shell().close());
+    }
+
+    /** Stops proxied nodes and saves the logs of all, giving up after a timeout if the engine hangs. */
+    private void finishAll() {
         CompletableFuture<?>[] saved = sidecars.keySet().stream()
-                .map(node -> CompletableFuture.runAsync(() -> saveLog(node), executor))
+                .map(node -> CompletableFuture.runAsync(() -> finish(node), executor))
                 .toArray(CompletableFuture<?>[]::new);
         try {
             CompletableFuture.allOf(saved).get(2 * ContainerLogs.TIMEOUT_SECONDS, TimeUnit.SECONDS);
@@ -259,8 +408,20 @@ abstract class ContainerEnvironment implements Environment, ContainerProcesses.O
         }
     }
 
+    private void finish(Node node) {
+        try {
+            // Writes are checked until the end, so a node must not outlive the proxy that shows its messages.
+            if (proxy.isPresent()) {
+                processes.kill(node);
+            }
+        } finally {
+            log(node).catchUp(sidecar(node).container(), true);
+        }
+    }
+
+    /** Saves the rest of the log of a stopped container that is about to be replaced. */
     void saveLog(Node node) {
-        ContainerLogs.save(client, sidecar(node).container(), setup.logs().resolve(node.name()));
+        log(node).catchUp(sidecar(node).container(), false);
     }
 
     Sidecar sidecar(Node node) {

@@ -19,6 +19,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.testcontainers.containers.GenericContainer;
 import org.testcontainers.containers.wait.strategy.AbstractWaitStrategy;
 import org.testcontainers.images.builder.Transferable;
@@ -35,11 +36,11 @@ final class ContainerFactory {
 
     private final DockerClient client;
     private final DockerOptions options;
-    private final Optional<NodeDisks> disks;
+    private final Supplier<Optional<NodeDisks>> disks;
 
     private final OneShotContainers oneShots;
 
-    ContainerFactory(DockerClient client, DockerOptions options, Optional<NodeDisks> disks) {
+    ContainerFactory(DockerClient client, DockerOptions options, Supplier<Optional<NodeDisks>> disks) {
         this.client = client;
         this.options = options;
         this.disks = disks;
@@ -48,7 +49,8 @@ final class ContainerFactory {
 
     /** Returns the mount of a node's data directory, shared by the node's container and one-shot tool containers. */
     private Bind dataMount(Node node) {
-        String source = disks.flatMap(all -> all.data(node)).map(Path::toString).orElseGet(() -> volume(node));
+        String source =
+                disks.get().flatMap(all -> all.data(node)).map(Path::toString).orElseGet(() -> volume(node));
         return new Bind(source, new Volume(DATA));
     }
 
@@ -103,7 +105,7 @@ final class ContainerFactory {
     String runOnce(Node node, String image, List<String> command, List<Path> files) {
         String output = oneShots.run(
                 node.name(), image, command, () -> HostConfig.newHostConfig().withBinds(dataMount(node)), files);
-        disks.ifPresent(all -> all.commit(node));
+        disks.get().ifPresent(all -> all.commit(node));
         return output;
     }
 
@@ -169,7 +171,7 @@ final class ContainerFactory {
     }
 
     /** A wait strategy that does not wait. The harness checks the node's readiness later. */
-    private static final class NoWaitStrategy extends AbstractWaitStrategy {
+    static final class NoWaitStrategy extends AbstractWaitStrategy {
         @Override
         protected void waitUntilReady() {}
     }

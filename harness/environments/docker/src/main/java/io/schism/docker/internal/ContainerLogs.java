@@ -4,25 +4,13 @@ import com.github.dockerjava.api.DockerClient;
 import com.github.dockerjava.api.async.ResultCallback;
 import com.github.dockerjava.api.exception.DockerException;
 import com.github.dockerjava.api.model.Frame;
-import io.schism.results.logs.LogLine;
-import io.schism.results.logs.LogTimes;
 import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.nio.ByteBuffer;
-import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
-import java.time.Duration;
 import java.time.Instant;
 import java.time.format.DateTimeParseException;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 
 /** Reads container logs from the engine. A read that times out returns the output received so far. */
 final class ContainerLogs {
@@ -31,11 +19,6 @@ final class ContainerLogs {
 
     private static final int ALL = Integer.MAX_VALUE;
     private static final int ERROR_LINES = 15;
-    private static final int MAX_PREFIX_LENGTH = 40;
-    private static final Pattern PREFIX = Pattern.compile("\\d{4}-\\d\\d-\\d\\dT[\\d:.]{18}Z ");
-
-    /** The time that a line is assumed to take from the node to the engine, at most. */
-    private static final Duration DELIVERY_TIME = Duration.ofMillis(25);
 
     private ContainerLogs() {}
 
@@ -87,44 +70,6 @@ final class ContainerLogs {
         StringBuilder text = new StringBuilder();
         read(client, container, ALL, false, bytes -> text.append(new String(bytes, StandardCharsets.UTF_8)));
         return text.toString().strip();
-    }
-
-    /**
-     * Appends the whole log to {@code container.log} in the directory, which is created if necessary. The engine's
-     * timestamps, which clock faults do not affect, become the file's {@link LogTimes}.
-     */
-    static void save(DockerClient client, String container, Path directory) {
-        Path file = directory.resolve("container.log");
-        try {
-            Files.createDirectories(directory);
-            try (FileChannel out = FileChannel.open(file, StandardOpenOption.CREATE, StandardOpenOption.APPEND);
-                    LogTimes times = LogTimes.appendingTo(file)) {
-                read(client, container, ALL, true, frame -> {
-                    try {
-                        append(frame, out, times);
-                    } catch (IOException e) {
-                        throw new UncheckedIOException(e);
-                    }
-                });
-            }
-        } catch (IOException | RuntimeException ignored) {
-            return; // the engine may be down; cleanup must continue regardless
-        }
-    }
-
-    /** Appends one frame, which the engine prefixes with a timestamp and a space. */
-    static void append(byte[] frame, FileChannel out, LogTimes times) throws IOException {
-        String head = new String(frame, 0, Math.min(frame.length, MAX_PREFIX_LENGTH), StandardCharsets.ISO_8859_1);
-        Matcher prefix = PREFIX.matcher(head);
-        Optional<Instant> received = prefix.lookingAt() ? LogLine.timestampIn(prefix.group()) : Optional.empty();
-        int start = received.isPresent() ? prefix.end() : 0;
-        ByteBuffer text = ByteBuffer.wrap(frame, start, frame.length - start);
-        while (text.hasRemaining()) {
-            out.write(text);
-        }
-        if (received.isPresent()) {
-            times.grew(out.position(), received.get().minus(DELIVERY_TIME), received.get());
-        }
     }
 
     private static void read(

@@ -5,6 +5,7 @@ import io.schism.api.environment.LaunchSpec;
 import io.schism.api.environment.Launcher;
 import io.schism.api.environment.NodeConfig;
 import io.schism.api.environment.Provisioning;
+import io.schism.api.spi.tap.Tappable;
 import io.schism.api.system.NodeRequirements;
 import io.schism.docker.internal.sidecar.Sidecar;
 import io.schism.nemesis.FaultException;
@@ -147,6 +148,7 @@ final class ContainerProvisioning implements Provisioning {
         Node node = new Node("n" + (sidecars.size() + 1));
         try {
             environment.addSidecar(node);
+            environment.redirectPeers();
             return environment.nodeConfig(node);
         } catch (FaultException e) {
             throw new FaultException("cannot add a node: " + e.getMessage(), e);
@@ -166,6 +168,7 @@ final class ContainerProvisioning implements Provisioning {
     @Override
     public long wipe(Node node) {
         requireDead(node);
+        environment.changed(node, Tappable.NodeChange.DATA_LOST);
         String output =
                 runOnData(node, "du -sb " + ContainerFactory.DATA + " && rm -rf " + ContainerFactory.DATA + "/*");
         try {
@@ -194,11 +197,15 @@ final class ContainerProvisioning implements Provisioning {
     public boolean replaceData(Node node, String directory) {
         requireDead(node);
         String deleteOthers = "for each in *; do [ \"$each\" = " + directory + " ] || rm -rf \"$each\" || exit; done";
-        return runOnData(
+        boolean replaced = runOnData(
                         node,
                         "cd " + ContainerFactory.DATA + "; if [ -d " + directory + " ]; then " + deleteOthers
                                 + " && mv " + directory + "/* . && rmdir " + directory + " && echo replaced; fi")
                 .contains("replaced");
+        if (replaced) {
+            environment.changed(node, Tappable.NodeChange.RESTORED);
+        }
+        return replaced;
     }
 
     /** Runs a shell command with the node's data mounted. The given files are copied to {@code /}. */

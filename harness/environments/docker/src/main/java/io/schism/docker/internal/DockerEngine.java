@@ -12,8 +12,11 @@ import com.github.dockerjava.api.model.Mount;
 import com.github.dockerjava.api.model.MountType;
 import com.github.dockerjava.api.model.PullResponseItem;
 import io.schism.api.environment.EnvironmentException;
+import io.schism.api.environment.provider.EnvironmentRequest;
 import io.schism.api.spi.file.ScratchFiles;
+import io.schism.api.system.DataLayout;
 import io.schism.docker.internal.image.LocalImages;
+import io.schism.linux.spi.disk.NodeDisks;
 import io.schism.nemesis.FaultException;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -48,6 +51,8 @@ public final class DockerEngine {
     private static final String RYUK_DISABLED = "TESTCONTAINERS_RYUK_DISABLED";
     private static final Duration PULL_TIMEOUT = Duration.ofMinutes(5);
     private static final int CONNECT_TIMEOUT_MILLIS = 3000;
+    private static final String NO_MOUNTS =
+            "the container engine does not see this machine's files; use a local engine or --env local";
 
     private final DockerClient client;
 
@@ -136,26 +141,72 @@ public final class DockerEngine {
         try {
             Path file = ScratchFiles.file("mount", "");
             try {
-                // The engine checks the source when it creates the container.
-                Mount mount = new Mount()
-                        .withType(MountType.BIND)
-                        .withSource(file.toString())
-                        .withTarget("/probe");
-                OneShotContainers.removeIfExists(
-                        client,
-                        client.createContainerCmd(image)
-                                .withEntrypoint("sleep")
-                                .withLabels(DockerCleanup.labels("mount-probe"))
-                                .withHostConfig(HostConfig.newHostConfig().withMounts(List.of(mount)))
-                                .exec()
-                                .getId());
-                return Optional.empty();
+                return sees(file, image) ? Optional.empty() : Optional.of(NO_MOUNTS);
             } finally {
                 Files.delete(file);
             }
-        } catch (DockerException | IOException e) {
-            return Optional.of(
-                    "the container engine does not see this machine's files; use a local engine or --env local");
+        } catch (IOException e) {
+            return Optional.of(NO_MOUNTS);
+        }
+    }
+
+    private boolean sees(Path file, String image) {
+        // The engine checks the source when it creates the container.
+        Mount mount =
+                new Mount().withType(MountType.BIND).withSource(file.toString()).withTarget("/probe");
+        try {
+            OneShotContainers.removeIfExists(
+                    client,
+                    client.createContainerCmd(image)
+                            .withEntrypoint("sleep")
+                            .withLabels(DockerCleanup.labels("mount-probe"))
+                            .withHostConfig(HostConfig.newHostConfig().withMounts(List.of(mount)))
+                            .exec()
+                            .getId());
+            return true;
+        } catch (DockerException e) {
+            return false;
+        }
+    }
+
+    /**
+     * Mounts a disk for each node of a run, or returns disks that say why that is not possible.
+     *
+     * @param image any image that the engine has
+     * @param onlyMounted whether plain directories, which can only be corrupted, are of no use
+     */
+    NodeDisks disks(EnvironmentRequest request, String image, boolean onlyMounted) {
+        Optional<String> limit = limits().mounts();
+        if (limit.isPresent()) {
+            return NodeDisks.unsupported(limit.get());
+        }
+        NodeDisks disks = NodeDisks.create(request.nodes(), request.directory(), true);
+        Optional<String> problem = disks.lossUnsupportedReason()
+                .filter(reason -> onlyMounted)
+                .or(() -> disks.data(request.nodes().get(0))
+                        .filter(directory -> !seesContentOf(directory, image))
+                        .map(hidden -> NO_MOUNTS));
+        if (problem.isPresent()) {
+            disks.discard();
+            return NodeDisks.unsupported(problem.get());
+        }
+        request.nodes().forEach(disks::commit);
+        // Knowing the kinds of data files now rejects a fault that would corrupt another kind before the run.
+        disks.files(DataLayout.of(request.database()));
+        return disks;
+    }
+
+    /** An engine in another mount namespace may see a mount point, but not what is mounted on it. */
+    private boolean seesContentOf(Path directory, String image) {
+        try {
+            Path marker = Files.createFile(directory.resolve("schism-probe"));
+            try {
+                return sees(marker, image);
+            } finally {
+                Files.delete(marker);
+            }
+        } catch (IOException e) {
+            return false;
         }
     }
 

@@ -1,16 +1,13 @@
 package io.schism.docker.internal;
 
 import io.schism.api.environment.EnvironmentException;
-import io.schism.api.environment.InternalFailure;
 import io.schism.api.environment.Launcher;
 import io.schism.api.environment.NodeConfig;
 import io.schism.api.environment.NodeUsage;
 import io.schism.api.environment.Provisioning;
 import io.schism.api.system.DataLayout;
 import io.schism.docker.internal.sidecar.Sidecar;
-import io.schism.linux.spi.disk.NodeDisks;
 import io.schism.nemesis.control.Control;
-import io.schism.nemesis.control.DiskControl;
 import io.schism.nemesis.control.Node;
 import java.net.InetSocketAddress;
 import java.util.List;
@@ -24,11 +21,11 @@ import java.util.stream.IntStream;
  * firewall rules survive kills and restarts, as does its data.
  */
 public final class DockerEnvironment extends ContainerEnvironment {
-    private final Optional<NodeDisks> disks;
+
     private final ContainerProvisioning containers;
 
     private DockerEnvironment(
-            DockerEngine engine, DockerOptions options, Optional<NodeDisks> disks, HostProcesses host) {
+            DockerEngine engine, DockerOptions options, Optional<String> noProxy, HostProcesses host) {
         super(
                 engine,
                 new Setup(
@@ -39,18 +36,22 @@ public final class DockerEnvironment extends ContainerEnvironment {
                         options.sidecarImage(),
                         options.logs(),
                         options.monotonicUnsupportedReason(),
-                        false),
+                        false,
+                        noProxy),
                 host);
-        this.disks = disks;
+
         this.containers = new ContainerProvisioning(
-                this, options, new ContainerFactory(client, options, disks), sidecars, this::saveLog);
+                this, options, new ContainerFactory(client, options, this::nodeDisks), sidecars, this::saveLog);
         forEachInParallel(nodes(), this::addSidecar);
+        redirectPeers();
     }
 
     void addSidecar(Node node) {
         Sidecar sidecar = helpers.sidecar(node, () -> onSidecarExit(node));
         sidecars.put(node, sidecar);
-        ports.route(node, sidecar.address());
+        nodeDisks().ifPresent(all -> all.add(node));
+        proxy.ifPresent(peers -> peers.add(sidecar, DockerOptions.CLIENT_PORT, DockerOptions.PEER_PORT));
+        route(node);
     }
 
     /**
@@ -59,33 +60,20 @@ public final class DockerEnvironment extends ContainerEnvironment {
      * @throws EnvironmentException if the setup fails; anything already created is removed
      */
     public static DockerEnvironment create(DockerEngine engine, DockerOptions options) {
-        return create(engine, options, Optional.empty(), HostProcesses.ofThisMachine());
-    }
-
-    /**
-     * Creates an environment that gives each node a disk. Closing the environment closes the disks.
-     *
-     * @throws EnvironmentException if the setup fails; anything already created is removed
-     */
-    public static DockerEnvironment create(DockerEngine engine, DockerOptions options, NodeDisks disks) {
-        try {
-            return create(engine, options, Optional.of(disks), HostProcesses.ofThisMachine());
-        } catch (EnvironmentException e) {
-            disks.close();
-            throw e;
-        }
+        return create(engine, options, Optional.of("the proxy was not requested"), HostProcesses.ofThisMachine());
     }
 
     /**
      * Creates an environment that accesses container processes through {@code host}. Tests use this to simulate a
      * remote engine, whose processes are not visible on this machine.
+     *
+     * @param noProxy why the proxy is not to be used, or empty to try it
      */
     static DockerEnvironment create(
-            DockerEngine engine, DockerOptions options, Optional<NodeDisks> disks, HostProcesses host) {
-
+            DockerEngine engine, DockerOptions options, Optional<String> noProxy, HostProcesses host) {
         engine.requireImage(options.image());
         engine.requireImage(options.sidecarImage());
-        return createOrCleanUp(engine, options.run(), () -> new DockerEnvironment(engine, options, disks, host));
+        return createOrCleanUp(engine, options.run(), () -> new DockerEnvironment(engine, options, noProxy, host));
     }
 
     @Override
@@ -114,9 +102,10 @@ public final class DockerEnvironment extends ContainerEnvironment {
 
     @Override
     public void start(Launcher launcher) {
-        disks.ifPresent(all -> all.files(DataLayout.of(launcher)));
+        nodeDisks().ifPresent(all -> all.files(DataLayout.of(launcher)));
         containers.launcher(launcher);
         forEachInParallel(nodes(), node -> {
+            changed(node, NodeChange.STARTING);
             containers.recreateIfNeeded(node);
             onFirstStart(node);
         });
@@ -124,32 +113,33 @@ public final class DockerEnvironment extends ContainerEnvironment {
 
     @Override
     public void restart(Node node) {
+        changed(node, NodeChange.STARTING);
         if (!containers.recreateIfNeeded(node)) {
             client.startContainerCmd(sidecar(node).container()).exec();
         }
-        processes.watch(node);
+        route(node);
+        watch(node);
         onRestart(node);
     }
 
     @Override
+    public void stopped(Node node) {
+        proxy.ifPresent(peers -> peers.relay().reachable(node, false));
+    }
+
+    @Override
     public InetSocketAddress clientAddress(Node node) {
-        return ports.address(node, DockerOptions.CLIENT_PORT);
+        return forwarded(node, DockerOptions.CLIENT_PORT);
     }
 
     @Override
     public NodeUsage usage(Node node) {
         // Reading a fault-injecting disk would hang during a disk fault.
-        return processes.usage(node, disks.isPresent() ? Optional.empty() : Optional.of(ContainerFactory.DATA));
-    }
-
-    @Override
-    public Optional<InternalFailure> internalFailure() {
-        return disks.flatMap(NodeDisks::internalFailure);
-    }
-
-    @Override
-    public Optional<DiskControl> disks() {
-        return disks.map(all -> all);
+        return processes.usage(
+                node,
+                nodeDisks().flatMap(all -> all.data(node)).isPresent()
+                        ? Optional.empty()
+                        : Optional.of(ContainerFactory.DATA));
     }
 
     @Override
@@ -160,10 +150,6 @@ public final class DockerEnvironment extends ContainerEnvironment {
     @Override
     public void close() {
         containers.shutdown();
-        try {
-            super.close();
-        } finally {
-            disks.ifPresent(NodeDisks::discard);
-        }
+        super.close();
     }
 }

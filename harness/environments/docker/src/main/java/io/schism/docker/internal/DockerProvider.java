@@ -10,7 +10,6 @@ import io.schism.api.environment.provider.EnvironmentRequest;
 import io.schism.api.environment.provider.EnvironmentRequest.Compose;
 import io.schism.api.environment.provider.Placement;
 import io.schism.api.spi.image.ImageStore;
-import io.schism.api.system.DataLayout;
 import io.schism.api.system.Database;
 import io.schism.api.system.NodeRequirements;
 import io.schism.api.system.Packaged;
@@ -18,7 +17,6 @@ import io.schism.docker.internal.DockerEngine.EngineLimits;
 import io.schism.docker.internal.image.LocalImages;
 import io.schism.docker.internal.sidecar.PortForwarder;
 import io.schism.docker.internal.sidecar.Sidecar;
-import io.schism.linux.spi.disk.NodeDisks;
 import io.schism.linux.spi.image.ImageSpec;
 import io.schism.linux.spi.machine.MachineShell;
 import io.schism.nemesis.FaultException;
@@ -76,15 +74,21 @@ public final class DockerProvider implements EnvironmentProvider, ContainerImage
                         ? Optional.empty()
                         : Optional.of(program -> images.buildIfMissing(ImageSpec.of(database, Optional.of(program)))),
                 NodeRequirements.of(database).monotonicClockUnsupportedReason());
-        if (!request.disks()) {
-            return DockerEnvironment.create(engine, options);
+        Optional<String> noProxy = ContainerEnvironment.proxyUnwanted(request)
+                .or(() -> NodeRequirements.of(database).tcpPeerPorts() > 1
+                        ? Optional.of("the proxy of containers carries one peer port; use --env local")
+                        : Optional.empty());
+        DockerEnvironment environment =
+                DockerEnvironment.create(engine, options, noProxy, HostProcesses.ofThisMachine());
+        if (request.disks() || environment.proxy.isPresent()) {
+            try {
+                environment.useDisks(engine.disks(request, options.sidecarImage(), !request.disks()));
+            } catch (RuntimeException e) {
+                environment.close();
+                throw e;
+            }
         }
-        NodeDisks disks = engine.mountsUnsupportedReason(options.sidecarImage())
-                .map(NodeDisks::unsupported)
-                .orElseGet(() -> NodeDisks.create(request.nodes(), request.directory(), true));
-        // Knowing the kinds of data files now rejects a fault that would corrupt another kind before the run.
-        disks.files(DataLayout.of(database));
-        return DockerEnvironment.create(engine, options, disks);
+        return environment;
     }
 
     /** Checks that the engine is usable, and lists the features that are unavailable with its configuration. */

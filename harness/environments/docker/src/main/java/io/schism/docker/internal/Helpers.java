@@ -47,6 +47,23 @@ final class Helpers {
         return new Sidecar(node, List.copyOf(addresses(id).values()), client, id, shell, "");
     }
 
+    /** Returns the name of the container that owns the network namespace of a node. */
+    static String sidecarName(String run, Node node) {
+        return "schism-" + run + "-" + node + DockerCleanup.SIDECAR_SUFFIX;
+    }
+
+    /** Starts a container that owns a new network namespace on one of the user's networks, and returns its ID. */
+    String holder(Node node, String userNetwork, List<String> aliases) {
+        return start(create(node + DockerCleanup.SIDECAR_SUFFIX, networkAdmin(userNetwork))
+                .withAliases(aliases));
+    }
+
+    /** Uses a running holder as the sidecar of the node that will join its namespace. */
+    Sidecar adopt(Node node, String holder, List<String> addresses, Runnable onExit) {
+        MachineShell shell = shell(holder, "the sidecar of " + node, onExit, ContainerNetwork.HEAL_ALL);
+        return new Sidecar(node, addresses, client, holder, shell, "");
+    }
+
     /** Starts a sidecar in the network namespace of a running container. A restart leaves it in the old namespace. */
     Sidecar attach(Node node, String container, List<String> addresses) {
         String name = node + "-" + attachments.incrementAndGet() + DockerCleanup.ATTACHED_SUFFIX;

@@ -3,6 +3,7 @@ package io.schism.docker.internal;
 import io.schism.nemesis.control.Node;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalInt;
 
 /** Containers that the user has defined, with Compose or Testcontainers. */
@@ -21,13 +22,55 @@ public interface UserContainers {
     /** Called after a container has been started again. */
     default void restarted(Node node) {}
 
+    /** Returns how each node will be started, or nothing if some are running already. */
+    Map<Node, NodeDefinition> definitions();
+
+    /** Returns why the nodes cannot join the network namespaces of holders, with a hint, or empty if they can. */
+    Optional<String> holdersUnsupportedReason();
+
+    /** Returns why a disk must not hide a directory of a node, with a hint, or empty if it may. */
+    default Optional<String> diskUnsupportedReason(Node node, String directory) {
+        return Optional.empty();
+    }
+
+    /** Says how to name the data directory, as the end of a sentence. */
+    String dataHint();
+
+    /** Finds the data directories that it can with a trial start, whose resources are labeled with the run's name. */
+    default Map<Node, String> findData(String run) {
+        return Map.of();
+    }
+
+    /** Schism's side of the nodes, which is put in place before they start. */
+    interface Preparation {
+        /** Returns the name with which to {@linkplain DockerCleanup#labels label} what the environment should remove. */
+        String run();
+
+        /** Returns the image of holders. A holder only sleeps, and owns the network namespace of one container. */
+        String helperImage();
+
+        /** Returns whether the nodes must have holders, because their traffic is proxied. */
+        boolean needsHolders();
+
+        /** Starts a holder on a network, and returns its ID. */
+        String startHolder(Node node, String network, List<String> aliases);
+
+        /** Takes over the running holders, given by their IDs. Call this before any of their containers starts. */
+        void hold(Map<Node, String> holders);
+
+        /** Returns the disk to mount in a node, if it has one. */
+        Optional<DiskVolume> disk(Node node);
+    }
+
+    /** A volume that shows one of Schism's disks, and the directory at which a node needs it. */
+    record DiskVolume(String name, String target) {}
+
     /**
      * Starts the containers, and returns the ID of each node and service.
      *
-     * @param run the name with which to {@linkplain DockerCleanup#labels label} what the environment should remove
      * @throws io.schism.api.environment.EnvironmentException if a container does not start
      */
-    Map<Node, String> start(String run);
+    Map<Node, String> start(Preparation preparation);
 
     /** Releases what has no label. Called after the helper containers are gone, even if {@link #start} failed. */
     default void stop() {}

@@ -7,6 +7,7 @@ import io.schism.api.environment.provider.EnvironmentRequest;
 import io.schism.api.environment.provider.Placement;
 import io.schism.api.spi.admin.ImpairmentProbe;
 import io.schism.api.spi.file.ScratchFiles;
+import io.schism.api.spi.tap.Tappable;
 import io.schism.api.system.DataLayout;
 import io.schism.api.system.NodeRequirements;
 import io.schism.linux.spi.clock.VdsoClocks;
@@ -21,7 +22,7 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /** Provides {@code --env local}; see {@link LocalEnvironment}. */
-public final class LocalProvider implements EnvironmentProvider, ImpairmentProbe {
+public final class LocalProvider implements EnvironmentProvider, ImpairmentProbe, Tappable.Relay.Lender {
     @Override
     public String name() {
         return "local";
@@ -56,6 +57,11 @@ public final class LocalProvider implements EnvironmentProvider, ImpairmentProbe
         checks.add(DoctorCheck.of("clocks", VdsoClocks.probe(), "clock faults are supported"));
         checks.add(DoctorCheck.of("disks", disksUnsupportedReason(), "disk faults and power loss are supported"));
         return checks;
+    }
+
+    @Override
+    public Tappable.Relay relay() {
+        return new LentProxy();
     }
 
     @Override

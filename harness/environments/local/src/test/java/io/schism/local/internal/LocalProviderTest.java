@@ -43,6 +43,7 @@ class LocalProviderTest {
                 EnvironmentRequest.Containers.DEFAULTS,
                 false,
                 false,
+                false,
                 line -> {});
         try (Environment environment = new LocalProvider().create(request)) {
             return environment.network().unsupportedReason(new LinkImpairment.Drop());

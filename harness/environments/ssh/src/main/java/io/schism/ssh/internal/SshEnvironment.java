@@ -33,6 +33,7 @@ import java.util.OptionalInt;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.Stream;
 
 /**
  * Runs one node on each of the user's hosts, over SSH. No host is changed until all of them have passed the preflight
@@ -190,7 +191,7 @@ public final class SshEnvironment implements Environment {
 
     @Override
     public void prepare(Set<Control<?>> requiredControls) {
-        if (requiredControls.contains(Control.LINKS) || requiredControls.contains(Control.PACKETS)) {
+        if (Stream.of(Control.LINKS, Control.PACKETS, Control.SINGLE_PACKETS).anyMatch(requiredControls::contains)) {
             machines.forEachInParallel(nodes, network::prepare);
         }
         if (requiredControls.contains(Control.CPU)) {

@@ -67,13 +67,9 @@ final class DiskFaultsIT {
         }
         ProtocolReport protocol =
                 part(outcome, ProtocolReport.NAME).details(ProtocolReport.class).orElseThrow();
-        if (environment.equals("local")) {
-            assertThat(protocol.cases().get(RaftRule.ACK_SYNCED.id()))
-                    .as("%s", protocol)
-                    .isPositive();
-        } else {
-            assertThat(protocol.notChecked()).containsExactly("peer traffic is visible only with --env local");
-        }
+        assertThat(protocol.cases().get(RaftRule.ACK_SYNCED.id()))
+                .as("%s", protocol)
+                .isPositive();
         assertNothingIsLeft(outcome);
     }
 

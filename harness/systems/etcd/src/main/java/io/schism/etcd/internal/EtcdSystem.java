@@ -48,6 +48,7 @@ import io.schism.nemesis.control.SettingsControl;
 import io.schism.nemesis.control.SnapshotControl;
 import io.schism.nemesis.control.UpgradeControl;
 import io.schism.nemesis.family.Controls;
+import io.schism.nemesis.schedule.Durations;
 import io.schism.results.RoleChange.Role;
 import io.schism.workloads.client.ClientLibrary;
 import io.schism.workloads.client.FilteredWatchStore;
@@ -71,6 +72,7 @@ import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.EnumSet;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -78,6 +80,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
@@ -149,6 +152,9 @@ final class EtcdSystem
 
     private volatile boolean configuredByUser;
 
+    /** The longest election timeout that the user's members have logged. */
+    private volatile Optional<Duration> loggedTimeout = Optional.empty();
+
     /** Confines the workload if the user's cluster already has data. */
     private volatile Optional<Sandbox> sandbox = Optional.empty();
 
@@ -218,6 +224,7 @@ final class EtcdSystem
             settings.all().keySet().stream()
                     .filter(name -> !EtcdSettings.OF_CLIENTS.contains(name))
                     .forEach(description::remove);
+            description.put(EtcdSettings.ELECTION_TIMEOUT.name(), Durations.format(electionTimeout()));
         }
         return description;
     }
@@ -239,7 +246,17 @@ final class EtcdSystem
 
     @Override
     public Duration electionTimeout() {
-        return settings.get(EtcdSettings.ELECTION_TIMEOUT);
+        return loggedTimeout.orElse(settings.get(EtcdSettings.ELECTION_TIMEOUT));
+    }
+
+    @Override
+    public Optional<String> dataDirectory(LaunchSpec container) {
+        return UserMember.dataDirectory(container);
+    }
+
+    @Override
+    public OptionalInt peerPort(LaunchSpec container) {
+        return UserMember.peerPort(container);
     }
 
     @Override
@@ -304,9 +321,10 @@ final class EtcdSystem
         }
         // An upgrade may have fixed the bugs, and a regression must then be noticed.
         description.put("version", newest.text());
+        // Nothing shows whether an image is patched, and nearly all are not.
         boolean released = Stream.concat(Stream.of(release), upgradeTarget.stream())
-                .map(EtcdRelease::program)
-                .allMatch(EtcdReleases.ofThisMachine()::isRelease);
+                .allMatch(each ->
+                        each.image().isPresent() || EtcdReleases.ofThisMachine().isRelease(each.program()));
         return new EtcdProvider().raftDeviations(description, released);
     }
 
@@ -572,6 +590,11 @@ final class EtcdSystem
 
     @Override
     public void warmUp(Environment environment) {
+        if (configuredByUser) {
+            loggedTimeout = environment.nodes().stream()
+                    .flatMap(node -> environment.liveLog(node).flatMap(UserMember::electionTimeout).stream())
+                    .max(Comparator.naturalOrder());
+        }
         jetcd.ifPresent(client -> client.warmUp(environment));
         auth.ifPresent(users -> users.enable(operator(environment), this::channel));
     }

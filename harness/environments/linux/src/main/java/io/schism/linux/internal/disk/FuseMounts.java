@@ -82,7 +82,7 @@ public final class FuseMounts {
         }
     }
 
-    private static boolean isRoot() {
+    static boolean isRoot() {
         try {
             return ((Number) Files.getAttribute(Path.of("/proc/self"), "unix:uid")).intValue() == 0;
         } catch (IOException | UnsupportedOperationException notLinux) {

@@ -10,7 +10,7 @@ import java.nio.charset.StandardCharsets;
  * @param inode the {@linkplain Inodes inode} that the request is about, or the directory of the name that it is about
  * @param body the structure that follows the header, such as {@code fuse_write_in}, and its names or data
  */
-record FuseRequest(int opcode, long unique, long inode, Caller caller, ByteBuffer body) {
+record FuseRequest(int opcode, long unique, long inode, int uid, int gid, Caller caller, ByteBuffer body) {
     static final int LOOKUP = 1;
     static final int FORGET = 2;
     static final int GETATTR = 3;
@@ -46,6 +46,8 @@ record FuseRequest(int opcode, long unique, long inode, Caller caller, ByteBuffe
                 bytes.getInt(4),
                 bytes.getLong(8),
                 bytes.getLong(16),
+                bytes.getInt(24),
+                bytes.getInt(28),
                 Caller.thread(bytes.getInt(32)),
                 bytes.position(HEADER_BYTES).slice().order(bytes.order()));
     }

@@ -330,6 +330,12 @@ final class Volume {
         Files.setAttribute(backingPath(path), "unix:" + name, value, LinkOption.NOFOLLOW_LINKS);
     }
 
+    /** Sets the owner of a file as part of its creation, so no impairment applies a second time. */
+    void assign(String path, int uid, int gid) throws IOException {
+        Files.setAttribute(backingPath(path), "unix:uid", uid, LinkOption.NOFOLLOW_LINKS);
+        Files.setAttribute(backingPath(path), "unix:gid", gid, LinkOption.NOFOLLOW_LINKS);
+    }
+
     /** A modification of the disk. */
     @FunctionalInterface
     interface Change {

@@ -35,6 +35,7 @@ import org.jspecify.annotations.Nullable;
  * nor attributes, because a power failure changes them behind its back. Thread-safe.
  */
 final class VolumeFileSystem {
+    private static final boolean IS_ROOT = FuseMounts.isRoot();
     private static final String ATTRIBUTES = "unix:mode,ino,nlink,uid,gid,size,lastAccessTime,lastModifiedTime,ctime";
     private static final int BLOCK_BYTES = 4096;
     private static final int NANOS_PER_SECOND = 1_000_000_000;
@@ -150,20 +151,21 @@ final class VolumeFileSystem {
             case FuseRequest.SYMLINK -> {
                 String name = request.nameAt(0);
                 String target = request.nextName();
-                putEntry(request, name, out, path -> volume.symlink(target, path, caller));
+                putEntry(request, name, out, path -> {
+                    volume.symlink(target, path, caller);
+                    assignToCaller(request, path);
+                });
             }
             case FuseRequest.MKNOD ->
-                putEntry(
-                        request,
-                        request.nameAt(16),
-                        out,
-                        path -> volume.close(changes.create(path, in.getInt(0) & PERMISSIONS, false, caller)));
+                putEntry(request, request.nameAt(16), out, path -> {
+                    volume.close(changes.create(path, in.getInt(0) & PERMISSIONS, false, caller));
+                    assignToCaller(request, path);
+                });
             case FuseRequest.MKDIR ->
-                putEntry(
-                        request,
-                        request.nameAt(8),
-                        out,
-                        path -> changes.createDirectory(path, in.getInt(0) & PERMISSIONS, caller));
+                putEntry(request, request.nameAt(8), out, path -> {
+                    changes.createDirectory(path, in.getInt(0) & PERMISSIONS, caller);
+                    assignToCaller(request, path);
+                });
             case FuseRequest.UNLINK -> remove(request, path -> changes.unlink(path, caller));
             case FuseRequest.RMDIR -> remove(request, path -> changes.removeDirectory(path, caller));
             case FuseRequest.RENAME -> rename(request);
@@ -259,8 +261,16 @@ final class VolumeFileSystem {
         int mode = request.body().getInt(4) & PERMISSIONS;
         withPath(request, Name.in(request.inode(), request.nameAt(16)), path -> {
             long handle = changes.create(path, mode, synchronous, request.caller());
+            assignToCaller(request, path);
             putHandle(putEntry(path, out), handle, out);
         });
+    }
+
+    /** Gives a new file to the user that has created it, such as that of a container. Only root can do so. */
+    private void assignToCaller(FuseRequest request, String path) throws IOException {
+        if (IS_ROOT && request.uid() != 0) {
+            volume.assign(path, request.uid(), request.gid());
+        }
     }
 
     private void open(FuseRequest request, ByteBuffer out) throws IOException {

@@ -11,6 +11,7 @@ import io.schism.nemesis.control.Node;
 import io.schism.nemesis.spi.thread.DaemonThread;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -203,6 +204,23 @@ public final class LinkProxy implements NetworkControl, AutoCloseable {
             }
             return true;
         });
+    }
+
+    /**
+     * Opens a plain TCP port through which nodes that have addresses of their own reach a node.
+     *
+     * @param senders returns the node that has an address; connections from any other are reset
+     * @throws UncheckedIOException if the port cannot be bound
+     */
+    public void openPeerPort(
+            Node node, InetSocketAddress at, InetSocketAddress target, Function<InetAddress, Optional<Node>> senders) {
+        Peer peer = new Peer(node, target);
+        open(listeningPort(
+                at,
+                near -> near.remoteAddress()
+                        .flatMap(senders)
+                        .ifPresentOrElse(
+                                sender -> new Connection(loop, near, route(sender, peer)).start(), near::reset)));
     }
 
     /** A proxied peer port. {@code targetPort} is the port on which the node itself listens. */

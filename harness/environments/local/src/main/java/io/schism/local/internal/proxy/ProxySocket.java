@@ -1,10 +1,12 @@
 package io.schism.local.internal.proxy;
 
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.StandardSocketOptions;
 import java.nio.channels.SelectionKey;
 import java.nio.channels.SocketChannel;
+import java.util.Optional;
 
 /** One socket of a connection, with its selector registration. Confined to the event loop. */
 final class ProxySocket {
@@ -30,6 +32,11 @@ final class ProxySocket {
         } catch (IOException e) {
             return 0;
         }
+    }
+
+    /** Returns the remote address, or empty if the connection is closed. */
+    Optional<InetAddress> remoteAddress() {
+        return Optional.ofNullable(channel.socket().getInetAddress());
     }
 
     /** Replaces the event handler. */

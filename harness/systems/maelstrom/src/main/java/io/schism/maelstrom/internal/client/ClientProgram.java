@@ -40,7 +40,7 @@ final class ClientProgram implements Checker {
     private long failures;
     private long consecutiveFailures;
     private boolean everServed;
-    private volatile List<?> optionalRequests = List.of();
+    private volatile Optional<List<?>> optionalRequests = Optional.empty();
 
     /** Held while a process sets up the store. */
     private final Object setupLock = new Object();
@@ -68,11 +68,15 @@ final class ClientProgram implements Checker {
 
     /** Returns whether the program has declared an optional request. False until a process has responded to init. */
     boolean supports(String type) {
-        return optionalRequests.contains(type);
+        return optionalRequests.filter(types -> types.contains(type)).isPresent();
+    }
+
+    boolean hasDeclared() {
+        return optionalRequests.isPresent();
     }
 
     void declared(List<?> types) {
-        optionalRequests = types;
+        optionalRequests = Optional.of(types);
     }
 
     /** Sends {@code setup}. */

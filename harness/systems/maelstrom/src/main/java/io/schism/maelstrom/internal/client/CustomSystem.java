@@ -104,6 +104,12 @@ final class CustomSystem implements Database, Leadership, Lifecycle {
                 .map(response -> (Long) ((ProgramResponse.Completed) response).result());
     }
 
+    /** Only a process that has reached a node declares its requests, so assumes the best until then. */
+    @Override
+    public boolean findsLeader() {
+        return knowsLeader() || !program.hasDeclared();
+    }
+
     @Override
     public boolean knowsLeader() {
         return program.supports(ProgramRequest.LEADER);

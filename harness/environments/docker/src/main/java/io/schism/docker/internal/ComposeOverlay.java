@@ -1,0 +1,77 @@
+package io.schism.docker.internal;
+
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.nio.file.Path;
+import java.util.List;
+
+/** Adds Schism's side to an {@linkplain ComposeModel#isolated isolated} Compose project. Not thread-safe. */
+final class ComposeOverlay {
+    /** The settings that belong to a network namespace. */
+    private static final List<String> OF_NETWORK =
+            List.of("networks", "hostname", "domainname", "dns", "dns_opt", "dns_search", "extra_hosts", "mac_address");
+
+    private final ObjectNode project;
+    private final ObjectNode services;
+    private final ObjectNode original;
+
+    /** Creates an overlay that changes the given project. */
+    ComposeOverlay(ObjectNode project) {
+        this.project = project;
+        this.services = project.withObjectProperty("services");
+        this.original = services.deepCopy();
+    }
+
+    /** Makes one replica of a service a service of its own, and returns its name. The first keeps that of the service. */
+    String separate(String service, int number) {
+        String name = number == 1 ? service : service + "-replica-" + number;
+        ObjectNode replica = original.withObjectProperty(service).deepCopy();
+        replica.remove("scale");
+        if (replica.path("deploy") instanceof ObjectNode deploy) {
+            deploy.remove("replicas");
+        }
+        for (var network : replica.path("networks").properties()) {
+            replica.withObjectProperty("networks")
+                    .withObjectProperty(network.getKey())
+                    .withArrayProperty("aliases")
+                    .add(service);
+        }
+        services.set(name, replica);
+        return name;
+    }
+
+    /** Mounts a disk in place of whatever the service has at that directory. */
+    void mount(String name, UserContainers.DiskVolume disk) {
+        ObjectNode service = services.withObjectProperty(name);
+        ArrayNode mounts = service.withArrayProperty("volumes");
+        mounts.removeIf(mount -> Path.of(mount.path("target").asText()).equals(Path.of(disk.target())));
+        mounts.addObject().put("type", "volume").put("source", disk.name()).put("target", disk.target());
+        if (service.path("tmpfs") instanceof ArrayNode inMemory) {
+            inMemory.removeIf(mount -> Path.of(mount.asText().split(":", 2)[0]).equals(Path.of(disk.target())));
+        }
+        project.withObjectProperty("volumes").putObject(disk.name()).put("external", true);
+    }
+
+    /** Moves the addresses and names of a service to a new service that holds them, and returns that one's name. */
+    String addHolder(String name, String container, String image) {
+        ObjectNode service = services.withObjectProperty(name);
+        String holderName = name + "-schism-holder";
+        ObjectNode holder =
+                services.putObject(holderName).put("container_name", container).put("image", image);
+        holder.putArray("entrypoint").add("sleep").add("infinity");
+        holder.putArray("cap_add").add("NET_ADMIN").add("NET_RAW");
+        holder.set("labels", service.path("labels"));
+        OF_NETWORK.stream().filter(service::has).forEach(key -> holder.set(key, service.remove(key)));
+        for (var setting : List.copyOf(service.path("sysctls").properties())) {
+            if (setting.getKey().startsWith("net.")) {
+                holder.withObjectProperty("sysctls")
+                        .set(
+                                setting.getKey(),
+                                service.withObjectProperty("sysctls").remove(setting.getKey()));
+            }
+        }
+        service.remove("expose");
+        service.put("network_mode", "service:" + holderName);
+        return holderName;
+    }
+}

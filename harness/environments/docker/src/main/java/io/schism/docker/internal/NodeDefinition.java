@@ -1,0 +1,88 @@
+package io.schism.docker.internal;
+
+import com.github.dockerjava.api.DockerClient;
+import com.github.dockerjava.api.model.ContainerConfig;
+import io.schism.api.environment.LaunchSpec;
+import io.schism.api.system.NodeRequirements;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.OptionalInt;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * How a container of the user's will be started.
+ *
+ * @param user the user's name or ID, or an empty string for root
+ * @param data the data directory, if the user has named it
+ * @param peerPort the port for peers, if the user has named it
+ */
+public record NodeDefinition(
+        LaunchSpec launch, String workingDirectory, String user, Optional<String> data, OptionalInt peerPort) {
+    /**
+     * What a container sets in place of its image. A null value leaves the image's.
+     *
+     * @param variables added to those of the image
+     */
+    public record Overrides(
+            @Nullable List<String> entrypoint,
+            @Nullable List<String> command,
+            Map<String, String> variables,
+            @Nullable String workingDirectory,
+            @Nullable String user) {}
+
+    /** Completes the settings of a container with those of its image, which the engine must have. */
+    public static NodeDefinition of(
+            DockerClient client, String image, Overrides own, Optional<String> data, OptionalInt peerPort) {
+        ContainerConfig base = Objects.requireNonNullElseGet(
+                client.inspectImageCmd(image).exec().getConfig(), ContainerConfig::new);
+        List<String> command =
+                new ArrayList<>(Objects.requireNonNullElse(own.entrypoint, listOf(base.getEntrypoint())));
+        // A new entrypoint also discards the image's command.
+        command.addAll(
+                Objects.requireNonNullElse(own.command, own.entrypoint == null ? listOf(base.getCmd()) : List.of()));
+        Map<String, String> variables = new HashMap<>();
+        for (String entry : listOf(base.getEnv())) {
+            String[] nameAndValue = entry.split("=", 2);
+            variables.put(nameAndValue[0], nameAndValue[nameAndValue.length - 1]);
+        }
+        variables.putAll(own.variables);
+        return new NodeDefinition(
+                new LaunchSpec(command, variables),
+                either(own.workingDirectory, base.getWorkingDir()),
+                either(own.user, base.getUser()),
+                data,
+                peerPort);
+    }
+
+    private static List<String> listOf(String @Nullable [] values) {
+        return values == null ? List.of() : List.of(values);
+    }
+
+    private static String either(@Nullable String own, @Nullable String ofImage) {
+        return own != null ? own : Objects.requireNonNullElse(ofImage, "");
+    }
+
+    /** Returns the absolute data directory that the user has named, or else the one that the system recognizes. */
+    Optional<String> data(NodeRequirements system) {
+        return data.or(() -> system.dataDirectory(launch))
+                .map(path -> Path.of("/")
+                        .resolve(workingDirectory)
+                        .resolve(path)
+                        .normalize()
+                        .toString())
+                .filter(path -> !path.equals("/"));
+    }
+
+    OptionalInt peerPort(NodeRequirements system) {
+        return peerPort.isPresent() ? peerPort : system.peerPort(launch);
+    }
+
+    boolean runsAsRoot() {
+        return user.matches("((0|root)(:.*)?)?");
+    }
+}

@@ -1,0 +1,145 @@
+package io.schism.docker.internal;
+
+import com.github.dockerjava.api.command.CreateContainerCmd;
+import com.github.dockerjava.api.model.Bind;
+import com.github.dockerjava.api.model.HostConfig;
+import com.github.dockerjava.api.model.Ports;
+import com.github.dockerjava.api.model.Volume;
+import io.schism.nemesis.control.Node;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+import org.testcontainers.containers.GenericContainer;
+import org.testcontainers.containers.Network;
+
+/** Adds Schism's side to Testcontainers containers that have not started yet, for one run at a time. Thread-safe. */
+public final class PreparedContainers {
+    private final Map<Node, GenericContainer<?>> containers;
+
+    /** What the current run changes when a container is created. Testcontainers cannot remove a modifier. */
+    private final Map<Node, Consumer<CreateContainerCmd>> changes = new ConcurrentHashMap<>();
+
+    private final Set<Node> modified = new HashSet<>();
+    private final Map<Node, List<Integer>> hiddenPorts = new HashMap<>();
+
+    /** Creates an instance for a view of the cluster's containers. */
+    public PreparedContainers(Map<Node, GenericContainer<?>> containers) {
+        this.containers = containers;
+    }
+
+    private GenericContainer<?> container(Node node) {
+        return Objects.requireNonNull(containers.get(node));
+    }
+
+    /** See {@link UserContainers#definitions}. Pulls the images that are missing. */
+    public Map<Node, NodeDefinition> definitions(List<Node> nodes, Optional<String> data) {
+        Map<Node, NodeDefinition> definitions = new HashMap<>();
+        for (Node node : nodes) {
+            GenericContainer<?> container = container(node);
+            if (container.getContainerId() != null) {
+                return Map.of();
+            }
+            String[] command = container.getCommandParts();
+            NodeDefinition.Overrides own = new NodeDefinition.Overrides(
+                    null,
+                    command == null || command.length == 0 ? null : List.of(command),
+                    container.getEnvMap(),
+                    container.getWorkingDirectory(),
+                    null);
+            definitions.put(
+                    node,
+                    NodeDefinition.of(
+                            container.getDockerClient(),
+                            container.getDockerImageName(),
+                            own,
+                            data,
+                            OptionalInt.empty()));
+        }
+        return definitions;
+    }
+
+    /** See {@link UserContainers#holdersUnsupportedReason}. */
+    public Optional<String> holdersUnsupportedReason(List<Node> nodes) {
+        return nodes.stream()
+                .filter(node -> container(node).getNetwork() == null
+                        || !container(node).getExtraHosts().isEmpty())
+                .findFirst()
+                .map(node -> node + " has extra hosts or no network; use only withNetwork and withNetworkAliases");
+    }
+
+    /** Starts the holders that the run needs, and makes the nodes use them and their disks when they are created. */
+    public synchronized void prepare(List<Node> nodes, UserContainers.Preparation preparation) {
+        Map<Node, String> holders = new HashMap<>();
+        if (preparation.needsHolders()) {
+            nodes.forEach(node -> holders.put(node, startHolder(node, preparation)));
+            preparation.hold(holders);
+        }
+        for (Node node : nodes) {
+            Optional<String> holder = Optional.ofNullable(holders.get(node));
+            Optional<UserContainers.DiskVolume> disk = preparation.disk(node);
+            if (holder.isEmpty() && disk.isEmpty()) {
+                continue;
+            }
+            changes.put(node, command -> {
+                holder.ifPresent(id -> join(command, id));
+                disk.ifPresent(volume -> mount(command, volume));
+                // The container must be removed before its holder and its volume.
+                Map<String, String> labels = new HashMap<>(Objects.requireNonNullElse(command.getLabels(), Map.of()));
+                labels.putAll(DockerCleanup.labels(preparation.run()));
+                command.withLabels(labels);
+            });
+            if (modified.add(node)) {
+                container(node)
+                        .withCreateContainerCmdModifier(
+                                command -> changes.getOrDefault(node, any -> {}).accept(command));
+            }
+        }
+    }
+
+    private String startHolder(Node node, UserContainers.Preparation preparation) {
+        GenericContainer<?> container = container(node);
+        if (!container.getExposedPorts().isEmpty()) {
+            // Testcontainers would wait for ports that only the holder could map. The harness waits for the node.
+            hiddenPorts.put(node, container.getExposedPorts());
+            container.setExposedPorts(List.of());
+            container.setWaitStrategy(new ContainerFactory.NoWaitStrategy());
+        }
+        Network network = Objects.requireNonNull(container.getNetwork());
+        return preparation.startHolder(node, network.getId(), container.getNetworkAliases());
+    }
+
+    private static void join(CreateContainerCmd command, String holder) {
+        command.withAliases(List.of()).withExposedPorts(List.of()).withHostName("");
+        Objects.requireNonNull(command.getHostConfig())
+                .withNetworkMode("container:" + holder)
+                .withPortBindings(new Ports());
+    }
+
+    private static void mount(CreateContainerCmd command, UserContainers.DiskVolume disk) {
+        HostConfig config = Objects.requireNonNull(command.getHostConfig());
+        Volume target = new Volume(disk.target());
+        config.withBinds(Stream.concat(
+                        Stream.of(config.getBinds())
+                                .filter(bind -> !bind.getVolume().equals(target)),
+                        Stream.of(new Bind(disk.name(), target)))
+                .toList());
+        Map<String, String> inMemory = new HashMap<>(Objects.requireNonNullElse(config.getTmpFs(), Map.of()));
+        inMemory.remove(disk.target());
+        config.withTmpFs(inMemory);
+    }
+
+    /** Ends the changes of a run. */
+    public synchronized void reset() {
+        changes.clear();
+        hiddenPorts.forEach((node, ports) -> container(node).setExposedPorts(ports));
+        hiddenPorts.clear();
+    }
+}

@@ -1,0 +1,21 @@
+package io.schism.docker.internal;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class DataFinderTest {
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            /a.etcd /a.etcd/member /a.etcd/member/wal /a.etcd/member/wal/0.wal /tmp/pid | /a.etcd
+            /data/dump.rdb /var/log/a /var/log/b                                       | /data
+            /tmp/db /tmp/db/base /tmp/db/base/1 /tmp/hsperfdata_a /tmp/hsperfdata_a/1  | /tmp/db
+            /pid /run/a/socket /opt/a/logs /opt/a/logs/1                               |
+            """)
+    void findsTheDirectoryWithTheMostNewFiles(String added, String expected) {
+        assertThat(DataFinder.amongAdded(List.of(added.split(" ")))).isEqualTo(Optional.ofNullable(expected));
+    }
+}

@@ -1,0 +1,78 @@
+package io.schism.etcd.internal;
+
+import io.schism.api.environment.LaunchSpec;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/** Reads the configuration of a member that the user has defined, from its container and its log. */
+final class UserMember {
+    private static final Pattern PLAIN_URL = Pattern.compile("http://[^,]+:(\\d{1,5})/?");
+
+    /** The first form is zap's, the second that of capnslog in 3.4. */
+    private static final Pattern ELECTION_TIMEOUT =
+            Pattern.compile("\"election-timeout\":\"([\\d.]+)(m?s)\"|: election = (\\d+)ms");
+
+    private UserMember() {}
+
+    /** Returns empty if a script or a file may name the directory. */
+    static Optional<String> dataDirectory(LaunchSpec member) {
+        if (setting(member, "config-file").isPresent()) {
+            return Optional.empty();
+        }
+        boolean startsEtcd = member.command().stream().limit(1).anyMatch(program -> program.matches("(.*/)?etcd"));
+        return setting(member, "data-dir")
+                .or(() -> startsEtcd
+                        ? Optional.of(setting(member, "name").orElse("default") + ".etcd")
+                        : Optional.empty())
+                .filter(path -> !path.contains("$"));
+    }
+
+    static OptionalInt peerPort(LaunchSpec member) {
+        Matcher url = PLAIN_URL.matcher(setting(member, "listen-peer-urls").orElse(""));
+        return url.matches() && setting(member, "config-file").isEmpty()
+                ? OptionalInt.of(Integer.parseInt(url.group(1)))
+                : OptionalInt.empty();
+    }
+
+    /** Returns the value of a flag, which may be part of a shell command, or of its environment variable. */
+    private static Optional<String> setting(LaunchSpec member, String flag) {
+        String variable = "ETCD_" + flag.toUpperCase(Locale.ROOT).replace('-', '_');
+        return Pattern.compile("\\s--?" + flag + "(?:=|\\s+)[\"']?([^\\s\"';]+)")
+                .matcher(String.join(" ", member.command()))
+                .results()
+                .map(match -> match.group(1))
+                .reduce((earlier, later) -> later)
+                .or(() -> Optional.ofNullable(member.environment().get(variable)));
+    }
+
+    /** Returns the election timeout that a member logs when it starts. */
+    static Optional<Duration> electionTimeout(String logLine) {
+        Matcher match = ELECTION_TIMEOUT.matcher(logLine);
+        if (!match.find()) {
+            return Optional.empty();
+        }
+        double millis = match.group(3) != null
+                ? Double.parseDouble(match.group(3))
+                : Double.parseDouble(match.group(1)) * ("s".equals(match.group(2)) ? 1000 : 1);
+        return Optional.of(Duration.ofMillis(Math.round(millis)));
+    }
+
+    /** Returns the first election timeout in a log, or empty if there is none yet. */
+    static Optional<Duration> electionTimeout(Path log) {
+        try (Stream<String> lines = Files.lines(log, StandardCharsets.ISO_8859_1)) {
+            return lines.flatMap(line -> electionTimeout(line).stream()).findFirst();
+        } catch (IOException | UncheckedIOException unreadable) {
+            return Optional.empty();
+        }
+    }
+}
