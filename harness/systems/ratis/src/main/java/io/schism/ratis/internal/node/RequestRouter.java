@@ -8,6 +8,9 @@ import io.schism.statemachine.Route;
 import io.schism.workloads.client.StoreException.Kind;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
@@ -27,6 +30,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class RequestRouter {
     private static final long RETRY_INTERVAL_MS = 20;
+    private static final int REPEATED_WRITES = 4;
 
     private final LocalServer server;
     private final LeaderClient leaders;
@@ -37,6 +41,8 @@ final class RequestRouter {
 
     private final UUID client = UUID.randomUUID();
     private final AtomicLong calls = new AtomicLong();
+    private final Deque<Request.Attempt> lastWrites = new ArrayDeque<>();
+    private long lastTerm;
     private final ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor();
 
     RequestRouter(LocalServer server, LeaderClient leaders, NodeOptions options) {
@@ -131,15 +137,12 @@ final class RequestRouter {
     private CompletableFuture<Reply> attempt(Request.Attempt write, boolean open, Context caller, long deadline)
             throws IOException {
         RaftPeerId leader = server.info().getLeaderId();
-        CompletableFuture<Reply> sent;
-        if (leader == null || leader.equals(server.id())) {
-            sent = server.attempt(write);
-        } else {
-            sent = leaders.send(leader.toString(), Wire.encode(write));
-            failOnLeaderChange(leader, false, sent);
-        }
-        return sent.thenCompose(reply -> {
+        long term = server.info().getCurrentTerm();
+        return send(write, leader).thenCompose(reply -> {
             if (!(reply instanceof Reply.Failure failure)) {
+                for (Request.Attempt earlier : succeeded(write, term)) {
+                    var unused = later(Context.ROOT, () -> send(earlier, leader));
+                }
                 return CompletableFuture.completedFuture(reply);
             }
             boolean uncached = failure.kind() == Kind.TOO_MANY_REQUESTS;
@@ -156,6 +159,29 @@ final class RequestRouter {
             }
             return later(caller, () -> attempt(write, nowOpen, caller, deadline));
         });
+    }
+
+    private CompletableFuture<Reply> send(Request.Attempt write, @Nullable RaftPeerId leader) throws IOException {
+        if (leader == null || leader.equals(server.id())) {
+            return server.attempt(write);
+        }
+        CompletableFuture<Reply> reply = leaders.send(leader.toString(), Wire.encode(write));
+        failOnLeaderChange(leader, false, reply);
+        return reply;
+    }
+
+    /**
+     * Records a successful write. For the first of a term, returns the last writes before it, to be sent again as if
+     * their responses had been lost. A fault rarely loses just the response, and only that tests a new leader's cache.
+     */
+    private synchronized List<Request.Attempt> succeeded(Request.Attempt write, long term) {
+        List<Request.Attempt> repeated = term > lastTerm ? List.copyOf(lastWrites) : List.of();
+        lastTerm = Math.max(lastTerm, term);
+        lastWrites.addLast(write);
+        if (lastWrites.size() > REPEATED_WRITES) {
+            lastWrites.removeFirst();
+        }
+        return repeated;
     }
 
     private CompletableFuture<Reply> later(Context caller, Callable<CompletableFuture<Reply>> retry) {
