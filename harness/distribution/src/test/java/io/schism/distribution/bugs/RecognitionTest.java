@@ -404,7 +404,8 @@ class RecognitionTest extends RecognitionFixture {
         assertThat(BUGS.recognizable()).isNotEmpty().allSatisfy(bug -> {
             assertThat(page).contains((bug.documented() ? "### " : "## ") + bug.id());
             assertThat(bug.workaround())
-                    .matches("(run with|leave out) --.+|(read|write|filter|build|revoke|close|give) .+");
+                    .matches(
+                            "(run with|leave out) --.+|(after|add|ask|check|close|filter|give|keep|read|set|write) .+");
         });
     }
 
