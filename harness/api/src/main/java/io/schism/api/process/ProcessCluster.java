@@ -7,7 +7,6 @@ import io.schism.api.environment.EnvironmentException;
 import io.schism.api.environment.LaunchSpec;
 import io.schism.api.environment.NodeConfig;
 import io.schism.api.spi.client.ClientWorkloads;
-import io.schism.api.spi.client.PluginClassPath;
 import io.schism.api.spi.client.UserCalls;
 import io.schism.api.system.Administration;
 import io.schism.api.system.ClientContext;
@@ -32,7 +31,10 @@ import io.schism.nemesis.schedule.Parameter;
 import io.schism.workloads.SessionWorkload;
 import io.schism.workloads.client.Replica;
 import io.schism.workloads.client.Session;
+import java.io.File;
 import java.net.InetSocketAddress;
+import java.net.URI;
+import java.net.URLClassLoader;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashSet;
@@ -42,6 +44,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -183,8 +187,11 @@ public abstract class ProcessCluster
      * without Schism; in a JUnit test it is the test class path.
      */
     protected final String classPath() {
-        return getClass().getClassLoader() instanceof PluginClassPath own
-                ? own.path()
+        return getClass().getClassLoader() instanceof URLClassLoader own
+                        && !own.equals(ProcessCluster.class.getClassLoader())
+                ? Stream.of(own.getURLs())
+                        .map(url -> Path.of(URI.create(url.toString())).toString())
+                        .collect(Collectors.joining(File.pathSeparator))
                 : System.getProperty("java.class.path");
     }
 

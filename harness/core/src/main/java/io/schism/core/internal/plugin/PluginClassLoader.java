@@ -1,6 +1,5 @@
 package io.schism.core.internal.plugin;
 
-import io.schism.api.spi.client.PluginClassPath;
 import io.schism.core.spi.plugin.Plugins;
 import io.schism.results.spi.file.DirectoryTree;
 import java.io.File;
@@ -21,19 +20,17 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Predicate;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
  * A child-first class loader for plug-ins, which may need other library versions than Schism. Schism's own classes are
  * always loaded from the parent.
  */
-public final class PluginClassLoader extends URLClassLoader implements PluginClassPath {
+public final class PluginClassLoader extends URLClassLoader {
     private static final String CLASS = ".class";
     private static final String SCHISM_PACKAGE = "io.schism.";
     private static final String SERVICES = "META-INF/services/";
 
-    private final List<Path> entries;
     /** The class path entries that hold the plug-in's own code, without its libraries. */
     private final List<Path> pluginEntries;
 
@@ -45,7 +42,6 @@ public final class PluginClassLoader extends URLClassLoader implements PluginCla
                         .toArray(URL[]::new),
                 PluginClassLoader.class.getClassLoader());
         this.pluginEntries = pluginEntries;
-        this.entries = Stream.concat(pluginEntries.stream(), libraries.stream()).toList();
     }
 
     /**
@@ -109,12 +105,6 @@ public final class PluginClassLoader extends URLClassLoader implements PluginCla
         } catch (MalformedURLException e) {
             throw new IllegalArgumentException("--plugin (" + path + ") is not a valid class path entry", e);
         }
-    }
-
-    /** Returns the full class path, for starting a child JVM. */
-    @Override
-    public String path() {
-        return entries.stream().map(Path::toString).collect(Collectors.joining(File.pathSeparator));
     }
 
     /**
