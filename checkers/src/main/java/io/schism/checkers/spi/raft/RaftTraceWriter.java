@@ -176,6 +176,11 @@ public final class RaftTraceWriter implements AutoCloseable {
         }
     }
 
+    /** Passes the buffered lines on to the stream. */
+    public void flush() throws IOException {
+        json.flush();
+    }
+
     @Override
     public void close() throws IOException {
         json.close();

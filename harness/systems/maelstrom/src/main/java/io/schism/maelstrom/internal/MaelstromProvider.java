@@ -51,6 +51,8 @@ public final class MaelstromProvider implements DatabaseProvider, Documented, Te
             Parameter.onOff("log-net-recv", false, "log every message when it is received");
     static final Parameter<Boolean> LOG_STDERR =
             Parameter.onOff("log-stderr", false, "log the standard error of each node as it is written");
+    static final Parameter<String> MAPPING = Parameter.text(
+            "mapping", "", "file with your names for Raft's messages and fields, for the rules in `lin-kv`");
     static final Parameter<String> ARGUMENTS =
             Parameter.text("args", "", "space-separated arguments for your program; `--arg` adds a single argument");
 
@@ -78,6 +80,7 @@ public final class MaelstromProvider implements DatabaseProvider, Documented, Te
                 KEY_COUNT,
                 MAX_WRITES_PER_KEY,
                 KEEP_DISK,
+                MAPPING,
                 LOG_STDERR,
                 LOG_SENT,
                 LOG_RECEIVED,

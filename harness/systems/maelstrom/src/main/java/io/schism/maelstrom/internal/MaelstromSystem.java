@@ -15,13 +15,19 @@ import io.schism.api.system.Lifecycle;
 import io.schism.api.system.Settings;
 import io.schism.api.system.SystemOptions;
 import io.schism.checkers.Checker;
+import io.schism.checkers.history.Operation;
+import io.schism.checkers.spi.raft.RaftTraceReader;
 import io.schism.maelstrom.internal.bus.Envelope;
+import io.schism.maelstrom.internal.bus.ErrorCodes;
 import io.schism.maelstrom.internal.bus.Latency;
 import io.schism.maelstrom.internal.bus.MessageBus;
 import io.schism.maelstrom.internal.bus.NodeClient;
 import io.schism.maelstrom.internal.bus.NodeStreams;
+import io.schism.maelstrom.internal.raft.RaftTap;
+import io.schism.maelstrom.internal.raft.RaftVocabulary;
 import io.schism.maelstrom.internal.service.Services;
 import io.schism.maelstrom.internal.workload.MaelstromWorkloads;
+import io.schism.maelstrom.spi.RaftNetwork;
 import io.schism.nemesis.FaultException;
 import io.schism.nemesis.control.NetworkControl;
 import io.schism.nemesis.control.Node;
@@ -38,23 +44,32 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 
 /** A cluster of user-supplied Maelstrom nodes, connected by a simulated network. */
-final class MaelstromSystem implements Database, Leadership, Lifecycle, FaultControls, RunExtension {
+final class MaelstromSystem implements Database, Leadership, Lifecycle, FaultControls, RunExtension, RaftNetwork {
     private final Settings settings;
     private final SystemOptions options;
     private final MessageBus bus;
+    private final RaftVocabulary vocabulary;
     private final Map<Node, NodeStreams> running = new ConcurrentHashMap<>();
     /** Number of messages that each node had sent at the previous call to {@link #leader}. */
     private Map<Node, Long> previousSentCounts = Map.of();
 
+    private RaftTap.Driver driver = new RaftTap.Driver(() -> 0, Optional.empty());
+    private Optional<RaftTap> raft = Optional.empty();
+
     MaelstromSystem(Settings settings, SystemOptions options) {
         this.settings = settings;
         this.options = options;
+        String mapping = settings.get(MaelstromProvider.MAPPING);
+        this.vocabulary = mapping.isEmpty() ? RaftVocabulary.COMMON : RaftVocabulary.read(Path.of(mapping));
         this.bus = new MessageBus(
                 new Latency(settings.get(MaelstromProvider.LATENCY), settings.get(MaelstromProvider.DISTRIBUTION)),
                 options.progress(),
@@ -102,6 +117,16 @@ final class MaelstromSystem implements Database, Leadership, Lifecycle, FaultCon
             throw new EnvironmentException("cannot write messages.jsonl: " + e.getMessage(), e);
         }
         Services.register(bus);
+        if (options.workload().equals(MaelstromWorkloads.LIN_KV)) {
+            raft = Optional.of(new RaftTap(
+                    vocabulary,
+                    environment.nodes().stream().map(Node::name).toList(),
+                    settings.get(MaelstromProvider.KEEP_DISK),
+                    runDirectory.resolve(RaftTraceReader.FILE),
+                    driver,
+                    options.progress()));
+            raft.ifPresent(bus::tap);
+        }
     }
 
     @Override
@@ -222,7 +247,29 @@ final class MaelstromSystem implements Database, Leadership, Lifecycle, FaultCon
     }
 
     @Override
+    public void steer(LongSupplier clock, Router router) {
+        driver = new RaftTap.Driver(clock, Optional.of(router));
+        bus.historyBegins(clock.getAsLong());
+    }
+
+    @Override
+    public CompletableFuture<Operation> request(Operation invocation) {
+        NodeClient client = new NodeClient(bus, Objects.requireNonNull(invocation.node()), Duration.ZERO);
+        Object key = Objects.requireNonNull(invocation.key());
+        if (invocation.f().equals("write")) {
+            return client.submit("write", Map.of("key", key, "value", Objects.requireNonNull(invocation.value())))
+                    .thenApply(response ->
+                            invocation.withType(response.is("write_ok") ? Operation.Type.OK : Operation.Type.INFO));
+        }
+        return client.submit("read", Map.of("key", key))
+                .thenApply(response -> response.is("read_ok") || response.error() == ErrorCodes.KEY_DOES_NOT_EXIST
+                        ? invocation.withType(Operation.Type.OK).withCall("read", response.value("value"))
+                        : invocation.withType(Operation.Type.FAIL));
+    }
+
+    @Override
     public void attach(Run run) {
+        driver = new RaftTap.Driver(run.events()::nanos, Optional.empty());
         run.events()
                 .subscribeDirect(
                         HistoryStarted.class,
@@ -236,6 +283,7 @@ final class MaelstromSystem implements Database, Leadership, Lifecycle, FaultCon
 
     @Override
     public List<Checker> finish() {
+        raft.ifPresent(RaftTap::close);
         bus.close();
         return List.of(
                 new ProtocolChecker(

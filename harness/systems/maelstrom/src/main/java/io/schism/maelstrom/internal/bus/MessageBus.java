@@ -14,6 +14,7 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Routes all messages of one run. Addresses follow Maelstrom: nodes are {@code n0}, {@code n1}, …, clients are
@@ -52,6 +53,7 @@ public final class MessageBus implements AutoCloseable {
     private final Consumer<Envelope> onSend;
     private final Consumer<Envelope> onReceive;
     private volatile boolean historyStarted;
+    private volatile @Nullable Tap tap;
 
     /**
      * Creates a bus with message listeners.
@@ -76,6 +78,36 @@ public final class MessageBus implements AutoCloseable {
     public interface Recipient {
         /** Accepts a message for delivery at {@code due}, a {@link System#nanoTime()} value. Must not block. */
         void receive(Envelope message, long due);
+    }
+
+    /** Sees the messages from one node to another, in causal order. Called on many threads. */
+    public interface Tap {
+        /** Takes over a message before any fault applies. It goes no further until one of the actions is run. */
+        void sent(Envelope message, Runnable deliver, Runnable drop);
+
+        /** Reports that a message is about to be written to its recipient. */
+        void delivered(Envelope message);
+
+        /** Reports that a process of the node is about to receive {@code init}. */
+        void started(String node);
+    }
+
+    /** Installs a tap. Call this before the nodes start. */
+    public void tap(Tap installed) {
+        tap = installed;
+    }
+
+    /** Reports that a process of the node is about to receive {@code init}. */
+    void starting(String node) {
+        if (tap != null) {
+            tap.started(node);
+        }
+    }
+
+    private boolean betweenPeers(Envelope message) {
+        return nodes.containsKey(message.origin())
+                && nodes.containsKey(message.dest())
+                && !message.origin().equals(message.dest());
     }
 
     /** Starts logging every message to the given file. */
@@ -207,10 +239,20 @@ public final class MessageBus implements AutoCloseable {
     private void send(String origin, String src, String dest, String body) {
         Envelope message = new Envelope(messages.incrementAndGet(), origin, src, dest, body, System.nanoTime());
         onSend.accept(message);
-        boolean interNode = !client(origin) && !client(dest);
-        if (interNode) {
+        if (!client(origin) && !client(dest)) {
             log.sentBetweenNodes(origin);
         }
+        if (tap != null && betweenPeers(message)) {
+            tap.sent(message, () -> route(message), () -> lost(message, "cut"));
+        } else {
+            route(message);
+        }
+    }
+
+    private void route(Envelope message) {
+        String origin = message.origin();
+        String dest = message.dest();
+        boolean interNode = !client(origin) && !client(dest);
         Recipient recipient = recipients.get(dest);
         if (recipient == null) {
             lost(message, nodes.containsKey(dest) ? "down" : "nobody");
@@ -221,7 +263,7 @@ public final class MessageBus implements AutoCloseable {
                         "to a node that does not exist",
                         Severity.ERROR,
                         origin + " sent a message to unknown destination \"" + ProtocolViolations.excerpt(dest) + "\": "
-                                + ProtocolViolations.excerpt(body) + "; valid destinations are "
+                                + ProtocolViolations.excerpt(message.body()) + "; valid destinations are "
                                 + String.join(", ", knownDestinations()));
             }
             return;
@@ -248,6 +290,9 @@ public final class MessageBus implements AutoCloseable {
         }
         onReceive.accept(message);
         log.arrived(message);
+        if (tap != null && betweenPeers(message)) {
+            tap.delivered(message);
+        }
         return true;
     }
 

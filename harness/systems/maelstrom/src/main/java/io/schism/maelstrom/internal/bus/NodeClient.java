@@ -10,6 +10,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -38,6 +39,11 @@ public final class NodeClient implements AutoCloseable {
      * @param body the response body
      */
     public record NodeResponse(String node, ObjectNode body) {
+        /** Returns whether the response has this type. */
+        public boolean is(String type) {
+            return body.path("type").asText().equals(type);
+        }
+
         /** Returns the error code, or -1 if this is not an error or has no code. */
         public int error() {
             return body.path("type").asText().equals("error")
@@ -100,6 +106,11 @@ public final class NodeClient implements AutoCloseable {
     /** Sends a request without waiting for the response. */
     public void send(String type, Map<String, ?> fields) {
         requester.send(node, type, fields);
+    }
+
+    /** Sends a request without a timeout, and returns its unvalidated response, which may never come. */
+    public CompletableFuture<NodeResponse> submit(String type, Map<String, ?> fields) {
+        return requester.submit(node, type, fields).thenApply(reply -> new NodeResponse(reply.node(), reply.body()));
     }
 
     /**

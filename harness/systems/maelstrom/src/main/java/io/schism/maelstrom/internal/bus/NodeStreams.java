@@ -66,6 +66,7 @@ public final class NodeStreams implements MessageBus.Recipient {
         this.bus = bus;
         this.log = new NodeLog(name, process, log, listener);
         this.mailbox = new Mailbox(name, new Input(process.getOutputStream()));
+        bus.starting(name);
         bus.register(name, this);
         DaemonThread.start("schism-stdout-" + name, this::readOutput);
         DaemonThread.start("schism-handshake-" + name, () -> performHandshake(new LinkedHashMap<>(handshake)));

@@ -55,6 +55,15 @@ final class Requester implements MessageBus.Recipient, AutoCloseable {
         bus.send(name, node, body(messageIds.incrementAndGet(), type, fields));
     }
 
+    /** Sends a request and returns its response, which may never come. */
+    CompletableFuture<Reply> submit(String node, String type, Map<String, ?> fields) {
+        long messageId = messageIds.incrementAndGet();
+        CompletableFuture<Reply> response = new CompletableFuture<>();
+        pending.put(messageId, response);
+        bus.send(name, node, body(messageId, type, fields));
+        return response.whenComplete((reply, failure) -> pending.remove(messageId));
+    }
+
     private static String body(long messageId, String type, Map<String, ?> fields) {
         ObjectNode body = JSON.createObjectNode().put("type", type).put("msg_id", messageId);
         fields.forEach((key, value) -> body.set(key, JSON.valueToTree(value)));
