@@ -2,6 +2,7 @@
 """Raft in one file: a linearizable key-value store for the lin-kv workload.
 
     ./schism test --system maelstrom --binary examples/raft.py --workload lin-kv --nodes 3
+    ./schism maelstrom raft --bin examples/raft.py
 
 Follows "In Search of an Understandable Consensus Algorithm" by Ongaro and Ousterhout; section numbers refer to the
 extended version. Snapshots (section 7) and membership changes (section 6) are not implemented.
@@ -12,6 +13,15 @@ Each of these arguments enables a seeded bug. Which faults does it take to expos
     --arg eager         the leader commits an entry as soon as it has written it, without a quorum
     --arg forgetful     nothing is persisted, so a killed node loses its term, vote and log
     --arg twice         requests are not deduplicated, so a duplicate is applied twice
+
+Random faults rarely expose these, but the cases of `schism maelstrom raft` do:
+
+    --arg two-votes     a node votes for every candidate of a term
+    --arg any-log       a node votes without comparing logs
+    --arg longest-log   a node compares only the lengths of logs
+    --arg old-terms     the leader commits entries of earlier terms by counting replicas (figure 8)
+    --arg any-prev      a follower ignores the term of the entry that precedes the new ones
+    --arg lost-vote     the vote is not persisted
 """
 import json
 import os
@@ -115,7 +125,7 @@ class Node:
 
     def persist_vote(self, term, vote):
         self.term, self.vote = term, vote
-        self.write({"term": term, "vote": vote})
+        self.write({"term": term, "vote": None if "lost-vote" in bugs else vote})
 
     # --- elections (section 5.2) ---
 
@@ -140,7 +150,10 @@ class Node:
 
     def on_request_vote(self, peer, body):
         up_to_date = (body["last_term"], body["last"]) >= (self.log[-1]["term"], len(self.log) - 1)  # section 5.4.1
-        granted = body["term"] == self.term and self.vote in (None, peer) and up_to_date
+        if "longest-log" in bugs:
+            up_to_date = body["last"] >= len(self.log) - 1
+        free = self.vote in (None, peer) or "two-votes" in bugs
+        granted = body["term"] == self.term and free and (up_to_date or "any-log" in bugs)
         if granted:
             self.persist_vote(self.term, peer)
             self.reset_election_timer()
@@ -183,7 +196,7 @@ class Node:
         self.leader = peer
         self.reset_election_timer()
         prev = body["prev"]
-        ok = prev < len(self.log) and self.log[prev]["term"] == body["prev_term"]
+        ok = prev < len(self.log) and (self.log[prev]["term"] == body["prev_term"] or "any-prev" in bugs)
         if ok:
             for index, entry in enumerate(body["entries"], prev + 1):
                 if index >= len(self.log) or self.log[index]["term"] != entry["term"]:
@@ -207,7 +220,7 @@ class Node:
         """Commits up to the last entry that is on a majority, if it is from the current term (section 5.4.2)."""
         indexes = sorted([len(self.log) - 1, *self.match.values()], reverse=True)
         index = indexes[0 if "eager" in bugs else self.majority - 1]
-        if index > self.commit and self.log[index]["term"] == self.term:
+        if index > self.commit and (self.log[index]["term"] == self.term or "old-terms" in bugs):
             self.commit = index
             self.apply()
 

@@ -9,7 +9,7 @@
     <relativePath>../..</relativePath>
   </parent>
   <artifactId>schism-maelstrom-cli</artifactId>
-  <description>The maelstrom command, which accepts the options of Maelstrom's own command line.</description>
+  <description>The maelstrom command, with the options of Maelstrom's own command line, and the Raft lab.</description>
 
   <dependencies>
     <dependency>
@@ -27,7 +27,6 @@
     <dependency>
       <groupId>io.schism</groupId>
       <artifactId>schism-maelstrom</artifactId>
-      <scope>runtime</scope>
     </dependency>
   </dependencies>
 </project>

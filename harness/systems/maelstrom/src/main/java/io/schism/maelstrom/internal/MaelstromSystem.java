@@ -27,7 +27,7 @@ import io.schism.maelstrom.internal.raft.RaftTap;
 import io.schism.maelstrom.internal.raft.RaftVocabulary;
 import io.schism.maelstrom.internal.service.Services;
 import io.schism.maelstrom.internal.workload.MaelstromWorkloads;
-import io.schism.maelstrom.spi.RaftNetwork;
+import io.schism.maelstrom.spi.raft.RaftNetwork;
 import io.schism.nemesis.FaultException;
 import io.schism.nemesis.control.NetworkControl;
 import io.schism.nemesis.control.Node;

@@ -26,13 +26,15 @@ import picocli.CommandLine.Parameters;
             "Test your own nodes using Maelstrom's command line, as in Gossip Glomers.",
             "For example: ${sys:schism.launcher:-./schism} maelstrom test -w echo --bin ./echo.py"
         },
-        subcommands = {MaelstromCommand.Test.class, ServeCommand.class},
+        subcommands = {MaelstromCommand.Test.class, RaftLabCommand.class, ServeCommand.class},
         footer = {"", "Exit codes: 0 valid, 1 invalid, 2 unknown, 64 usage error, 70 harness error."})
 @HelpPosition(group = HelpPosition.Group.OWN_SYSTEM, value = 130)
 public final class MaelstromCommand extends Subcommand {
+    static final String MAPPING_HELP = "Your names for Raft's messages and fields, if they are not recognized.";
+
     @Override
     public Integer call() {
-        throw new ParameterException(spec.commandLine(), "no command given; use test or serve");
+        throw new ParameterException(spec.commandLine(), "no command given; use test, raft or serve");
     }
 
     /** {@code schism maelstrom test}: runs a test. Option names and defaults match Maelstrom's. */
@@ -151,6 +153,9 @@ public final class MaelstromCommand extends Subcommand {
                 description = "Run up to N times; stop at the first invalid run.")
         private int count = 1;
 
+        @Option(names = "--mapping", paramLabel = "FILE", description = MAPPING_HELP)
+        private @Nullable Path mapping;
+
         @Option(names = "--seed", paramLabel = "N", description = "Random seed (not an option in Maelstrom).")
         private @Nullable Long seed;
 
@@ -239,6 +244,9 @@ public final class MaelstromCommand extends Subcommand {
             settings.put("max-writes-per-key", Integer.toString(maxWritesPerKey));
             if (keys != null) {
                 settings.put("key-count", keys.toString());
+            }
+            if (mapping != null) {
+                settings.put("mapping", mapping.toString());
             }
             settings.put("log-stderr", logStderr ? "on" : "off");
             settings.put("log-net-send", logSent ? "on" : "off");

@@ -1,4 +1,4 @@
-package io.schism.maelstrom.spi;
+package io.schism.maelstrom.spi.raft;
 
 import io.schism.checkers.history.Operation;
 import io.schism.checkers.raft.RaftEvent;

@@ -1,0 +1,107 @@
+package io.schism.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import io.schism.linux.Requires;
+import java.net.URI;
+import java.nio.file.Path;
+import java.util.stream.Stream;
+import javax.xml.parsers.DocumentBuilderFactory;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.w3c.dom.Document;
+
+/** Runs {@code schism maelstrom raft} on the two example nodes, with and without seeded bugs. */
+@Timeout(400)
+class RaftLabIT {
+    private static final String PYTHON = "--bin=../../examples/raft.py";
+    private static final String JAVASCRIPT = "--bin=../../examples/raft.js";
+    private static final String MAPPING = "--mapping=../../examples/raft.mapping";
+
+    @TempDir
+    Path runs;
+
+    @BeforeEach
+    void requirePython() {
+        Requires.program("python3", "python3");
+    }
+
+    @Test
+    void passesACorrectNode() {
+        CommandRun run = lab(PYTHON, "--jobs=6");
+
+        assertThat(run.out()).contains("11 passed, 0 failed, 0 unknown");
+        assertThat(run.exit()).isZero();
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "eager, commit-quorum, commit-by-quorum",
+        "two-votes, split-vote, one-vote-per-term",
+        "any-log, election-restriction, election-restriction",
+        "longest-log, longer-log, election-restriction",
+        "old-terms, figure-8, commit-in-own-term",
+        "any-prev, conflicting-logs, stored-log-matches",
+        "lost-vote, vote-after-restart, one-vote-per-term",
+        "stale-reads, stale-read, nonlinearizable"
+    })
+    void namesTheRuleThatASeededBugBreaks(String bug, String labCase, String rule) throws Exception {
+        Path xml = runs.resolve("results").resolve("junit.xml");
+
+        CommandRun run = lab(PYTHON, "--case=" + labCase, "--json", "--junit=" + xml, "--", bug);
+
+        JsonNode result = new ObjectMapper().readTree(run.out()).path("cases").path(0);
+        assertThat(result.path("result").asText()).as(run.out()).isEqualTo("fail");
+        assertThat(result.path("rule").asText()).as(run.out()).isEqualTo(rule);
+        assertThat(Path.of(URI.create(result.path("report").asText()))).isNotEmptyFile();
+        Document junit =
+                DocumentBuilderFactory.newInstance().newDocumentBuilder().parse(xml.toFile());
+        assertThat(junit.getElementsByTagName("failure").item(0).getTextContent())
+                .contains(result.path("reason").asText());
+        assertThat(run.exit()).isEqualTo(1);
+    }
+
+    @Test
+    void asksOnceForAMappingAndThenChecksOtherFieldNames() {
+        Requires.program("node", "nodejs");
+
+        CommandRun unmapped = lab(JAVASCRIPT, "--case=election,figure-8");
+        assertThat(unmapped.out()).containsOnlyOnce("lastLogIndex = FIELD").contains("2 unknown");
+        assertThat(unmapped.exit()).isEqualTo(2);
+
+        CommandRun correct = lab(JAVASCRIPT, MAPPING, "--case=conflicting-logs,figure-8,log-after-restart");
+        assertThat(correct.out()).contains("3 passed");
+
+        CommandRun seeded = lab(JAVASCRIPT, MAPPING, "--case=figure-8", "--", "old-terms");
+        assertThat(seeded.out()).contains("FAIL", "commit-in-own-term", "§5.4.2");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"none, 0, no violation in", "eager, 1, commit-by-quorum"})
+    void checksTheRulesInAnOrdinaryRun(String bug, int exit, String summary) {
+        CommandRun run = CommandRun.of(
+                "test",
+                "--system=maelstrom",
+                "--binary=../../examples/raft.py",
+                "--arg=" + bug,
+                "--workload=lin-kv",
+                "--nodes=3",
+                "--rate=100",
+                "--time-limit=4s",
+                "--runs=" + runs);
+
+        assertThat(run.out()).contains(summary);
+        assertThat(run.exit()).as(run.out()).isEqualTo(exit);
+    }
+
+    private CommandRun lab(String... arguments) {
+        return CommandRun.of(Stream.concat(Stream.of("maelstrom", "raft", "--runs=" + runs), Stream.of(arguments))
+                .toArray(String[]::new));
+    }
+}

@@ -1,0 +1,212 @@
+package io.schism.maelstromcli.internal.command;
+
+import io.schism.checkers.Verdict;
+import io.schism.cli.spi.console.ExitCode;
+import io.schism.cli.spi.console.Interrupts;
+import io.schism.cli.spi.console.Subcommand;
+import io.schism.cli.spi.console.UsageException;
+import io.schism.maelstromcli.internal.lab.CaseOutcome;
+import io.schism.maelstromcli.internal.lab.LabCase;
+import io.schism.maelstromcli.internal.lab.LabJunit;
+import io.schism.maelstromcli.internal.lab.RaftLab;
+import io.schism.nemesis.spi.thread.DaemonThread;
+import io.schism.results.spi.report.CommandLine;
+import io.schism.results.spi.store.Json;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code schism maelstrom raft}: tests a Raft node case by case. */
+@Command(
+        name = "raft",
+        abbreviateSynopsis = true,
+        sortOptions = false,
+        description = {
+            "Test your own Raft, case by case: elections, conflicting logs, figure 8, restarts and stale reads.",
+            "The node must serve the lin-kv workload. Arguments after -- are passed to your program."
+        },
+        footer = {"", "Exit codes: 0 all passed, 1 a case failed, 2 a case is unknown, 64 usage error."})
+final class RaftLabCommand extends Subcommand {
+    private static final String INDENT = " ".repeat(9);
+
+    @Option(
+            names = "--bin",
+            required = true,
+            paramLabel = "FILE",
+            description = "Your program; each node is one process.")
+    @SuppressWarnings("NullAway.Init") // picocli sets it
+    private Path program;
+
+    @Option(names = "--mapping", paramLabel = "FILE", description = MaelstromCommand.MAPPING_HELP)
+    private @Nullable Path mapping;
+
+    @Option(names = "--case", split = ",", paramLabel = "NAME", description = "Run only these cases (default: all).")
+    private List<String> only = List.of();
+
+    @Option(names = "--skip", split = ",", paramLabel = "NAME", description = "Leave out these cases.")
+    private List<String> skipped = List.of();
+
+    @Option(
+            names = "--time-limit",
+            paramLabel = "SECONDS",
+            description = "Time after which a case that could not be set up is unknown (default: 90).")
+    private int timeLimit = 90;
+
+    @Option(names = "--jobs", paramLabel = "N", description = "Cases to run at once (default: 4).")
+    private int jobs = 4;
+
+    @Option(names = "--json", description = "Print the results as one JSON object.")
+    private boolean json;
+
+    @Option(names = "--junit", paramLabel = "FILE", description = "Also write the results as JUnit XML.")
+    private @Nullable Path junit;
+
+    @Option(names = "--runs", paramLabel = "DIR", description = "Directory for runs (default: ./runs).")
+    private Path runs = Path.of("runs");
+
+    @Parameters(paramLabel = "ARGUMENT", description = "Arguments of your program, after --.")
+    private List<String> arguments = List.of();
+
+    @Override
+    public Integer call() throws IOException {
+        if (jobs < 1 || timeLimit < 1) {
+            throw new UsageException("--jobs (" + jobs + ") and --time-limit (" + timeLimit + ") must be at least 1");
+        }
+        List<LabCase> cases = UsageException.ifInvalid(this::cases);
+        RaftLab lab = new RaftLab(plugins(), setup());
+        List<CaseOutcome> outcomes = UsageException.ifInvalid(() -> run(lab, cases));
+        Verdict verdict = outcomes.stream().map(CaseOutcome::verdict).reduce(Verdict.VALID, Verdict::and);
+        PrintWriter out = out();
+        out.println(json ? Json.indented(toJson(verdict, outcomes)) : "\n" + tally(outcomes));
+        out.flush();
+        if (junit != null) {
+            Files.createDirectories(junit.toAbsolutePath().resolveSibling(""));
+            Files.writeString(junit, LabJunit.of(outcomes));
+        }
+        return ExitCode.of(verdict).number();
+    }
+
+    private List<LabCase> cases() {
+        List<LabCase> left = skipped.stream().map(LabCase::named).toList();
+        List<LabCase> cases = (only.isEmpty()
+                        ? Stream.of(LabCase.values())
+                        : only.stream().map(LabCase::named))
+                .filter(labCase -> !left.contains(labCase))
+                .distinct()
+                .toList();
+        if (cases.isEmpty()) {
+            throw new IllegalArgumentException("--skip leaves no case to run; remove one of its names");
+        }
+        return cases;
+    }
+
+    private RaftLab.Setup setup() {
+        List<String> command = new ArrayList<>(List.of(CommandLine.launcher()));
+        command.addAll(spec.root().commandLine().getParseResult().originalArgs());
+        Map<String, String> settings = new LinkedHashMap<>();
+        if (!arguments.isEmpty()) {
+            settings.put("args", String.join("\n", arguments));
+        }
+        if (mapping != null) {
+            settings.put("mapping", mapping.toString());
+        }
+        return new RaftLab.Setup(
+                program.getParent() == null ? "./" + program : program.toString(),
+                settings,
+                Duration.ofSeconds(timeLimit),
+                runs,
+                command);
+    }
+
+    /** Runs the cases, several at once since they mostly wait, and prints them in order. */
+    private List<CaseOutcome> run(RaftLab lab, List<LabCase> cases) {
+        ExecutorService pool = Executors.newFixedThreadPool(jobs, DaemonThread.named("schism-lab"));
+        List<CompletableFuture<CaseOutcome>> running = cases.stream()
+                .map(labCase -> CompletableFuture.supplyAsync(() -> lab.run(labCase), pool))
+                .toList();
+        List<CaseOutcome> outcomes = new ArrayList<>();
+        try (Interrupts interrupts = Interrupts.handledBy(lab::stop)) {
+            for (CompletableFuture<CaseOutcome> next : running) {
+                CaseOutcome outcome = next.join();
+                if (!json) {
+                    print(outcome, outcomes);
+                }
+                outcomes.add(outcome);
+            }
+        } catch (CompletionException e) {
+            lab.stop();
+            running.forEach(other -> other.exceptionally(ignored -> null).join());
+            throw e.getCause() instanceof RuntimeException cause ? cause : e;
+        } finally {
+            pool.shutdown();
+        }
+        return outcomes;
+    }
+
+    private void print(CaseOutcome outcome, List<CaseOutcome> earlier) {
+        LabCase labCase = outcome.labCase();
+        PrintWriter out = out();
+        out.println("%-8s %-21s %s (%s)"
+                .formatted(
+                        outcome.status().toUpperCase(Locale.ROOT), labCase.id(), labCase.summary(), labCase.section()));
+        // Advice about the mapping is the same for every case, except for the message that it quotes.
+        boolean repeated = outcome.verdict() == Verdict.UNKNOWN
+                && earlier.stream().anyMatch(other -> advice(other).equals(advice(outcome)));
+        if (outcome.verdict() != Verdict.VALID && !repeated) {
+            outcome.details().forEach(line -> out.println(INDENT + line));
+        }
+        out.flush();
+    }
+
+    private static String advice(CaseOutcome outcome) {
+        return outcome.reason().replaceFirst(".*--mapping", "");
+    }
+
+    private static String tally(List<CaseOutcome> outcomes) {
+        Map<Verdict, Long> counts =
+                outcomes.stream().collect(Collectors.groupingBy(CaseOutcome::verdict, Collectors.counting()));
+        return "%s passed, %s failed, %s unknown. To replay any case: %s serve"
+                .formatted(
+                        counts.getOrDefault(Verdict.VALID, 0L),
+                        counts.getOrDefault(Verdict.INVALID, 0L),
+                        counts.getOrDefault(Verdict.UNKNOWN, 0L),
+                        CommandLine.launcher());
+    }
+
+    private static Map<String, Object> toJson(Verdict verdict, List<CaseOutcome> outcomes) {
+        Map<String, Object> all = new LinkedHashMap<>();
+        all.put("verdict", verdict.id());
+        all.put("cases", outcomes.stream().map(RaftLabCommand::toJson).toList());
+        return all;
+    }
+
+    private static Map<String, Object> toJson(CaseOutcome outcome) {
+        Map<String, Object> fields = new LinkedHashMap<>();
+        fields.put("name", outcome.labCase().id());
+        fields.put("result", outcome.status());
+        fields.put("section", outcome.labCase().section());
+        fields.put("reason", outcome.reason());
+        outcome.anomaly().ifPresent(id -> fields.put("rule", id));
+        outcome.rule().ifPresent(rule -> fields.put("statement", rule.describe()));
+        fields.put("report", outcome.link());
+        fields.put("millis", outcome.time().toMillis());
+        return fields;
+    }
+}

@@ -1,0 +1,252 @@
+package io.schism.maelstromcli.internal.lab;
+
+import io.schism.checkers.CheckResult;
+import io.schism.checkers.history.FaultPeriod;
+import io.schism.checkers.history.History;
+import io.schism.checkers.history.Operation;
+import io.schism.checkers.raft.RaftEvent;
+import io.schism.checkers.raft.RaftMessage;
+import io.schism.maelstrom.spi.raft.RaftNetwork;
+import io.schism.maelstromcli.internal.lab.LabNetwork.Fate;
+import io.schism.maelstromcli.internal.lab.LabNetwork.Rule;
+import io.schism.nemesis.control.Node;
+import io.schism.nemesis.control.ProcessControl;
+import io.schism.results.RoleChange;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The nodes of one case, as its script sees them. One thread runs the script, while those of the nodes call the
+ * router's methods.
+ */
+final class LabCluster implements RaftNetwork.Router {
+    /** Allows for about ten elections with the timeouts of Maelstrom's tutorial. */
+    private static final Duration STEP_TIMEOUT = Duration.ofSeconds(30);
+
+    private static final long POLL_MILLIS = 10;
+    private static final int POLLS_PER_CHECK = 20;
+
+    private final long origin = System.nanoTime();
+    private final LabTrace trace = new LabTrace();
+    private final LabNetwork network = new LabNetwork(this::nanos);
+    private final List<Operation> operations = new ArrayList<>();
+    private final Map<Integer, Operation> pending = new HashMap<>();
+    private final RaftNetwork system;
+    private final List<String> nodes;
+    private final ProcessControl processes;
+    private final BooleanSupplier cancelled;
+    private long deadline = Long.MAX_VALUE;
+    private long polls;
+    private int requests;
+
+    /** Ends one attempt at a case: timing did not allow its situation, which is nobody's fault. */
+    static final class NotSetUpException extends RuntimeException {
+        private static final long serialVersionUID = 1L;
+
+        NotSetUpException(String reason) {
+            super(reason, null, false, false);
+        }
+    }
+
+    /** Ends a case, because nothing that follows could change its result. */
+    static final class CaseOverException extends RuntimeException {
+        private static final long serialVersionUID = 1L;
+
+        CaseOverException(String reason) {
+            super(reason, null, false, false);
+        }
+    }
+
+    /** A message that was sent. {@code next} is the {@linkplain #mark mark} right after it. */
+    record Seen(RaftMessage message, long time, int next) {}
+
+    /** What a case recorded. */
+    record Recorded(History history, List<FaultPeriod> faults, List<RoleChange> roles, List<CheckResult> results) {}
+
+    LabCluster(RaftNetwork system, List<String> nodes, ProcessControl processes, BooleanSupplier cancelled) {
+        this.system = system;
+        this.nodes = nodes;
+        this.processes = processes;
+        this.cancelled = cancelled;
+    }
+
+    long nanos() {
+        return System.nanoTime() - origin;
+    }
+
+    /** Makes every wait end after this much time from now. */
+    synchronized void limit(Duration time) {
+        deadline = nanos() + time.toNanos();
+    }
+
+    synchronized boolean outOfTime() {
+        return nanos() >= deadline;
+    }
+
+    @Override
+    public synchronized void observe(RaftEvent event) {
+        trace.accept(event);
+    }
+
+    @Override
+    public synchronized void route(RaftNetwork.InTransit message) {
+        network.route(message);
+    }
+
+    List<String> nodes() {
+        return nodes;
+    }
+
+    List<String> except(String... excluded) {
+        return nodes.stream().filter(node -> !List.of(excluded).contains(node)).toList();
+    }
+
+    synchronized <T> T query(Function<LabTrace, T> question) {
+        return question.apply(trace);
+    }
+
+    synchronized void heal() {
+        network.apply(Optional.empty());
+    }
+
+    synchronized void partition(Collection<String> minority) {
+        List<String> majority = except(minority.toArray(String[]::new));
+        List<List<String>> cut = new ArrayList<>();
+        minority.forEach(one ->
+                majority.forEach(other -> cut.addAll(List.of(List.of(one, other), List.of(other, one)))));
+        network.apply(Optional.of(new Rule(
+                "partition " + String.join(",", minority) + " | " + String.join(",", majority),
+                cut,
+                message -> Fate.deliverIf(minority.contains(message.from()) == minority.contains(message.to())))));
+    }
+
+    /** Decides the fate of each Raft message from now on, and drops all others. */
+    synchronized void filter(String name, Function<RaftMessage, Fate> fate) {
+        network.apply(Optional.of(
+                new Rule(name, List.of(), message -> message.raft().map(fate).orElse(Fate.DROP))));
+    }
+
+    synchronized void release(RaftMessage message) {
+        network.release(message);
+    }
+
+    /** Kills a node and starts it again. Messages to it wait until it has responded to {@code init}. */
+    void restart(String node) {
+        long begun = nanos();
+        processes.kill(new Node(node));
+        processes.start(new Node(node));
+        synchronized (this) {
+            network.record(FaultPeriod.Family.KILL, "kill " + node, List.of(node), List.of(), begun, "it exited");
+        }
+    }
+
+    /** Writes a value that is never written again. */
+    synchronized CompletableFuture<Operation> write(String node, long key) {
+        return request(node, "write", key, requests + 1L);
+    }
+
+    synchronized CompletableFuture<Operation> read(String node, long key) {
+        return request(node, "read", key, null);
+    }
+
+    /** Returns a key that no request has used. */
+    synchronized long newKey() {
+        return requests;
+    }
+
+    private CompletableFuture<Operation> request(String node, String f, long key, @Nullable Long value) {
+        Operation invocation = new Operation(0, 0, requests++, Operation.Type.INVOKE, f, key, value, null, node);
+        pending.put(invocation.process(), invocation);
+        append(invocation);
+        return system.request(invocation).thenApply(this::complete);
+    }
+
+    private synchronized Operation complete(Operation completion) {
+        if (pending.remove(completion.process()) != null) {
+            append(completion);
+        }
+        return completion;
+    }
+
+    private void append(Operation operation) {
+        operations.add(operation.withIndex(operations.size()).withTime(nanos()));
+    }
+
+    /** Returns the position of the next message to be sent. */
+    synchronized int mark() {
+        return trace.sent().size();
+    }
+
+    /** Returns the first message from a mark on that passes a test, and waits for it if necessary. */
+    synchronized Seen awaitSent(String what, int mark, Predicate<RaftMessage> test) {
+        List<RaftEvent.Sent> sent = trace.sent();
+        int[] next = {mark};
+        await(what, () -> {
+            while (next[0] < sent.size() && !test.test(sent.get(next[0]).message())) {
+                next[0]++;
+            }
+            return next[0] < sent.size();
+        });
+        return new Seen(sent.get(next[0]).message(), sent.get(next[0]).time(), next[0] + 1);
+    }
+
+    /**
+     * Waits for a condition, during whose evaluation no message is sent.
+     *
+     * @param what completes the sentence "timed out waiting for"
+     * @throws NotSetUpException if that takes too long
+     * @throws CaseOverException if a rule is broken, a node has exited, or a message was not understood
+     */
+    synchronized void await(String what, BooleanSupplier condition) {
+        long end = Math.min(deadline, nanos() + STEP_TIMEOUT.toNanos());
+        while (!condition.getAsBoolean()) {
+            if (polls++ % POLLS_PER_CHECK == 0) {
+                requireUndecided();
+            }
+            if (nanos() >= end) {
+                throw new NotSetUpException("timed out waiting for " + what);
+            }
+            try {
+                wait(POLL_MILLIS);
+            } catch (InterruptedException e) {
+                Thread.currentThread().interrupt();
+                throw new CaseOverException("the lab was stopped");
+            }
+        }
+    }
+
+    private void requireUndecided() {
+        if (cancelled.getAsBoolean()) {
+            throw new CaseOverException("the lab was stopped");
+        } else if (trace.gap().isPresent()) {
+            throw new CaseOverException(trace.gap().get());
+        } else if (trace.brokeRule() || exited().isPresent()) {
+            throw new CaseOverException("the case ended at its first violation");
+        }
+    }
+
+    /** Returns a node whose process has exited by itself. */
+    Optional<Node> exited() {
+        return nodes.stream()
+                .map(Node::new)
+                .filter(node -> processes.state(node) == ProcessControl.State.DEAD)
+                .findFirst();
+    }
+
+    /** Ends the faults and the open requests, and returns the records. Call this once the nodes have stopped. */
+    synchronized Recorded finish() {
+        network.apply(Optional.of(new Rule("", List.of(), message -> Fate.HOLD)));
+        List.copyOf(pending.values()).forEach(open -> complete(open.withType(Operation.Type.INFO)));
+        return new Recorded(History.of(operations), network.faults(), trace.roles(), trace.results());
+    }
+}

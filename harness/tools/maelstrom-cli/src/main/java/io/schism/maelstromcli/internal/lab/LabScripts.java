@@ -1,0 +1,392 @@
+package io.schism.maelstromcli.internal.lab;
+
+import static io.schism.checkers.raft.RaftMessage.MessageType.APPEND;
+import static io.schism.checkers.raft.RaftMessage.MessageType.APPEND_RESPONSE;
+import static io.schism.checkers.raft.RaftMessage.MessageType.HEARTBEAT;
+import static io.schism.checkers.raft.RaftMessage.MessageType.PRE_VOTE;
+import static io.schism.checkers.raft.RaftMessage.MessageType.PRE_VOTE_RESPONSE;
+import static io.schism.checkers.raft.RaftMessage.MessageType.VOTE;
+import static io.schism.checkers.raft.RaftMessage.MessageType.VOTE_RESPONSE;
+import static io.schism.maelstromcli.internal.lab.LabNetwork.Fate.deliverIf;
+
+import io.schism.checkers.history.Operation;
+import io.schism.checkers.raft.RaftMessage;
+import io.schism.maelstromcli.internal.lab.LabCluster.NotSetUpException;
+import io.schism.maelstromcli.internal.lab.LabCluster.Seen;
+import io.schism.maelstromcli.internal.lab.LabNetwork.Fate;
+import io.schism.maelstromcli.internal.lab.LabTrace.Leader;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Function;
+
+/**
+ * The scripts of the {@linkplain LabCase cases}. The nodes' timers run freely, so a script waits for what it needs,
+ * and throws {@link NotSetUpException} if they get in its way. It asserts nothing about the nodes.
+ */
+final class LabScripts {
+    /** The key that every case writes first. */
+    private static final long KEY = 0;
+
+    /** More entries than a new leader and a few retries add to the other logs. */
+    private static final int LONGER_LOG = 8;
+
+    /** More entries than most nodes that limit their appends put into one. */
+    private static final int BACKLOG = 128;
+
+    /** The refusals after which a candidate counts as stopped by pre-votes. */
+    private static final int PRE_VOTE_REFUSALS = 4;
+
+    /** The time in which a node is expected to act on a message. */
+    private static final Duration REACTION = Duration.ofMillis(300);
+
+    /** The time in which a node that serves reads locally is expected to respond. */
+    private static final Duration LOCAL_READ = Duration.ofSeconds(2);
+
+    private final LabCluster cluster;
+
+    LabScripts(LabCluster cluster) {
+        this.cluster = cluster;
+    }
+
+    void election() {
+        Leader old = settle();
+        cluster.partition(List.of(old.name()));
+        write(KEY, old.term());
+        var unused = cluster.write(old.name(), cluster.newKey());
+        cluster.heal();
+        read(KEY);
+        settle();
+    }
+
+    void minorityElection() {
+        List<String> minority = cluster.except(settle().name()).subList(0, 2);
+        cluster.partition(minority);
+        Seen vote = cluster.awaitSent(
+                "a vote between " + String.join(" and ", minority),
+                cluster.mark(),
+                m -> (m.type() == VOTE_RESPONSE || m.type() == PRE_VOTE_RESPONSE)
+                        && !m.rejected()
+                        && minority.containsAll(List.of(m.from(), m.to())));
+        long later = vote.time() + REACTION.toNanos();
+        cluster.await("the vote to be counted", () -> cluster.nanos() > later);
+        cluster.awaitSent(
+                "the minority to campaign again", cluster.mark(), m -> campaigns(m) && minority.contains(m.from()));
+    }
+
+    void splitVote(boolean restart) {
+        Leader old = settle();
+        String voter = old.name();
+        List<String> candidates = cluster.except(voter);
+        int start = holdVotes();
+        for (long term = old.term() + 1; ; term = Math.max(term, cluster.query(t -> t.term(voter))) + 1) {
+            RaftMessage first = request(candidates.get(0), voter, term, start);
+            RaftMessage second = request(candidates.get(1), voter, term, start);
+            if (first.term() == second.term() && grants(deliver(first), first)) {
+                if (restart) {
+                    cluster.restart(voter);
+                }
+                RaftMessage response = deliver(second);
+                require(
+                        response.type() != VOTE_RESPONSE || response.term() <= second.term(),
+                        voter + " timed out before the second vote request");
+                return;
+            }
+            require(!cluster.outOfTime(), voter + " granted none of the vote requests");
+        }
+    }
+
+    void electionRestriction(boolean restart) {
+        String behind = cluster.except(settle().name()).get(0);
+        cluster.partition(List.of(behind));
+        int start = cluster.mark();
+        Leader leader = write(KEY, 0);
+        require(!leader.name().equals(behind), behind + " became the leader too early");
+        awaitCampaign(behind, start);
+        String voter = cluster.except(behind, leader.name()).get(0);
+        int held = holdVotes();
+        if (restart) {
+            cluster.restart(voter);
+        }
+        ask(behind, voter, held);
+    }
+
+    void longerLog() {
+        Leader old = settle();
+        String stale = old.name();
+        cluster.filter(
+                "isolate " + stale + ", except for vote requests to it",
+                m -> deliverIf(!involves(m, stale) || (m.type() == VOTE && m.to().equals(stale))));
+        int start = cluster.mark();
+        submit(stale, LONGER_LOG);
+        Leader leader = write(KEY, old.term());
+        require(
+                awaitCampaign(stale, start).index() >= leader.end(),
+                stale + " did not append the requests that it received");
+        ask(stale, cluster.except(stale, leader.name()).get(0), holdVotes());
+    }
+
+    void conflictingLogs() {
+        Leader old = settle();
+        String stale = old.name();
+        cluster.partition(List.of(stale));
+        submit(stale, LONGER_LOG);
+        Leader second = write(KEY, old.term());
+        // Only a new leader starts from the end of its log, which is past the conflict.
+        cluster.filter("isolate " + stale + ", and drop appends", m -> deliverIf(!involves(m, stale) && !leads(m)));
+        cluster.await("another election", () -> leader().term() > second.term());
+        cluster.filter(
+                "drop the vote requests of " + stale,
+                m -> deliverIf(!(campaigns(m) && m.from().equals(stale))));
+        write(cluster.newKey(), second.term());
+        awaitCaughtUp();
+        elect(stale);
+        read(KEY);
+    }
+
+    void commitQuorum() {
+        Leader old = settle();
+        String follower = cluster.except(old.name()).get(0);
+        cluster.partition(List.of(old.name(), follower));
+        int start = cluster.mark();
+        var unused = cluster.write(old.name(), KEY);
+        awaitReaction(old, awaitAck(old, follower, old.end(), start));
+        cluster.await("a leader in the majority", () -> leader().term() > old.term());
+        read(KEY);
+    }
+
+    void figure8() {
+        Leader old = settle();
+        String name = old.name();
+        cluster.filter("isolate " + name + " until it steps down", m -> switch (m.type()) {
+            case PRE_VOTE, PRE_VOTE_RESPONSE -> Fate.DELIVER;
+            case VOTE ->
+                m.from().equals(name) ? Fate.HOLD : deliverIf(m.to().equals(name) && m.term() == old.term() + 1);
+            default -> Fate.DROP;
+        });
+        int start = cluster.mark();
+        // A leader that begins its term with an entry sends it with the old ones, unless they fill a whole append.
+        submit(name, old.end() > 1 ? BACKLOG : 2);
+        long last = cluster.awaitSent(
+                        name + " to campaign",
+                        start,
+                        m -> m.type() == VOTE && m.from().equals(name))
+                .message()
+                .index();
+        require(last > old.end(), name + " did not append the requests that it received");
+        cluster.filter("elect " + name + ", and drop acknowledgements of its new entries", m -> switch (m.type()) {
+            case PRE_VOTE, VOTE -> deliverIf(m.from().equals(name));
+            case APPEND_RESPONSE -> deliverIf(m.rejected() || m.index() <= last);
+            default -> Fate.DELIVER;
+        });
+        cluster.await(name + " to be elected again", () -> leader().term() > old.term());
+        Leader again = leader();
+        require(again.name().equals(name), again.name() + " was elected in place of " + name);
+        Seen ack = awaitAck(again, cluster.except(name).get(0), old.end(), start);
+        if (ack.message().index() <= last) {
+            awaitReaction(again, ack);
+        }
+    }
+
+    void staleRead() {
+        Leader old = settle();
+        cluster.partition(List.of(old.name()));
+        write(KEY, old.term());
+        CompletableFuture<Operation> read = cluster.read(old.name(), KEY);
+        long end = cluster.nanos() + LOCAL_READ.toNanos();
+        cluster.await("the read", () -> read.isDone() || cluster.nanos() > end);
+    }
+
+    /** Heals the network, and returns a leader whose write has reached every node. */
+    private Leader settle() {
+        cluster.heal();
+        write(KEY, 0);
+        return awaitCaughtUp();
+    }
+
+    private Leader awaitCaughtUp() {
+        cluster.await(
+                "all nodes to acknowledge the leader's log",
+                () -> cluster.query(trace -> cluster.nodes().stream().allMatch(trace::caughtUp)));
+        return leader();
+    }
+
+    private Leader leader() {
+        return cluster.query(LabTrace::leader);
+    }
+
+    private Leader write(long key, long afterTerm) {
+        return serve("write", afterTerm, node -> cluster.write(node, key));
+    }
+
+    private void read(long key) {
+        serve("read", 0, node -> cluster.read(node, key));
+    }
+
+    /** Repeats a request until the leader of a term after the given one has served it, and returns that leader. */
+    private Leader serve(String what, long afterTerm, Function<String, CompletableFuture<Operation>> request) {
+        cluster.await(afterTerm == 0 ? "a leader" : "a new leader", () -> leader().term() > afterTerm);
+        while (true) {
+            Leader leader = leader();
+            CompletableFuture<Operation> response = request.apply(leader.name());
+            cluster.await(
+                    "the leader " + leader.name() + " to respond to a " + what,
+                    () -> response.isDone() || leader().term() > leader.term());
+            if (response.isDone() && response.join().type() == Operation.Type.OK && leader().term() == leader.term()) {
+                return leader();
+            }
+            long retry = cluster.nanos() + REACTION.toNanos();
+            cluster.await("a leader that serves a " + what, () -> cluster.nanos() > retry);
+        }
+    }
+
+    /** Sends writes that cannot be committed. */
+    private void submit(String node, int count) {
+        for (int i = 0; i < count; i++) {
+            var unused = cluster.write(node, cluster.newKey());
+        }
+    }
+
+    /** Makes a node time out first, and lets nobody else campaign. */
+    private void elect(String node) {
+        AtomicBoolean campaigned = new AtomicBoolean();
+        cluster.filter("elect " + node, m -> {
+            if (m.from().equals(node)) {
+                campaigned.compareAndSet(false, campaigns(m));
+                return Fate.DELIVER;
+            }
+            return deliverIf(!campaigns(m) && !(leads(m) && (campaigned.get() || m.to().equals(node))));
+        });
+        cluster.await(node + " to be elected", () -> leader().name().equals(node));
+        cluster.heal();
+    }
+
+    /** Holds the vote requests and stops replication. Refusals still tell a candidate the term. Returns a mark. */
+    private int holdVotes() {
+        cluster.filter("hold vote requests, and drop appends", m -> switch (m.type()) {
+            case PRE_VOTE, PRE_VOTE_RESPONSE -> Fate.DELIVER;
+            case VOTE -> Fate.HOLD;
+            case VOTE_RESPONSE -> deliverIf(m.rejected());
+            default -> Fate.DROP;
+        });
+        return cluster.mark();
+    }
+
+    private RaftMessage awaitCampaign(String node, int mark) {
+        return cluster.awaitSent(
+                        node + " to campaign",
+                        mark,
+                        m -> campaigns(m) && m.from().equals(node))
+                .message();
+    }
+
+    private RaftMessage request(String candidate, String voter, long minTerm, int mark) {
+        return cluster.awaitSent(
+                        candidate + " to campaign",
+                        mark,
+                        m -> m.type() == VOTE && between(m, candidate, voter) && m.term() >= minTerm)
+                .message();
+    }
+
+    /** Delivers a candidate's requests until one finds the voter free to vote, so that only the logs decide. */
+    private void ask(String candidate, String voter, int mark) {
+        int next = mark;
+        int refusedPreVotes = 0;
+        while (refusedPreVotes < PRE_VOTE_REFUSALS) {
+            Seen seen = cluster.awaitSent(
+                    candidate + " to ask " + voter + " before that has voted for itself",
+                    next,
+                    m -> m.type() == VOTE
+                            ? between(m, candidate, voter)
+                            : m.type() == PRE_VOTE_RESPONSE && m.rejected() && between(m, voter, candidate));
+            next = seen.next();
+            RaftMessage request = seen.message();
+            if (request.type() != VOTE) {
+                refusedPreVotes++;
+                continue;
+            }
+            boolean newTerm = request.term() > cluster.query(trace -> trace.term(voter));
+            RaftMessage response = deliver(request);
+            if (newTerm
+                    && (response.type() != VOTE_RESPONSE || response.term() <= request.term())
+                    && !cluster.query(trace -> trace.campaigned(voter, request.term()))) {
+                return;
+            }
+        }
+    }
+
+    /** Delivers a vote request, and returns the response. Some nodes refuse silently, and just campaign later. */
+    private RaftMessage deliver(RaftMessage request) {
+        String voter = request.to();
+        long silent = Math.max(request.term(), cluster.query(trace -> trace.term(voter))) + 2;
+        int mark = cluster.mark();
+        cluster.release(request);
+        return cluster.awaitSent(
+                        voter + " to respond to a vote request",
+                        mark,
+                        m -> m.type() == VOTE_RESPONSE
+                                ? between(m, voter, request.from())
+                                : m.type() == VOTE && m.from().equals(voter) && m.term() >= silent)
+                .message();
+    }
+
+    private Seen awaitAck(Leader leader, String follower, long beyond, int mark) {
+        Seen seen = cluster.awaitSent(
+                follower + " to acknowledge entry " + (beyond + 1),
+                mark,
+                m -> deposes(m, leader)
+                        || (m.type() == APPEND_RESPONSE
+                                && between(m, follower, leader.name())
+                                && m.term() == leader.term()
+                                && m.index() > beyond));
+        require(!deposes(seen.message(), leader), leader.name() + " stepped down before it could replicate");
+        return seen;
+    }
+
+    /** Waits for an append that shows what the leader has committed because of an acknowledgement. */
+    private void awaitReaction(Leader leader, Seen ack) {
+        String follower = ack.message().from();
+        Seen seen = ack;
+        for (int appends = 0; appends < 2 || seen.time() - ack.time() < REACTION.toNanos(); appends++) {
+            seen = cluster.awaitSent(
+                    "another append from " + leader.name(),
+                    seen.next(),
+                    m -> deposes(m, leader) || (leads(m) && between(m, leader.name(), follower)));
+            if (deposes(seen.message(), leader)) {
+                require(appends > 0, leader.name() + " stepped down before it could commit");
+                return;
+            }
+        }
+    }
+
+    private static boolean deposes(RaftMessage message, Leader leader) {
+        return message.from().equals(leader.name()) && message.term() > leader.term();
+    }
+
+    private static boolean grants(RaftMessage response, RaftMessage request) {
+        return response.type() == VOTE_RESPONSE && !response.rejected() && response.term() == request.term();
+    }
+
+    private static boolean campaigns(RaftMessage message) {
+        return message.type() == VOTE || message.type() == PRE_VOTE;
+    }
+
+    private static boolean leads(RaftMessage message) {
+        return message.type() == APPEND || message.type() == HEARTBEAT;
+    }
+
+    private static boolean between(RaftMessage message, String from, String to) {
+        return message.from().equals(from) && message.to().equals(to);
+    }
+
+    private static boolean involves(RaftMessage message, String node) {
+        return message.from().equals(node) || message.to().equals(node);
+    }
+
+    private static void require(boolean condition, String otherwise) {
+        if (!condition) {
+            throw new NotSetUpException(otherwise);
+        }
+    }
+}

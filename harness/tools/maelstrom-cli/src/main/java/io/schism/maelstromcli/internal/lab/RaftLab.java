@@ -1,0 +1,242 @@
+package io.schism.maelstromcli.internal.lab;
+
+import io.schism.api.environment.Environment;
+import io.schism.api.environment.EnvironmentException;
+import io.schism.api.environment.provider.EnvironmentRequest;
+import io.schism.api.spi.admin.Readiness;
+import io.schism.api.system.Database;
+import io.schism.api.system.Lifecycle;
+import io.schism.api.system.SystemOptions;
+import io.schism.checkers.Budget;
+import io.schism.checkers.CheckResult;
+import io.schism.checkers.Checker;
+import io.schism.checkers.Evidence;
+import io.schism.checkers.Verdict;
+import io.schism.checkers.catalog.CheckerCatalog;
+import io.schism.checkers.catalog.CheckerOptions;
+import io.schism.checkers.history.HistoryArchive;
+import io.schism.core.spi.doctor.Doctor;
+import io.schism.core.spi.plugin.Plugins;
+import io.schism.core.spi.verdict.Baseline;
+import io.schism.core.spi.verdict.CheckedRun;
+import io.schism.maelstrom.spi.raft.RaftNetwork;
+import io.schism.maelstromcli.internal.lab.LabCluster.CaseOverException;
+import io.schism.maelstromcli.internal.lab.LabCluster.NotSetUpException;
+import io.schism.nemesis.control.Node;
+import io.schism.process.spi.CrashReport;
+import io.schism.results.RunInfo;
+import io.schism.results.RunRecord;
+import io.schism.results.spi.store.Json;
+import io.schism.results.spi.store.RoleLog;
+import io.schism.results.spi.store.RunDirectory;
+import io.schism.results.spi.store.RunStore;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.IntStream;
+
+/** Runs each case on a new cluster, and stores it as a run of its own. Thread-safe. */
+public final class RaftLab {
+    private static final String SYSTEM = "maelstrom";
+    private static final String MODEL = "cas-register";
+    /** The name of the result that says whether the script reached its end. */
+    private static final String SCRIPT = "case";
+
+    private static final Duration READY_TIMEOUT = Duration.ofSeconds(60);
+    private static final int CRASH_LOG_LINES = 50;
+
+    private final Plugins plugins;
+    private final Setup setup;
+    private volatile boolean stopped;
+
+    /**
+     * What to test.
+     *
+     * @param settings those of the {@code maelstrom} system
+     * @param timeLimit the time in which a case must be set up, from when its nodes are ready
+     */
+    public record Setup(
+            String program, Map<String, String> settings, Duration timeLimit, Path runs, List<String> commandLine) {}
+
+    public RaftLab(Plugins plugins, Setup setup) {
+        this.plugins = plugins;
+        this.setup = setup;
+    }
+
+    /** Ends the running cases as unknown, unless they have failed. */
+    public void stop() {
+        stopped = true;
+    }
+
+    /**
+     * Runs one case.
+     *
+     * @throws IllegalArgumentException if the program cannot be executed, or the mapping cannot be read
+     */
+    public CaseOutcome run(LabCase labCase) {
+        Database system = plugins.system(SYSTEM)
+                .create(new SystemOptions(
+                        setup.settings(),
+                        Optional.of(setup.program()),
+                        "lin-kv",
+                        Optional.empty(),
+                        Optional.empty(),
+                        false,
+                        line -> {}));
+        List<String> nodes =
+                IntStream.range(0, labCase.nodes()).mapToObj(i -> "n" + i).toList();
+        RunInfo info = describe(labCase, nodes, system);
+        RunStore store = RunStore.at(setup.runs());
+        RunDirectory directory = store.create(info);
+        LabCluster cluster;
+        CheckResult script;
+        List<Checker> systemCheckers;
+        try (Environment environment = environment(system, nodes, directory)) {
+            cluster = new LabCluster((RaftNetwork) system, nodes, environment.processes(), () -> stopped);
+            ((RaftNetwork) system).steer(cluster::nanos, cluster);
+            environment.prepare(Set.of());
+            Lifecycle.of(system).prepare(environment, directory.path());
+            script = startAndPlay(labCase, system, environment, cluster);
+        } catch (IllegalArgumentException e) {
+            store.discard(directory);
+            throw e;
+        } finally {
+            systemCheckers = Lifecycle.of(system).finish();
+        }
+        return conclude(labCase, info.endedAt(Instant.now()), directory, cluster.finish(), script, systemCheckers);
+    }
+
+    private RunInfo describe(LabCase labCase, List<String> nodes, Database system) {
+        return new RunInfo(
+                "raft-" + labCase.id(),
+                SYSTEM,
+                plugins.defaultEnvironment().name(),
+                nodes,
+                0,
+                0,
+                Instant.now(),
+                null,
+                null,
+                setup.commandLine(),
+                Map.of("binary", setup.program(), "set", setup.settings(), "models", List.of(MODEL)),
+                Map.of("software", system.description().getOrDefault("software", ""), "schism", Doctor.version()));
+    }
+
+    private Environment environment(Database system, List<String> nodes, RunDirectory directory) {
+        return plugins.defaultEnvironment()
+                .create(new EnvironmentRequest(
+                        system,
+                        nodes.stream().map(Node::new).toList(),
+                        directory.path(),
+                        List.of(),
+                        List.of(),
+                        EnvironmentRequest.Containers.DEFAULTS,
+                        false,
+                        false,
+                        false,
+                        line -> {}));
+    }
+
+    private CheckResult startAndPlay(LabCase labCase, Database system, Environment environment, LabCluster cluster) {
+        try {
+            environment.start(system);
+            var unused = Readiness.await(environment, system, READY_TIMEOUT);
+        } catch (EnvironmentException e) {
+            return CheckResult.unknown(
+                    SCRIPT, String.valueOf(e.getMessage()).lines().findFirst().orElse(""));
+        }
+        CheckResult result = play(labCase, cluster);
+        return cluster.exited().map(node -> crash(node, environment)).orElse(result);
+    }
+
+    /** Plays the script until it reaches its end, starting over on the same cluster if it must. */
+    private CheckResult play(LabCase labCase, LabCluster cluster) {
+        cluster.limit(setup.timeLimit());
+        Optional<String> obstacle = Optional.empty();
+        while (true) {
+            try {
+                labCase.play(cluster);
+                return CheckResult.valid(SCRIPT, labCase.summary());
+            } catch (CaseOverException e) {
+                return CheckResult.unknown(SCRIPT, String.valueOf(e.getMessage()));
+            } catch (NotSetUpException e) {
+                String reason = String.valueOf(e.getMessage());
+                if (cluster.outOfTime()) {
+                    // The last attempt was cut short, so the one before it says more.
+                    return CheckResult.unknown(SCRIPT, "could not be set up: " + obstacle.orElse(reason));
+                }
+                obstacle = Optional.of(reason);
+            }
+        }
+    }
+
+    private static CheckResult crash(Node node, Environment environment) {
+        String log = environment.logTail(node, CRASH_LOG_LINES);
+        String message = node + " exited"
+                + CrashReport.in(log.lines().toList())
+                        .map(report -> ": " + report.message())
+                        .orElse("");
+        return CheckResult.invalid(
+                SCRIPT, message, Map.of(), List.of(new Evidence("crash", message, log, List.of(), Map.of(), null)));
+    }
+
+    private CaseOutcome conclude(
+            LabCase labCase,
+            RunInfo info,
+            RunDirectory directory,
+            LabCluster.Recorded recorded,
+            CheckResult script,
+            List<Checker> systemCheckers) {
+        Checker linearizable = CheckerCatalog.named(MODEL, CheckerOptions.ofDefaults());
+        List<CheckResult> parts = new ArrayList<>(recorded.results());
+        parts.add(linearizable.check(recorded.history(), Budget.ofDefaults()));
+        // The cases leave requests unanswered on purpose, so only malformed messages count.
+        systemCheckers.stream()
+                .map(checker -> checker.check(recorded.history(), Budget.ofDefaults()))
+                .filter(part -> part.checker().equals("message-format") && part.verdict() == Verdict.INVALID)
+                .forEach(parts::add);
+        // The first part with the worst verdict gives the reason. A broken rule explains a crash, but not the reverse.
+        parts.add(script.verdict() == Verdict.INVALID ? parts.size() : 0, script);
+        CheckResult decisive = parts.stream()
+                .filter(part ->
+                        part.verdict() == CheckResult.compose(SCRIPT, parts).verdict())
+                .findFirst()
+                .orElseThrow();
+        CheckResult result = CheckResult.compose("raft-lab", parts).withReason(decisive.reason());
+        directory.writeInfo(info);
+        try (RoleLog roles = RoleLog.create(directory.rolesFile())) {
+            recorded.roles()
+                    .forEach(change -> roles.append(change.node(), change.time(), change.role(), change.term()));
+            Files.write(
+                    directory.historyFile(),
+                    recorded.history().operations().stream().map(Json::line).toList());
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+        List<String> notes = List.of(labCase.summary() + " (Raft paper " + labCase.section() + ")");
+        var unused = new CheckedRun(
+                        new RunRecord(info, recorded.history(), recorded.faults(), result, notes, recorded.roles()),
+                        HistoryArchive.of(recorded.history()),
+                        Optional.of(plugins.system(SYSTEM)),
+                        List.of(linearizable),
+                        Budget.ofDefaults(),
+                        false)
+                .conclude(directory, Baseline.EMPTY, line -> {});
+        return new CaseOutcome(
+                labCase,
+                result.verdict(),
+                result.reason(),
+                decisive.allEvidence().findFirst().map(Evidence::anomaly),
+                directory.reportFile(),
+                info.started(),
+                Duration.between(info.started(), Instant.now()));
+    }
+}
