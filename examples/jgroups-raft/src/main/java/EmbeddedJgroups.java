@@ -122,6 +122,10 @@ public class EmbeddedJgroups extends Protocol implements EmbeddedNode {
     @Override
     public void receive(String from, Object received) {
         Packet packet = (Packet) received;
+        if (context.setting("votes").equals("raft")
+                && packet.meaning().filter(headers::isUnfitVote).isPresent()) {
+            return;
+        }
         packet.meaning().ifPresent(headers::received);
         if (packet.message().getHeader(election.getId()) instanceof LeaderElected elected
                 && elected.currTerm() >= raft.currentTerm()) {

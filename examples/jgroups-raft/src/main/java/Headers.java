@@ -33,6 +33,12 @@ record Headers(RAFT raft, Map<String, RaftMessage> voteRequests) {
         voteRequests.compute(message.from(), (from, earlier) -> message.type() == MessageType.VOTE ? message : earlier);
     }
 
+    /** Returns whether a message is a vote that Raft would not count. */
+    boolean isUnfitVote(RaftMessage message) {
+        return message.type() == MessageType.VOTE_RESPONSE
+                && (message.rejected() || message.term() != raft.currentTerm());
+    }
+
     Optional<RaftMessage> describe(RaftHeader header, Message message, String to) {
         Function<MessageType, RaftMessage> as = type -> RaftMessage.of(type, raft.raftId(), to, header.currTerm());
         long lastIndex = raft.log().lastAppended();

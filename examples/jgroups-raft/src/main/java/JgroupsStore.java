@@ -53,10 +53,11 @@ public class JgroupsStore extends StateMachineCluster implements ElectionTimeout
         return node.advertisedHost() + "[" + node.advertisedPorts().get(0) + "]";
     }
 
-    /** Returns the default settings. All but {@code suspect-ms} are those of jgroups-raft; see the README. */
+    /** Returns the default settings. All but the last two are those of jgroups-raft; see the README. */
     @Override
     protected Map<String, String> settings() {
-        return Map.of("read", "get", "fsync", "false", "snapshot-bytes", "1000000", "suspect-ms", "1500");
+        return Map.of(
+                "read", "get", "fsync", "false", "snapshot-bytes", "1000000", "suspect-ms", "1500", "votes", "all");
     }
 
     @Override
@@ -83,7 +84,7 @@ public class JgroupsStore extends StateMachineCluster implements ElectionTimeout
     /** Sends reads through the log in lock-step, because the known bug of {@code get} would hide all others. */
     @Override
     public List<Map<String, String>> lockStepSettings() {
-        return List.of(Map.of("read", "logged"));
+        return List.of(Map.of("read", "logged"), Map.of("read", "logged", "votes", "raft"));
     }
 
     @Override
