@@ -17,6 +17,7 @@ import io.schism.results.Incident;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.EnumMap;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -29,6 +30,9 @@ import java.util.Optional;
 public final class Stepper {
     private static final int MAX_OPEN_REQUESTS = 8;
     private static final int MAX_DRAINED = 500;
+
+    /** A leader may answer each heartbeat response with another heartbeat, until one of its timers fires. */
+    private static final int MAX_ECHOES = 8;
 
     /** A leader needs two timeouts to step down, and its next randomized timeout can take two more. */
     private static final int TIMEOUTS_TO_CAMPAIGN = 4;
@@ -123,8 +127,14 @@ public final class Stepper {
     /** Delivers messages in the order in which they were sent, until none is left or they seem to have no end. */
     void drain() throws IOException {
         HeldMessages messages = cluster.messages;
+        Map<List<Node>, Integer> heartbeats = new HashMap<>();
         for (int i = 0; i < MAX_DRAINED && !messages.all().isEmpty() && !ended(); i++) {
-            perform(messages.stepFor(messages.all().get(0)));
+            ScheduleStep next = messages.stepFor(messages.all().get(0));
+            if (next.message().equals("heartbeat") && heartbeats.merge(next.nodes(), 1, Integer::sum) > MAX_ECHOES) {
+                var unused = messages.discard(next);
+            } else {
+                perform(next);
+            }
         }
     }
 
