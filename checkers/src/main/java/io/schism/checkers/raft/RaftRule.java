@@ -107,6 +107,13 @@ public enum RaftRule {
          * replaced entries that followed the snapshot's index.
          */
         RESURRECTED,
+        /**
+         * The member acts on an earlier configuration, and got an append or a snapshot from before its latest one after
+         * that one.
+         */
+        LATE_MESSAGE,
+        /** The entry reached the member during its own campaign, and was acknowledged only after its vote. */
+        CAMPAIGNING,
         /** The member sent the term in a rejection. */
         REJECTION,
         /** The read index, or the membership change, is the leader's first entry of its term. */

@@ -58,7 +58,13 @@ class RatisLockStepIT {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"ratis-ignored-configuration", "ratis-skipped-joint-consensus"})
+    @ValueSource(
+            strings = {
+                "ratis-ignored-configuration",
+                "ratis-reverted-configuration",
+                "ratis-append-after-vote",
+                "ratis-skipped-joint-consensus"
+            })
     void replaysAKnownBugExactly(String bug) throws IOException {
         JsonNode result = run(1, "replay ../../docs/found/" + bug + ".schedule --repeat 3");
 

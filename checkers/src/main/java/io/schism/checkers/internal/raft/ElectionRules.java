@@ -167,7 +167,7 @@ final class ElectionRules {
                     earlier -> logs.elects(earlier, supports));
             tally.report(
                             RaftRule.ELECTED_BY_QUORUM,
-                            MembershipRules.circumstance(truncation),
+                            membership.circumstance(truncation),
                             "%s led term %s with %s besides its own"
                                     .formatted(leader, term.number, Formats.count(grants.size(), "vote")),
                             cite(truncation).cite(campaign).citeAll(grants).cite(sent))
@@ -196,9 +196,15 @@ final class ElectionRules {
         long entryTerm = logs.termAt(earlier.number, index);
         RaftMessage last = campaign.message();
         if (tally.violated(RaftRule.ELECTION_RESTRICTION, logs.mayEndAt(last, ack.message(), later.number))) {
+            Circumstance circumstance = Circumstance.ANY;
+            if (later.resurrected.contains(voter)) {
+                circumstance = Circumstance.RESURRECTED;
+            } else if (earlier.offeredToCandidates.contains(voter) && ack.position() > vote.position()) {
+                circumstance = Circumstance.CAMPAIGNING;
+            }
             tally.report(
                             RaftRule.ELECTION_RESTRICTION,
-                            later.resurrected.contains(voter) ? Circumstance.RESURRECTED : Circumstance.ANY,
+                            circumstance,
                             "%s acknowledged entry %s of term %s, but voted for %s, whose log ends at entry %s of term %s"
                                     .formatted(voter, index, entryTerm, last.from(), last.index(), last.logTerm()),
                             cite(ack)
@@ -206,7 +212,13 @@ final class ElectionRules {
                                     .cite(campaign)
                                     .cite(vote)
                                     .dueTo(ack))
-                    .ifPresent(deviation -> tally.blame(vote, deviation));
+                    .ifPresent(deviation -> {
+                        tally.blame(vote, deviation);
+                        if (deviation.circumstance() == Circumstance.CAMPAIGNING) {
+                            // The vote may already have been counted.
+                            tally.decidedElection(deviation, vote.event().time());
+                        }
+                    });
         }
     }
 

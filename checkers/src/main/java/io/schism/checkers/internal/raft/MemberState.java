@@ -40,12 +40,24 @@ final class MemberState {
     /** The last snapshot that was delivered to the member. */
     @Nullable Traced snapshot;
 
+    /** Whether the member has asked for votes, and has accepted no leader since. */
+    boolean campaigning;
+
+    /** The highest index of a membership change that was delivered to the member. */
+    long offeredChange;
+
+    /** The last append or snapshot that was delivered after a change beyond its end. */
+    @Nullable LateMessage lateMessage;
+
     Loss loss = new Loss(-1, 0, 0);
 
     private final Deque<Truncation> truncations = new ArrayDeque<>();
 
     /** An append with a membership change that may have truncated the log of an incarnation. */
     private record Truncation(Traced append, long incarnation) {}
+
+    /** A delivery to an incarnation, and the index of the change that had overtaken it. */
+    record LateMessage(Traced delivered, long change, long incarnation) {}
 
     /** The last incarnation whose data was destroyed, and the highest term and index that it may have known. */
     record Loss(long incarnation, long term, long index) {}

@@ -2,11 +2,13 @@ package io.schism.checkers.internal.raft;
 
 import static io.schism.checkers.internal.raft.RuleTally.cite;
 
+import io.schism.checkers.internal.raft.MemberState.LateMessage;
 import io.schism.checkers.raft.Quorums;
 import io.schism.checkers.raft.Quorums.Changes;
 import io.schism.checkers.raft.RaftEvent.Configured;
 import io.schism.checkers.raft.RaftMessage;
 import io.schism.checkers.raft.RaftMessage.LogEntry;
+import io.schism.checkers.raft.RaftMessage.MessageType;
 import io.schism.checkers.raft.RaftRule;
 import io.schism.checkers.raft.RaftRule.Circumstance;
 import io.schism.checkers.raft.RaftRule.Deviation;
@@ -237,9 +239,18 @@ final class MembershipRules {
         return new Voters(report.applied(), Set.copyOf(report.voters()), Set.copyOf(report.oldVoters()));
     }
 
-    /** Remembers an append that carries a change and may truncate its receiver's log. */
+    /** Remembers an append that carries a change and may truncate its receiver's log, or that a change has overtaken. */
     void deliver(TermState term, Traced delivered) {
         RaftMessage append = delivered.message();
+        MemberState receiver = logs.member(append.to());
+        boolean carriesLog =
+                append.type() == MessageType.SNAPSHOT || !append.entries().isEmpty();
+        if (carriesLog && Traced.lastIndex(delivered) < receiver.offeredChange) {
+            receiver.lateMessage = new LateMessage(delivered, receiver.offeredChange, receiver.incarnation);
+        }
+        append.entries().stream()
+                .filter(entry -> entry.change() != null)
+                .forEach(entry -> receiver.offeredChange = Math.max(receiver.offeredChange, entry.index()));
         if (append.entries().stream().anyMatch(entry -> entry.change() != null)
                 && logs.terms.headMap(term.number).values().stream()
                         .anyMatch(earlier -> conflicts(earlier, term, append))) {
@@ -259,8 +270,8 @@ final class MembershipRules {
     }
 
     /**
-     * Returns the truncating append that brought a candidate its latest configuration, if an earlier configuration of
-     * its log explains what it did. Otherwise returns null.
+     * Returns the truncating append that brought a candidate its latest configuration, or else the late message that
+     * followed it, if an earlier configuration of its log explains what it did. Otherwise returns null.
      */
     @Nullable Traced ignoredChange(@Nullable Traced request, TermState log, Voters latest, Predicate<Voters> explains) {
         return request == null
@@ -272,13 +283,25 @@ final class MembershipRules {
             String member, long incarnation, TermState log, Voters latest, Predicate<Voters> explains) {
         boolean explained = logs.configurations(log).stream()
                 .anyMatch(earlier -> earlier.index() < latest.index() && explains.test(earlier));
-        return explained
-                ? logs.member(member)
-                        .truncationWith(logs.termAt(log.number, latest.index()), latest.index(), incarnation)
-                : null;
+        if (!explained) {
+            return null;
+        }
+        MemberState state = logs.member(member);
+        Traced truncation = state.truncationWith(logs.termAt(log.number, latest.index()), latest.index(), incarnation);
+        LateMessage late = state.lateMessage;
+        boolean overtaken = late != null
+                && late.incarnation() == incarnation
+                && Traced.lastIndex(late.delivered()) < latest.index()
+                && latest.index() <= late.change();
+        return truncation == null && late != null && overtaken ? late.delivered() : truncation;
     }
 
-    static Circumstance circumstance(@Nullable Traced truncation) {
-        return truncation == null ? Circumstance.ANY : Circumstance.TRUNCATED;
+    /** Returns the circumstance of a result of {@link #ignoredChange}. */
+    Circumstance circumstance(@Nullable Traced cause) {
+        if (cause == null) {
+            return Circumstance.ANY;
+        }
+        LateMessage late = logs.member(cause.message().to()).lateMessage;
+        return late != null && late.delivered().equals(cause) ? Circumstance.LATE_MESSAGE : Circumstance.TRUNCATED;
     }
 }

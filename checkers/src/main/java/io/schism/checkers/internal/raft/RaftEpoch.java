@@ -122,6 +122,11 @@ public final class RaftEpoch {
         if (countsTowardQuorum(message)) {
             furthestSent.merge(Route.of(message), message, BinaryOperator.maxBy(PROGRESS));
         }
+        if (message.type() == MessageType.PRE_VOTE || message.type() == MessageType.VOTE) {
+            sender.campaigning = true;
+        } else if (message.type() == MessageType.APPEND_RESPONSE || message.type() == MessageType.HEARTBEAT_RESPONSE) {
+            sender.campaigning &= message.rejected();
+        }
         switch (message.type()) {
             case PRE_VOTE -> {
                 durability.preVote(sender, sent);
@@ -222,6 +227,9 @@ public final class RaftEpoch {
                 }
             }
             case APPEND, SNAPSHOT -> {
+                if (receiver.campaigning && !message.entries().isEmpty()) {
+                    term.offeredToCandidates.add(message.to());
+                }
                 membership.deliver(term, traced);
                 replication.offer(term, traced);
             }

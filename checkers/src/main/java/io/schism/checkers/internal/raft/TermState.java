@@ -19,6 +19,9 @@ final class TermState {
     final Map<String, Traced> secondVotes = new HashMap<>();
     /** The members whose vote fits a {@linkplain LeaderLogs#fitsResurrectedLog resurrected log}. */
     final Set<String> resurrected = new HashSet<>();
+
+    /** The members that got entries of this term during a campaign of their own. */
+    final Set<String> offeredToCandidates = new HashSet<>();
     /** The votes that were delivered, by candidate and voter. */
     final Map<String, Map<String, Traced>> grants = new HashMap<>();
     /** The furthest append or snapshot that was delivered to each member. */

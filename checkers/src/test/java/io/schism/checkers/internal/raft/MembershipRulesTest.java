@@ -40,7 +40,9 @@ final class MembershipRulesTest {
                                 RaftRule.ELECTED_BY_QUORUM,
                                 RaftRule.CHANGE_FROM_LATEST)
                                 .stream(),
-                        Stream.of(new Deviation("skipped", RaftRule.JOINT_CONSENSUS, Circumstance.NEW_LEADER)))
+                        Stream.of(
+                                new Deviation("skipped", RaftRule.JOINT_CONSENSUS, Circumstance.NEW_LEADER),
+                                new Deviation("reverted", RaftRule.CONFIGURATION_MATCHES, Circumstance.LATE_MESSAGE)))
                 .toArray(Deviation[]::new);
         return new RaftScript(Quorums.majorities(Changes.JOINT), known).firstTerm();
     }
@@ -61,6 +63,20 @@ final class MembershipRulesTest {
                 : script.commit("b", 2, 4)
                         .pass(append("b", "a", 2, entries[0]))
                         .pass(append("b", "a", 2, entries[1], entries[2]));
+    }
+
+    @Test
+    void recognizesARevertedChangeOnlyAfterAMessageThatItOvertook() {
+        assertThat(changedWithoutA(ABCD, false)
+                        .pass(append("b", "c", 2, stable(2, 2, ABC)))
+                        .reports("c", 4, "a", "b", "c")
+                        .broken())
+                .containsExactly("reverted");
+        assertThat(changedWithoutA(ABCD, false)
+                        .pass(append("b", "c", 2, stable(2, 4, ABCD)))
+                        .reports("c", 4, "a", "b", "c")
+                        .broken())
+                .containsExactly("configuration-matches");
     }
 
     @Test

@@ -245,7 +245,8 @@ final class RaftCheckerTest {
                 .read("a", "b", 1, 1, false);
 
         assertThat(verdicts(read)).containsExactly(Verdict.VALID, Verdict.INVALID, Verdict.INVALID, Verdict.INVALID);
-        assertThat(read.report().result(ProtocolMode.AUTO).reason()).contains("as in known, which is not excused");
+        assertThat(read.report().result(ProtocolMode.AUTO).reason())
+                .contains("as in known, which this run does not excuse");
     }
 
     @Test

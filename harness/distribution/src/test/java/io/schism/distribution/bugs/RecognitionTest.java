@@ -355,6 +355,8 @@ class RecognitionTest extends RecognitionFixture {
                         "ratis-early-read-index",
                         "ratis-unsynced-term",
                         "ratis-ignored-configuration",
+                        "ratis-reverted-configuration",
+                        "ratis-append-after-vote",
                         "ratis-skipped-joint-consensus",
                         "ratis-forgotten-vote",
                         "etcd-unsynced-recovery",

@@ -97,6 +97,14 @@ final class BugPage {
 
                 Apache Ratis 3.3.0. A server ignores a configuration that arrives in an append which truncates its log, and can then lead without a quorum. See [the report](../found/ratis-ignored-configuration.md).
 
+                ## ratis-reverted-configuration
+
+                Apache Ratis 3.3.0. A late message makes a server return to an earlier configuration. See [the report](../found/ratis-reverted-configuration.md).
+
+                ## ratis-append-after-vote
+
+                Apache Ratis 3.3.0. A former candidate acknowledges an entry after it has voted in a later term. See [the report](../found/ratis-append-after-vote.md).
+
                 ## ratis-skipped-joint-consensus
 
                 Apache Ratis 3.3.0. A new leader leaves a joint configuration that is not committed. See [the report](../found/ratis-skipped-joint-consensus.md).

@@ -168,6 +168,18 @@ final class RatisBugs {
                                     RaftRule.ELECTED_BY_QUORUM,
                                     RaftRule.CHANGE_FROM_LATEST)),
             deviation(
+                    "ratis-reverted-configuration",
+                    Signature.inProtocol(Map.of())
+                            .deviates(
+                                    Circumstance.LATE_MESSAGE,
+                                    RaftRule.CONFIGURATION_MATCHES,
+                                    RaftRule.CANDIDATE_ASKS_VOTERS,
+                                    RaftRule.ELECTED_BY_QUORUM,
+                                    RaftRule.CHANGE_FROM_LATEST)),
+            deviation(
+                    "ratis-append-after-vote",
+                    Signature.inProtocol(Map.of()).deviates(Circumstance.CAMPAIGNING, RaftRule.ELECTION_RESTRICTION)),
+            deviation(
                     "ratis-skipped-joint-consensus",
                     Signature.inProtocol(Map.of()).deviates(Circumstance.NEW_LEADER, RaftRule.JOINT_CONSENSUS)),
             // Ratis renames raft-meta into place, but does not sync the directory.

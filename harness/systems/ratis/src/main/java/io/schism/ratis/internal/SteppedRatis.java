@@ -19,8 +19,11 @@ import java.util.Set;
 
 /** A Ratis build and its settings, for lock-step. Thread-safe. */
 final class SteppedRatis implements EmbeddedServers {
-    private static final Set<String> SPLIT_BRAINS =
-            Set.of("ratis-ignored-configuration", "ratis-skipped-joint-consensus");
+    private static final Set<String> SPLIT_BRAINS = Set.of(
+            "ratis-ignored-configuration",
+            "ratis-reverted-configuration",
+            "ratis-append-after-vote",
+            "ratis-skipped-joint-consensus");
 
     private final RatisSystem system;
     private final Settings settings;

@@ -1,0 +1,37 @@
+package io.schism.checkers.internal.raft;
+
+import static io.schism.checkers.internal.raft.RaftScript.ack;
+import static io.schism.checkers.internal.raft.RaftScript.append;
+import static io.schism.checkers.internal.raft.RaftScript.campaign;
+import static io.schism.checkers.internal.raft.RaftScript.entry;
+import static io.schism.checkers.internal.raft.RaftScript.vote;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.schism.checkers.raft.RaftMessage;
+import io.schism.checkers.raft.RaftMessage.MessageType;
+import io.schism.checkers.raft.RaftRule;
+import io.schism.checkers.raft.RaftRule.Circumstance;
+import io.schism.checkers.raft.RaftRule.Deviation;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class LateAcknowledgementTest {
+    @ParameterizedTest
+    @CsvSource({"true, false, late", "false, false, election-restriction", "true, true, election-restriction"})
+    void isKnownOnlyIfTheEntryReachedACandidateThatThenVotedFirst(boolean campaigns, boolean acksFirst, String broken) {
+        RaftScript script = new RaftScript(
+                        new Deviation("late", RaftRule.ELECTION_RESTRICTION, Circumstance.CAMPAIGNING))
+                .firstTerm();
+        if (campaigns) {
+            script.send(RaftMessage.of(MessageType.PRE_VOTE, "b", "c", 1).at(1, 1));
+        }
+        script.pass(append("a", "b", 1, entry(1, 2))).pass(campaign("c", "b", 2, 1, 1));
+        if (acksFirst) {
+            script.send(ack("b", "a", 1, 2)).send(vote("b", "c", 2));
+        } else {
+            script.send(vote("b", "c", 2)).send(ack("b", "a", 1, 2));
+        }
+
+        assertThat(script.broken()).containsExactly(broken);
+    }
+}
