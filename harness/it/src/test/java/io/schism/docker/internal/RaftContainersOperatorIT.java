@@ -35,6 +35,9 @@ class RaftContainersOperatorIT extends OperatorContract {
 
     @Override
     protected String expectedResultPattern(Action action) {
+        if (action == Action.RECONFIGURE) {
+            return "n\\d (committed|has appended|refused) the change.*";
+        }
         assertThat(action).isEqualTo(Action.SNAPSHOT);
         return "took a snapshot at index [\\d,]+ \\(previous snapshot: [-\\d,]+\\)";
     }

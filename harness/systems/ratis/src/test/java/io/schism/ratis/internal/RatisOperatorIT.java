@@ -28,6 +28,9 @@ class RatisOperatorIT extends OperatorContract {
 
     @Override
     protected String expectedResultPattern(Action action) {
+        if (action == Action.RECONFIGURE) {
+            return "n\\d (committed|has appended|refused) the change.*";
+        }
         assertThat(action).isEqualTo(Action.SNAPSHOT);
         return "took a snapshot at index [\\d,]+ \\(previous snapshot: [-\\d,]+\\)";
     }
