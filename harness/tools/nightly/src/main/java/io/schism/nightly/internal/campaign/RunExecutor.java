@@ -84,7 +84,8 @@ final class RunExecutor {
                 campaignDirectory.runs().stream().filter(CampaignRun::canary).count();
         boolean detected = campaignDirectory.runs().stream().anyMatch(CampaignRun::detectedCanary);
         for (long i = previousAttempts; i < MAX_CANARY_ATTEMPTS && !detected && !time.stopped(); i++) {
-            if (i > 0 && !time.hasTimeForRun(Duration.ZERO)) {
+            // Without any time left, it would be stopped as it starts.
+            if (i > 0 ? !time.hasTimeForRun(Duration.ZERO) : time.left().isZero()) {
                 return;
             }
             detected = executeAndRecord(0, planned, gate)

@@ -59,6 +59,9 @@ final class Completeness {
         if (canaryDetected()) {
             return Optional.empty();
         }
+        if (canaries.isEmpty()) {
+            return Optional.of("no canary has run, so this campaign may miss bugs");
+        }
         return Optional.of("the canary's stale reads were not detected, so this campaign may miss bugs"
                 + canaries.stream()
                         .filter(CampaignRun::inconclusive)
