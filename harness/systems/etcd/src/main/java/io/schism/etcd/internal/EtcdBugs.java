@@ -302,19 +302,27 @@ final class EtcdBugs {
     static final List<Recognizable> OF_LONG_RUNS = List.of(
             new Recognizable(
                     "etcd-rejected-update-applied",
-                    Signature.of(OperatorSymptom.REJECTED_UPDATE, Map.of()).seenIn("3.7"),
+                    Signature.of(OperatorSymptom.REJECTED_UPDATE, Map.of())
+                            .seenIn("3.7")
+                            .upTo(Ceiling.rate(1, 11_562)),
                     "after a rejected member update, send one with the member's current peer URLs"),
             new Recognizable(
                     "etcd-learner-limits-diverge",
-                    Signature.of(OperatorSymptom.LEARNER_LIMITS, Map.of()).seenIn("3.6", "3.7"),
+                    Signature.of(OperatorSymptom.LEARNER_LIMITS, Map.of())
+                            .seenIn("3.6", "3.7")
+                            .upTo(Ceiling.rate(1, 11_562)),
                     "add no learner while --max-learners differs between members"),
             new Recognizable(
                     "etcd-false-corruption-alarm",
-                    Signature.of(OperatorSymptom.EMPTY_STORE_ALARM, Map.of()).seenIn("3.4", "3.5", "3.6", "3.7"),
+                    Signature.of(OperatorSymptom.EMPTY_STORE_ALARM, Map.of())
+                            .seenIn("3.4", "3.5", "3.6", "3.7")
+                            .upTo(Ceiling.rate(1, 16_154)),
                     "keep one key that is never deleted"),
             new Recognizable(
                     "etcd-dead-learner-promoted",
-                    Signature.of(OperatorSymptom.DEAD_LEARNER, Map.of()).seenIn("3.4", "3.5", "3.6", "3.7"),
+                    Signature.of(OperatorSymptom.DEAD_LEARNER, Map.of())
+                            .seenIn("3.4", "3.5", "3.6", "3.7")
+                            .upTo(Ceiling.rate(1, 9_733)),
                     "check the learner and all voters just before a promotion"),
             new Recognizable(
                     "etcd-lease-ends-early-in-retune",
