@@ -58,6 +58,7 @@ class DockerRunIT {
         assertThat(run.exitValue())
                 .as(Files.readString(runs.resolve("output.log")))
                 .isEqualTo(ExitCode.UNKNOWN.number());
+        assertThat(Files.readString(directory().resolve("run.json"))).contains("\"image-id\" : \"sha256:");
         assertThat(Files.readString(directory().resolve("verdict.json")))
                 .contains("\"verdict\" : \"unknown\"")
                 .contains("the run was stopped after");

@@ -407,7 +407,7 @@ class RecognitionTest extends RecognitionFixture {
             assertThat(page).contains((bug.documented() ? "### " : "## ") + bug.id());
             assertThat(bug.workaround())
                     .matches(
-                            "(run with|leave out) --.+|(after|add|ask|build|check|close|filter|give|keep|read|set|write) .+");
+                            "(run with|leave out) --.+|(after|add|ask|build|check|close|filter|give|keep|read|revoke|set|write) .+");
         });
     }
 
