@@ -10,6 +10,7 @@ import io.schism.api.system.Spelling;
 import io.schism.core.spi.plugin.Plugins;
 import io.schism.core.spi.verdict.Baseline;
 import io.schism.core.spi.verdict.Limits;
+import io.schism.nemesis.Coverage;
 import io.schism.nemesis.catalog.FaultCatalog;
 import io.schism.nemesis.schedule.Durations;
 import io.schism.nemesis.schedule.FaultLabel;
@@ -343,8 +344,11 @@ record Matrix(
             parts.add(String.join("; ", unavailable)
                     + " (not available on any target; see the start of the output for the reason)");
         }
+        Requirements selected = faults.isEmpty() || selectsAny("disk", faults)
+                ? requirements
+                : requirements.waiving(Coverage.DISK_FAULT);
         return parts.isEmpty()
-                ? requirements.unmet(all, runs).orElse("")
+                ? selected.unmet(all, runs).orElse("")
                 : "listed in the matrix but not tested: " + String.join("; ", parts);
     }
 

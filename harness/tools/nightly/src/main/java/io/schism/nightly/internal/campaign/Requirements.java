@@ -44,6 +44,11 @@ record Requirements(List<String> waived) {
         return name;
     }
 
+    Requirements waiving(Coverage condition) {
+        return new Requirements(
+                Stream.concat(waived.stream(), Stream.of(condition.id())).toList());
+    }
+
     /** Describes the requirements that the runs of a campaign have not met; empty if there are none. */
     Optional<String> unmet(List<CampaignTarget> targets, List<CampaignRun> runs) {
         String unmet = targets.stream()

@@ -43,6 +43,8 @@ class RequirementsTest {
 
         assertThat(unmet("", noFuse, run)).contains("disk-fault (no FUSE)");
         assertThat(unmet("waive: [disk-fault]", noFuse, run)).isEmpty();
+        assertThat(unmet("faults: [pause]", noFuse, run(List.of("pause@leader"), run.metrics())))
+                .isEmpty();
         assertThat(unmet("", Map.of("disk:full", CampaignTarget.NOT_SELECTED), run))
                 .isEmpty();
     }
@@ -177,7 +179,7 @@ class RequirementsTest {
                 false,
                 "",
                 metrics,
-                List.of(),
+                faults,
                 CampaignRun.Explanation.NONE);
     }
 }
