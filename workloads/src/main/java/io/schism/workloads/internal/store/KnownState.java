@@ -73,6 +73,9 @@ final class KnownState {
 
     /** A lease of the {@link ColdKeys} that has been revoked, or 0. */
     long revokedLease;
+
+    /** The latest lease of a {@link ClientRole#LEASE_CHURNER} that got a longer TTL than it asked for, or 0. */
+    long raisedLease;
     /** Per node: when its {@code SLOW_WATCHER} client last opened a watch, in nanoseconds. */
     final long[] slowWatchStart;
 
@@ -198,6 +201,7 @@ final class KnownState {
         large = other.large;
         sharedLeases = other.sharedLeases;
         revokedLease = other.revokedLease;
+        raisedLease = other.raisedLease;
         slowWatchStart = other.slowWatchStart.clone();
         ahead = other.ahead.clone();
         lastReadRevision = other.lastReadRevision.clone();

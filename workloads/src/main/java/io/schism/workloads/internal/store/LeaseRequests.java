@@ -31,7 +31,8 @@ final class LeaseRequests {
     static StoreRequest next(KnownState after, int client, long time, RandomGenerator random) {
         ClientState state = after.clients[client];
         long age = time - state.granted();
-        int style = (int) (state.lease() % 3);
+        // Only an expiry shows whether the leader knows of a TTL that another node has raised.
+        int style = state.lease() != 0 && state.lease() == after.raisedLease ? 1 : (int) (state.lease() % 3);
         if (style == 1 && state.sent() < state.granted()) {
             return AbandonedLeases.mark(state.lease(), "v" + after.values++);
         }

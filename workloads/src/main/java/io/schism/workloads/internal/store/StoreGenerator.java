@@ -422,6 +422,9 @@ final class StoreGenerator implements Generator {
                     state.watching(StoreClient.continuation(changes.watched(), (WatchResponse) response, completion));
         } else if (response instanceof LeaseResponse leased && request instanceof Grant grant && grant.lease() == 0) {
             after.clients[client] = state.withLease(leased.lease(), time);
+            if (role(client) == ClientRole.LEASE_CHURNER && leased.seconds() > grant.seconds()) {
+                after.raisedLease = leased.lease();
+            }
         } else if (response instanceof AcquireResponse acquired) {
             after.clients[client] = state.holding(acquired);
         } else if (request instanceof Release release && !LockRequests.outdated(release, state)) {
