@@ -56,12 +56,15 @@ import java.util.stream.Stream;
  * members' views, and then undoes any change of a peer URL. Every later comparison looks for the effects again.
  *
  * <h2>Failure modes</h2>
- * The fault is skipped without a quorum. A request that times out must have no effect either.
+ * The fault is skipped if the first target has no quorum. A request that times out must have no effect either.
  */
 record InvalidRequests(List<Node> targets, Controls controls, EtcdOperator operator) implements Fault {
     static final String DUPLICATE_URL_UPDATE = "MemberUpdate with another member's peer URL";
 
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
+
+    /** etcd never answers a membership change that it drops because it takes the previous one to be pending. */
+    private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(3);
 
     /** The ID of no member and no lease. */
     private static final long UNKNOWN_ID = 0x5c415;
@@ -117,7 +120,7 @@ record InvalidRequests(List<Node> targets, Controls controls, EtcdOperator opera
 
     @Override
     public Duration extraTimeout() {
-        return Duration.ofSeconds(30);
+        return Duration.ofMinutes(1);
     }
 
     @Override
@@ -129,7 +132,8 @@ record InvalidRequests(List<Node> targets, Controls controls, EtcdOperator opera
     public ActiveFault inject() {
         Sent sent;
         try {
-            sent = operator.client().callWithQuorum("report its members and users", TIMEOUT, this::send);
+            Recovery.await(controls, targets.get(0), TIMEOUT);
+            sent = operator.client().call(targets.get(0), "report its members and users", REQUEST_TIMEOUT, this::send);
         } catch (FaultException e) {
             throw new FaultSkippedException(e);
         }
