@@ -96,9 +96,9 @@ final class PeerBody {
                 });
     }
 
-    /** Hashes the client's request in an entry. The rest may be bookkeeping, which can differ between copies. */
+    /** Hashes the key of the request in an entry. A node may change the rest when it applies the entry. */
     long digest() {
-        return Stream.of("key", "value", "from", "to").map(this::text).toList().hashCode();
+        return text("key").hashCode();
     }
 
     /** Returns whether a response accepts its request; empty if it does not say. */

@@ -132,7 +132,7 @@ final class RaftTranslator {
             if (Math.abs(last) > 1) {
                 throw new NotUnderstoodException(
                         from, body, "although the log of a new cluster is empty; keep its files in $SCHISM_DATA");
-            } else if (term < 1) {
+            } else if (term < 1 && !body.isPreVote()) {
                 throw new NotUnderstoodException(from, body, "but terms below 1 are not understood; start at 1");
             }
             numbering = new LogNumbering(term, last, lastTerm);

@@ -108,6 +108,15 @@ class RaftTranslatorTest {
     }
 
     @Test
+    void acceptsAPreVoteThatCarriesTheCurrentTerm() throws IOException {
+        assertThat(translate("""
+                        > {type:'pre_vote', term:0, last_log_index:0, last_log_term:0}
+                        < {type:'pre_vote_res', term:0, vote_granted:true}
+                        """ + ELECTION))
+                .containsExactly("pre-vote 0 at 0/0", "pre-vote-response 0 at 0/0", MEANING.get(0), MEANING.get(1));
+    }
+
+    @Test
     void allowsForHeartbeatsWithoutAResponse() throws IOException {
         assertThat(translate(ELECTION + """
                         > {type:'append_entries', term:1, prev_log_index:0, prev_log_term:0, entries:[]}

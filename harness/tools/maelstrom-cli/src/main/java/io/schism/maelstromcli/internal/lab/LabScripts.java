@@ -159,15 +159,15 @@ final class LabScripts {
     void figure8() {
         Leader old = settle();
         String name = old.name();
+        int start = holdVotes();
+        // A leader that begins its term with an entry sends it with the old ones, unless they fill a whole append.
+        submit(name, old.end() > 1 ? BACKLOG : 2);
         cluster.filter("isolate " + name + " until it steps down", m -> switch (m.type()) {
             case PRE_VOTE, PRE_VOTE_RESPONSE -> Fate.DELIVER;
             case VOTE ->
                 m.from().equals(name) ? Fate.HOLD : deliverIf(m.to().equals(name) && m.term() == old.term() + 1);
             default -> Fate.DROP;
         });
-        int start = cluster.mark();
-        // A leader that begins its term with an entry sends it with the old ones, unless they fill a whole append.
-        submit(name, old.end() > 1 ? BACKLOG : 2);
         long last = cluster.awaitSent(
                         name + " to campaign",
                         start,
