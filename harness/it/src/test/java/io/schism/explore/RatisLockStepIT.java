@@ -57,6 +57,29 @@ class RatisLockStepIT {
         run(0, "replay " + schedule);
     }
 
+    @Test
+    void recognizesTheKnownStaleReadOfAStaleLeader() throws IOException {
+        Path schedule = schedule("voters=3", """
+                set pre-vote=off
+                read n1
+                deliver heartbeat n1>n2
+                deliver heartbeat-response n2>n1
+                timeout n2
+                deliver vote n2>n3
+                deliver vote-response n3>n2
+                deliver append n2>n3
+                deliver append-response n3>n2
+                deliver append n2>n3
+                write n2
+                deliver append n2>n3
+                deliver append-response n3>n2
+                read n1
+                """);
+
+        run(1, "replay " + schedule);
+        run(0, "replay " + schedule + " --baseline builtin:known-bugs");
+    }
+
     @ParameterizedTest
     @ValueSource(
             strings = {

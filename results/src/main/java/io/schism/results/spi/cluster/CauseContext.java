@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Stream;
 
@@ -42,7 +43,11 @@ public record CauseContext(RunRecord run, Roles roles, ViolationCalls violation)
     }
 
     public String nodeOf(RecordedCall call) {
-        return run.info().nodeOf(call.invocation().process());
+        String pinned = run.info().nodeOf(call.invocation().process());
+        // In lock-step, no client is pinned to a node, but each request names the one that it went to.
+        return run.info().environment().equals("lock-step")
+                ? Objects.requireNonNullElse(call.invocation().node(), pinned)
+                : pinned;
     }
 
     public static String formatTime(long nanos) {
