@@ -242,7 +242,10 @@ public final class Recognition {
             }
         }
         if (part.counts().isEmpty()) {
-            return unexplained; // the checker may have found more than it lists
+            // The checker may have found more than it lists. In lock-step, other episodes show that on its own.
+            return run.info().environment().equals("lock-step")
+                    ? attributeEach(part, unexplained, candidates)
+                    : unexplained;
         }
         List<Failure> listed = attributeEach(part, unexplained, candidates);
         if (showsAll(part) || listed.stream().allMatch(failure -> failure.bug().isEmpty())) {
