@@ -48,7 +48,7 @@ class ClientProgramIT {
         assertThat(result.output())
                 .contains("n1 is primary:6379", "1 injected, 1 verified, 1 healed")
                 .containsIgnoringCase(summary)
-                .containsPattern(exit == 1 ? "replay .*--set .?client=" : "repeat .*--client");
+                .containsPattern(exit == 1 ? "replay .*--set .?program=" : "repeat .*--client");
         assertThat(result.exit()).as(result.output()).isEqualTo(exit);
     }
 
