@@ -118,7 +118,8 @@ class ComposeIT {
                 plan(fault(7, 1, "power", "all").replace(",\"parameters\":{\"nodes\":\"n1\"}", "")),
                 "--runs=" + directory);
 
-        assertThat(result.output()).contains("ready, leader is", "1 injected, 1 verified");
+        assertThat(result.output())
+                .contains("ready, leader is", "1 injected, 1 verified", exit == 1 ? "Lost element" : "VALID");
         assertThat(result.exit()).as(result.output()).isEqualTo(exit);
     }
 
