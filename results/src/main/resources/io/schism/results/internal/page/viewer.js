@@ -224,20 +224,18 @@ function viewer(element, { onSelect, onPacket, onMove = () => {}, adjust = frame
         faults.filter(fault => !fault.down.length).map(fault => h('p', { class: 'active-fault' }, nameOfFault(fault))),
       run && calls.length > 0 && h('h3', {}, t('requests')),
       run &&
-        calls
-          .toReversed()
-          .map(call =>
-            h(
-              'p',
-              {
-                class: 'call-row ' + (call.offending && !call.pending ? 'offending' : outcome(call)),
-                title: call.label,
-              },
-              h('b', {}, call.node),
-              h('span', {}, call.pending ? requestOf(call) : call.label),
-              h('i', {}, t(call.offending && !call.pending ? 'violation' : 'outcome.' + outcome(call))),
-            ),
+        calls.toReversed().map(call =>
+          h(
+            'p',
+            {
+              class: 'call-row ' + (call.offending && !call.pending ? 'offending' : outcome(call)),
+              title: call.label,
+            },
+            h('b', {}, call.node),
+            h('span', {}, call.pending ? requestOf(call) : call.label),
+            h('i', {}, t(call.offending && !call.pending ? 'violation' : 'outcome.' + outcome(call))),
           ),
+        ),
     ]);
   }
 
@@ -275,7 +273,7 @@ function viewer(element, { onSelect, onPacket, onMove = () => {}, adjust = frame
     element.classList.toggle('sceneless', !drawable);
     element.classList.toggle('still', !sent);
     render($('step'), sentence, () => [
-      h('b', { class: sentence.topic, title: sentence.text }, sentence.text),
+      h('b', { 'data-topic': sentence.topic, title: sentence.text }, sentence.text),
       h('small', { title: sentence.details }, sentence.details),
     ]);
     setText($('moment'), moment);

@@ -89,6 +89,7 @@ function decodeExperiment({ run, timers, lines, commentary, software, violation 
       question: (asked + 1) * STEP_NANOS,
     };
   }
+  const uncounted = timeline => ({ ...timeline, counts: timeline.counts.map(() => [[], [], []]) });
   // A line about a call is best seen once the call has returned.
   const callAt = time => run.timeline.calls.find(([, from, to]) => [from, to].includes(Math.floor(time / 1e3)));
   const timed = lines.map(({ time, text }) => ({
@@ -98,7 +99,7 @@ function decodeExperiment({ run, timers, lines, commentary, software, violation 
     spoken = timed.filter(line => callAt(line.time));
   const notes = spoken.map(line => ({ ...line, kind: violation && line === spoken.at(-1) ? 'violation' : 'remark' }));
   return {
-    recording: { ...run, notes, clientsOnly: !software },
+    recording: software ? { ...run, notes } : { ...run, timeline: uncounted(run.timeline), clientsOnly: true },
     lines: timed,
     question: software ? (run.faults[0]?.begun ?? run.timeline.end / 20) + 10 : Infinity,
   };
@@ -157,15 +158,21 @@ function beforeAnswer({ recording, question }) {
   $('viewer').hidden = false;
   const view = viewer($('viewer'), { onMove: markLine });
 
+  /** Renders a diagram in characters, in type that is small enough for the column. */
+  function diagram(text) {
+    const element = h('pre', { class: 'diagram' }, text),
+      columns = d3.max(text.split('\n'), line => line.length);
+    element.style.fontSize = `min(.85em, ${155 / columns}cqw)`;
+    return element;
+  }
+
   /** Renders text. A paragraph that is indented is a diagram, and keeps its layout. */
   const prose = text =>
     text
       .split(/\n\s*\n/)
       .filter(Boolean)
       .map(paragraph =>
-        paragraph.startsWith('  ')
-          ? h('pre', { class: 'diagram' }, paragraph.replace(/^ {2,4}/gm, ''))
-          : h('p', {}, paragraph),
+        paragraph.startsWith('  ') ? diagram(paragraph.replace(/^ {2,4}/gm, '')) : h('p', {}, paragraph),
       );
 
   /** Returns the questions that have been reached, each with its attempts. A fix is chosen until it is right. */
@@ -194,7 +201,10 @@ function beforeAnswer({ recording, question }) {
     shown = attempts()[number] ? number : -1;
     const experiment = experiments[(attempts()[shown]?.choice ?? progress().at(-1).question.choices[0]).experiment];
     const recording = shown < 0 ? beforeAnswer(experiment) : experiment.recording;
-    view.open(recording, shown >= 0 && experiment.violation ? undefined : experiment.question - 1);
+    view.open(
+      recording,
+      shown >= 0 && experiment.violation && experiment.software ? undefined : experiment.question - 1,
+    );
     setText($('subject'), [t('lesson.number', lesson.number), experiment.software].filter(Boolean).join(' · '));
   }
 
