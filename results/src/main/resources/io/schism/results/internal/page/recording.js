@@ -38,9 +38,9 @@ const roleChangesOf = timeline =>
     })),
   );
 
-/** Returns the period that the Raft trace covers, which may be empty. */
+/** Returns the period that the Raft trace covers. It is empty without messages, because only those show the roles. */
 function tracedPeriod({ steps, cut }) {
-  return steps.length
+  return steps.some(step => step.message)
     ? [steps[0].number > 2 ? steps[0].time : -Infinity, cut ? steps.at(-1).time : Infinity]
     : [Infinity, -Infinity];
 }

@@ -245,7 +245,8 @@ function viewer(element, { onSelect, onPacket, onMove = () => {}, adjust = frame
     if (members.length) {
       drawLogEntries($('replication'), members, names, frame.changed);
     } else {
-      const period = steps.length > 0 && [steps[0], steps.at(-1)].map(step => page.formatTime(step.time));
+      const period =
+        steps.some(step => step.message) && [steps[0], steps.at(-1)].map(step => page.formatTime(step.time));
       render($('replication'), period, () => period && h('p', { class: 'hint' }, t('logs.untraced', ...period)));
     }
   }
