@@ -139,8 +139,12 @@ final class Replays {
         return new Result(outcome.verdict(), lines(shown, outcome), json(shown, outcome));
     }
 
-    /** Assesses a new build that had no violation. */
+    /** Assesses a new build that had no violation, or only accepted ones. */
     private Assessment.Result compare(Build before) {
+        if (tested.failed() > 0) {
+            return new Assessment.Result(
+                    Verdict.INVALID, "the new build still has the failure, although the baseline accepts it");
+        }
         Optional<String> doubt = before.shortfall().map(reason -> "on the old build, " + reason);
         if (doubt.isEmpty() && before.failed() == 0) {
             doubt = Optional.of("the old build did not fail either; pass a build that has the bug to --against");

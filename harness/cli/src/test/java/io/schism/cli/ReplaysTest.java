@@ -14,7 +14,10 @@ import java.util.Optional;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** A binary's name scripts its trials: F has failed, P has passed, O had another violation, and I was inconclusive. */
+/**
+ * A binary's name scripts its trials: F has failed, A has failed in a way that the baseline accepts, P has passed, O had
+ * another violation, and I was inconclusive.
+ */
 class ReplaysTest {
     private final List<String> played = new ArrayList<>();
 
@@ -23,6 +26,7 @@ class ReplaysTest {
             FFFFP   | PPPPP   | 5 | VALID   | old 4 of 5, new 0 of 5
             FIFF    | IPIPIP  | 3 | VALID   | old 3 of 3, new 0 of 3
             FFF     | PFP     | 3 | INVALID | old 3 of 3, new 1 of 3
+            AAA     | APA     | 3 | INVALID | old 3 of 3, new 2 of 3
             FFF     | POP     | 3 | INVALID | old 3 of 3, new 0 of 3
             FFF     | PIII    | 3 | UNKNOWN | old 3 of 3, new 0 of 1
             FIII    | PPP     | 3 | UNKNOWN | old 1 of 1, new 0 of 3
@@ -67,6 +71,7 @@ class ReplaysTest {
             played.add(binary.orElseThrow());
             return switch (outcome) {
                 case 'F' -> trial(Finding.FAILED, Verdict.INVALID);
+                case 'A' -> trial(Finding.FAILED, Verdict.VALID);
                 case 'O' -> trial(Finding.PASSED, Verdict.INVALID);
                 case 'P' -> trial(Finding.PASSED, Verdict.VALID);
                 default -> trial(Finding.INCONCLUSIVE, Verdict.UNKNOWN);
