@@ -7,6 +7,7 @@ import io.schism.results.Failure;
 import java.time.LocalDate;
 import java.util.ArrayList;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -104,7 +105,8 @@ public record Baseline(List<Entry> entries) {
     }
 
     /**
-     * Returns one decision for each fingerprint among the failures of a run, in order of first occurrence.
+     * Returns one decision for each fingerprint among the failures of a run, in order of first occurrence. The
+     * anomalies that {@linkplain Fingerprint#group follow a divergence} count under its id only if that has no entry.
      *
      * @param target the {@linkplain Fingerprint#target name of the target}
      * @param faults the {@linkplain #verifiedLabels labels of the verified faults}
@@ -114,9 +116,13 @@ public record Baseline(List<Entry> entries) {
         Map<Boolean, List<Failure>> byExamined =
                 failures.stream().collect(Collectors.partitioningBy(failure -> !failure.wasNotExamined()));
         List<Decision> decisions = new ArrayList<>();
-        Fingerprint.group(target, byExamined.getOrDefault(true, List.of()))
-                .forEach((id, group) -> decisions.add(
-                        decision(id, group.stream().reduce(Failure::plus).orElseThrow(), faults, today)));
+        Fingerprint.group(target, byExamined.getOrDefault(true, List.of())).forEach((id, group) -> {
+            // Nothing shows that the others follow from the first, so its entry must not cover them.
+            boolean listed = find(id).isPresent();
+            Map<String, Failure> byId = new LinkedHashMap<>();
+            group.forEach(failure -> byId.merge(listed ? Fingerprint.of(target, failure) : id, failure, Failure::plus));
+            byId.forEach((each, failure) -> decisions.add(decision(each, failure, faults, today)));
+        });
         // Nothing then shows that the others are new. RunVerdict makes such a run unknown.
         boolean accepted = !decisions.isEmpty() && decisions.stream().allMatch(Decision::accepted);
         for (Failure rest : byExamined.getOrDefault(false, List.of())) {

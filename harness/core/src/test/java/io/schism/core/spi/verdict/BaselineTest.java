@@ -1,8 +1,11 @@
 package io.schism.core.spi.verdict;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.tuple;
 
+import io.schism.core.spi.verdict.Baseline.Decision;
 import io.schism.core.spi.verdict.Baseline.Entry;
+import io.schism.results.Failure;
 import java.time.LocalDate;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -20,6 +23,21 @@ class BaselineTest {
         assertThat(baseline.entries()).containsExactly(first, other);
         assertThat(baseline.find("b")).contains(other);
         assertThat(baseline.find("c")).isEmpty();
+    }
+
+    @Test
+    void acceptedDivergenceHidesNoOtherAnomaly() {
+        Failure diverged = new Failure("replica-consistency", "replicas-diverged", "", 1, "");
+        Failure lost = new Failure("replay", "lost-write", "", 1, "");
+        String id = Fingerprint.of("etcd", diverged);
+        Baseline baseline = new Baseline(List.of(new Entry(id, "reported", "", "", false)));
+
+        assertThat(Baseline.EMPTY.decide("etcd", List.of(), List.of(lost, diverged), DAY))
+                .extracting(Decision::id)
+                .containsExactly(id);
+        assertThat(baseline.decide("etcd", List.of(), List.of(lost, diverged), DAY))
+                .extracting(Decision::id, Decision::accepted)
+                .containsExactly(tuple(id, true), tuple(Fingerprint.of("etcd", lost), false));
     }
 
     @Test

@@ -21,6 +21,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.EnumSet;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -129,11 +130,16 @@ final class RecordedIncident {
         this.timeLimit = RunReproducer.timeLimit(options()).toNanos();
         this.failedFast = run.failedFast();
         CheckResult result = run.readVerdict().orElseGet(() -> CheckResult.unknown("run", "no verdict"));
-        Optional<Map.Entry<String, List<Failure>>> group =
-                Fingerprint.group(target, Failure.chronological(run.readFailures(), result)).entrySet().stream()
-                        .filter(entry -> sought.map(entry.getKey()::equals).orElse(true))
-                        .min(Comparator.comparing(
-                                entry -> !entry.getValue().get(0).bug().isEmpty()));
+        List<Failure> failures = Failure.chronological(run.readFailures(), result);
+        Map<String, List<Failure>> groups = new LinkedHashMap<>(Fingerprint.group(target, failures));
+        // An anomaly that follows an accepted divergence is sought by its own id.
+        failures.stream()
+                .filter(each -> sought.equals(Optional.of(Fingerprint.of(target, each))))
+                .forEach(each -> groups.putIfAbsent(sought.orElseThrow(), List.of(each)));
+        Optional<Map.Entry<String, List<Failure>>> group = groups.entrySet().stream()
+                .filter(entry -> sought.map(entry.getKey()::equals).orElse(true))
+                .min(Comparator.comparing(
+                        entry -> !entry.getValue().get(0).bug().isEmpty()));
         Optional<Failure> failure = group.map(entry -> entry.getValue().get(0));
         this.id = group.map(Map.Entry::getKey).orElse("");
         this.evidence = failure.flatMap(found -> found.evidenceIn(result));

@@ -285,7 +285,10 @@ public record CampaignRun(
 
     /** Returns the {@link Fingerprint}s of the run's failures, without the expected anomalies of a canary. */
     public List<String> fingerprints() {
-        return List.copyOf(Fingerprint.group(target, unexpectedFailures()).keySet());
+        return unexpectedFailures().stream()
+                .map(failure -> Fingerprint.of(target, failure))
+                .distinct()
+                .toList();
     }
 
     /** Extracts the metrics to compare across campaigns from a run's result. */

@@ -10,7 +10,6 @@ import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.stream.Stream;
 
 /**
@@ -94,9 +93,10 @@ public record EarlierCampaigns(List<Campaign> campaigns) {
         List<Fixed> fixed = new ArrayList<>();
         unresolved(runs(), gate).forEach((key, failed) -> {
             String id = key.get(1);
-            Failure failure = Objects.requireNonNull(Fingerprint.group(failed.target(), failed.failures())
-                            .get(id))
-                    .get(0);
+            Failure failure = failed.failures().stream()
+                    .filter(each -> Fingerprint.of(failed.target(), each).equals(id))
+                    .findFirst()
+                    .orElseThrow();
             later.stream()
                     .filter(run -> !run.inconclusive() && !run.build().isEmpty() && repeats(run, failed))
                     .filter(run -> later.stream()
