@@ -26,7 +26,7 @@ public final class Fingerprint {
 
     private static final String DIVERGENCE = "replica-agreement";
 
-    /** The anomalies by guarantee, where one bug produces one or another by chance. Any other anomaly stands for itself. */
+    /** The anomalies by guarantee. Any other anomaly stands for itself. */
     private static final Map<String, Set<String>> GUARANTEES = Map.of(
             DIVERGENCE,
             Set.of("replicas-diverged", "watches-diverged"),
@@ -38,6 +38,10 @@ public final class Fingerprint {
             Set.of("wrong-response", "wrong-list"),
             "watch-events",
             Set.of("missed-events", "missing-event", "events-out-of-order", "wrong-event"));
+
+    /** The anomalies that are also a cause, because other bugs produce them than the rest of their guarantee. */
+    private static final Set<String> CAUSES =
+            Set.of("stale-read", "write-out-of-order", "wrong-list", "events-out-of-order", "wrong-event");
 
     /** The other anomalies that clients observe once replicas have diverged. */
     private static final Set<String> WRITE_ANOMALIES =
@@ -90,7 +94,8 @@ public final class Fingerprint {
 
     /** Returns what tells bugs with the same guarantee apart, in parentheses; empty if nothing does. */
     private static String cause(Failure failure) {
-        if (ISOLATION.matcher(failure.anomaly()).matches()) {
+        if (CAUSES.contains(failure.anomaly())
+                || ISOLATION.matcher(failure.anomaly()).matches()) {
             return " (" + failure.anomaly() + ")";
         }
         Matcher parts = WITH_CAUSE.matcher(failure.anomaly());

@@ -42,6 +42,21 @@ class FingerprintTest {
     }
 
     @Test
+    void keepsDifferentWaysToViolateOneGuaranteeApart() {
+        assertThat(List.of(
+                        "nonlinearizable",
+                        "stale-read",
+                        "write-out-of-order",
+                        "wrong-response",
+                        "wrong-list",
+                        "missed-events",
+                        "events-out-of-order",
+                        "wrong-event"))
+                .map(anomaly -> Fingerprint.of(ETCD, failure(anomaly)))
+                .doesNotHaveDuplicates();
+    }
+
+    @Test
     void countsOnlyWhatFollowsFromDivergedReplicasUnderTheirId() {
         Failure diverged = failure("watches-diverged");
         Failure expired = failure("lease-expired-early");

@@ -121,7 +121,7 @@ class CampaignReportTest {
                 .isEmpty();
         assertThat(night(22, "D", false).consoleLines())
                 .contains("FIXED  " + first.id()
-                        + "  linearizability on etcd, local: its run passed on D; last bad build C");
+                        + "  linearizability (stale-read) on etcd, local: its run passed on D; last bad build C");
         assertThat(night(23, "E", false).fixed()).isEmpty();
         assertThat(night(24, "F", true).kinds().get(0).card().build()).isEqualTo("F; the first bad one; last good E");
     }
