@@ -117,7 +117,7 @@ public final class CampaignReport {
                 .toList();
     }
 
-    /** Returns the failures of earlier campaigns whose runs have passed on a new build. */
+    /** Returns the failures of earlier campaigns that repeats of their runs on a new build did not have. */
     List<EarlierCampaigns.Fixed> fixed() {
         return fixed;
     }

@@ -62,7 +62,7 @@ public record EarlierCampaigns(List<Campaign> campaigns) {
     private static Map<List<String>, CampaignRun> unresolved(List<CampaignRun> runs, Gate gate) {
         Map<List<String>, CampaignRun> open = new LinkedHashMap<>();
         for (CampaignRun run : runs) {
-            if (!run.inconclusive()) {
+            if (ranToEnd(run)) {
                 open.values().removeIf(failed -> repeats(run, failed));
             }
             for (Baseline.Decision decision : gate.decide(run)) {
@@ -76,15 +76,16 @@ public record EarlierCampaigns(List<Campaign> campaigns) {
     }
 
     /**
-     * A failure of an earlier campaign whose run has passed on another build.
+     * A failure of an earlier campaign that a repeat of its run on another build did not have.
      *
      * @param failure its guarantee and target
      * @param lastBad the last build that had it
-     * @param firstGood the build on which its run has passed
+     * @param firstGood the build of that repeat
      */
     record Fixed(String id, String failure, String lastBad, String firstGood) {
         String describe() {
-            return id + "  " + failure + ": its run passed on " + firstGood + "; last bad build " + lastBad;
+            return id + "  " + failure + ": not seen in one repeat of its run on " + firstGood + "; last bad build "
+                    + lastBad;
         }
     }
 
@@ -98,7 +99,7 @@ public record EarlierCampaigns(List<Campaign> campaigns) {
                     .findFirst()
                     .orElseThrow();
             later.stream()
-                    .filter(run -> !run.inconclusive() && !run.build().isEmpty() && repeats(run, failed))
+                    .filter(run -> ranToEnd(run) && !run.build().isEmpty() && repeats(run, failed))
                     .filter(run -> later.stream()
                             .noneMatch(other -> other.fingerprints().contains(id)))
                     .findFirst()
@@ -126,7 +127,7 @@ public record EarlierCampaigns(List<Campaign> campaigns) {
             boolean open = !firstBad.isEmpty();
             if (failing.contains(run)) {
                 firstBad = open ? firstBad : run.build();
-            } else if (!run.inconclusive()
+            } else if (ranToEnd(run)
                     && failing.stream().noneMatch(failed -> failed.build().equals(run.build()))
                     && failing.stream().anyMatch(failed -> open ? repeats(run, failed) : sameWorkload(run, failed))) {
                 lastGood = run.build();
@@ -137,6 +138,11 @@ public record EarlierCampaigns(List<Campaign> campaigns) {
                 ? ""
                 : "first bad " + firstBad
                         + (lastGood.isEmpty() ? "; no good build is known" : "; last good " + lastGood);
+    }
+
+    /** A run that another violation has ended says nothing about the failures that it lacks. */
+    private static boolean ranToEnd(CampaignRun run) {
+        return !run.inconclusive() && !run.failedFast();
     }
 
     private static boolean sameWorkload(CampaignRun run, CampaignRun other) {

@@ -121,9 +121,21 @@ class CampaignReportTest {
                 .isEmpty();
         assertThat(night(22, "D", false).consoleLines())
                 .contains("FIXED  " + first.id()
-                        + "  linearizability (stale-read) on etcd, local: its run passed on D; last bad build C");
+                        + "  linearizability (stale-read) on etcd, local: not seen in one repeat of its run on D;"
+                        + " last bad build C");
         assertThat(night(23, "E", false).fixed()).isEmpty();
         assertThat(night(24, "F", true).kinds().get(0).card().build()).isEqualTo("F; the first bad one; last good E");
+    }
+
+    @Test
+    void callsNothingFixedIfAnotherViolationEndedTheRepeat() {
+        assertThat(night(19, "A", true).kinds()).hasSize(1);
+        campaign = CampaignDirectory.named(runs, "2026-12-20");
+        CampaignRun other = run(1, "store", Verdict.INVALID, "replay: lost-write", List.of("kill@one"), "");
+        campaign.add(explained(other, new CampaignRun.Explanation("", "", "", "", "B", List.of()), true));
+
+        assertThat(report().fixed()).isEmpty();
+        assertThat(night(21, "C", true).kinds().get(0).card().build()).endsWith("first bad A; no good build is known");
     }
 
     /** Runs a campaign of one run on a day of December. */
@@ -263,6 +275,10 @@ class CampaignReportTest {
     }
 
     private static CampaignRun explained(CampaignRun run, CampaignRun.Explanation explanation) {
+        return explained(run, explanation, false);
+    }
+
+    private static CampaignRun explained(CampaignRun run, CampaignRun.Explanation explanation, boolean failedFast) {
         return new CampaignRun(
                 run.number(),
                 run.target(),
@@ -277,7 +293,7 @@ class CampaignReportTest {
                         .map(failure -> failure.causedBy(explanation.bug()))
                         .toList(),
                 run.incomplete(),
-                false,
+                failedFast,
                 run.directory(),
                 run.metrics(),
                 run.verifiedFaults(),
