@@ -215,6 +215,9 @@ final class RunExecutor {
         Optional<RunDirectory> stored = Optional.ofNullable(directory).map(RunStore::open);
         Optional<CheckResult> result = stored.flatMap(RunDirectory::readVerdict);
         List<Failure> failures = stored.map(RunDirectory::readFailures).orElse(List.of());
+        // The stored run does not say that a replay has missed the bug's condition, and may have accepted failures.
+        Optional<String> missedCondition =
+                number < 0 && outcome.verdict() == Verdict.UNKNOWN ? Optional.of(outcome.reason()) : Optional.empty();
         return new CampaignRun(
                 number,
                 planned.target(),
@@ -230,6 +233,7 @@ final class RunExecutor {
                 result.map(checked -> Assessment.of(checked).completeness())
                         .filter(completeness -> completeness.verdict() != Verdict.VALID)
                         .map(Assessment.Result::reason)
+                        .or(() -> missedCondition)
                         .orElse(
                                 stored.filter(run -> !Files.exists(run.verdictFile()))
                                                 .isPresent()
