@@ -217,13 +217,12 @@ final class RecordedIncident {
                 .forEach(name -> Optional.ofNullable(info.configuration().get(name))
                         .ifPresent(value -> options.put(name, String.valueOf(value))));
         options.remove("ops-per-key", "0");
-        needs().forEach(options::remove);
         return options;
     }
 
     private List<String> needs() {
         List<String> needs = new ArrayList<>(CommandLine.placement(info).keySet());
-        if (info.configuration().get(RunReproducer.BINARY) instanceof String binary && !CommandLine.isPlain(binary)) {
+        if (info.configuration().get(RunReproducer.BINARY) != null) {
             needs.add(RunReproducer.BINARY);
         }
         return needs;

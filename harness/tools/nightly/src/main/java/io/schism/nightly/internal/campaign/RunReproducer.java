@@ -11,6 +11,8 @@ import io.schism.nemesis.schedule.PlannedFault;
 import io.schism.results.Failure;
 import io.schism.results.spi.report.CommandLine;
 import io.schism.results.spi.store.Json;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.LinkedHashMap;
@@ -53,9 +55,8 @@ record RunReproducer(
     /** The options whose value selects among what is installed. */
     static final List<String> CHOICES = List.of("env", WORKLOAD, "protocol");
 
-    /** The options whose value is a number, a duration or a version. */
+    /** The options whose value is a number or a duration. */
     static final List<String> QUANTITIES = List.of(
-            BINARY,
             NODES,
             TIME_LIMIT,
             "rate",
@@ -191,7 +192,7 @@ record RunReproducer(
             if (value == null || !NAME.matcher(name).matches()) {
                 throw new IllegalArgumentException("its setting " + name + " is malformed; remove it");
             }
-            if (!trustedSettings.contains(name) && !CommandLine.isPlain(value) && !isChoice(provider, name)) {
+            if (!trustedSettings.contains(name) && couldNameProgram(value) && !isChoice(provider, name)) {
                 throw new IllegalArgumentException("it sets " + name + " to a value that could name a program;"
                         + " read it, and repeat it with --set " + name + "=VALUE if you trust it");
             }
@@ -199,6 +200,11 @@ record RunReproducer(
         var unused = timeLimit(options);
         plugins.faults().check(Plan.fromMaps(faults.stream().map(Step::plan).toList()));
         faults.forEach(Step::fault);
+    }
+
+    /** Even {@code 1} names a program if the reproducer came with a file of that name. */
+    private static boolean couldNameProgram(String value) {
+        return !CommandLine.isPlain(value) || Files.exists(Path.of(value));
     }
 
     /** A seed may be negative. */

@@ -83,6 +83,7 @@ class RunReplayTest {
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
             "seed":"7"            | "binary":"reboot"      | option binary is not allowed
+            "seed":"7"            | "binary":"3.7"         | option binary is not allowed
             "seed":"7"            | "compose":"x"          | option compose is not allowed
             "workload":"store"    | "workload":"@file"     | option workload is not allowed
             "read":"serializable" | "upgrade-to":"reboot"  | repeat it with --set upgrade-to
@@ -103,6 +104,19 @@ class RunReplayTest {
                 .hasMessageContaining(message)
                 .hasMessageNotContaining("\n");
         assertThat(scripted.calls()).isEmpty();
+    }
+
+    @Test
+    void rejectsANumberThatIsAlsoAFileInTheWorkingDirectory() throws IOException {
+        Path file = edited("\"read\":\"serializable\"", "\"upgrade-to\":\"3.987\"");
+        assertThat(play(file, ":").finding()).isEqualTo(Finding.PASSED);
+
+        Path program = Files.createFile(Path.of("3.987"));
+        try {
+            assertThatThrownBy(() -> play(file, ":")).hasMessageContaining("repeat it with --set upgrade-to");
+        } finally {
+            Files.delete(program);
+        }
     }
 
     @Test
