@@ -28,8 +28,9 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decodes one connection of etcd's {@code rafthttp}, which carries one request. The two streams are responses, so their
- * receiver is the client. Pipeline messages and snapshots are requests. Other paths share the port and are skipped.
+ * Decodes one connection of etcd's {@code rafthttp}. The two streams are responses, so their receiver is the client.
+ * Pipeline messages and snapshots are requests. Other paths share the port and are skipped. etcd keeps idle connections
+ * open, so any request can follow any other.
  */
 final class RaftHttpConnection implements RaftProtocol.ConnectionDecoder {
     private static final UnpooledByteBufAllocator HEAP = new UnpooledByteBufAllocator(false, true);
@@ -42,7 +43,7 @@ final class RaftHttpConnection implements RaftProtocol.ConnectionDecoder {
     private final Node server;
     private final Consumer<RaftMessage> messages;
     private final Half request = new Half(new HttpRequestDecoder());
-    private final Half response = new Half(new HttpResponseDecoder());
+    private Half response = new Half(new HttpResponseDecoder());
 
     /** The append that implies the term and the previous index of a compact one. */
     private @Nullable RaftMessage lastAppend;
@@ -61,6 +62,7 @@ final class RaftHttpConnection implements RaftProtocol.ConnectionDecoder {
 
         @Nullable FrameBuffer body;
 
+        /** Whether the rest of the current request or response holds no message. */
         boolean skipped;
 
         Half(ChannelHandler codec) {
@@ -98,7 +100,8 @@ final class RaftHttpConnection implements RaftProtocol.ConnectionDecoder {
 
     private void decode(Half half, byte[] bytes) throws IOException {
         separable = false;
-        if (half.skipped) {
+        // The end of a request must still be found, because the next one follows it.
+        if (half.skipped && half.equals(response)) {
             return;
         }
         boolean startsMessage = half.betweenMessages();
@@ -144,6 +147,10 @@ final class RaftHttpConnection implements RaftProtocol.ConnectionDecoder {
         if (to != null) {
             raft.nameAt(server, Long.parseUnsignedLong(to, 16));
         }
+        // A client sends a request only after the previous response has ended.
+        response = new Half(new HttpResponseDecoder());
+        request.body = null;
+        messageStream = false;
         if (path.equals("/raft")) {
             long length = HttpUtil.getContentLength(head);
             request.body = new FrameBuffer(bytes -> posted(bytes, FrameBuffer.take(bytes, length)));

@@ -162,6 +162,29 @@ final class EtcdDecoderTest {
                                 .withCommit(90));
     }
 
+    @ParameterizedTest
+    @ValueSource(ints = {1, 7, 1000})
+    void decodesEveryRequestOfAReusedConnection(int size) throws IOException {
+        RaftProtocol.ConnectionDecoder connection = stream("/raft/probing");
+        connection.fromServer(concat("HTTP/1.1 200 OK\r\nContent-Length: 2\r\n\r\n{}"));
+        byte[] renewal = concat("POST /leases HTTP/1.1\r\nContent-Length: " + VOTE.length + "\r\n\r\n", VOTE);
+        for (byte[] request : List.of(PIPELINE, renewal, concat(SNAPSHOT, "\r\n0\r\n\r\n"), PIPELINE)) {
+            feed(request, size, (offset, piece) -> connection.fromClient(piece));
+            connection.fromServer(concat("HTTP/1.1 204 No Content\r\n\r\n"));
+        }
+        connection.fromClient(concat("GET /raft/stream/msgapp/11 HTTP/1.1\r\n\r\n"));
+        connection.fromServer(APPENDS);
+
+        assertThat(messages)
+                .map(RaftMessage::type)
+                .containsExactly(
+                        MessageType.VOTE_RESPONSE,
+                        MessageType.SNAPSHOT,
+                        MessageType.VOTE_RESPONSE,
+                        MessageType.APPEND,
+                        MessageType.APPEND);
+    }
+
     @Test
     void skipsKeepAlivesErrorsAndOtherPaths() throws IOException {
         byte[] body = chunked(concat(
