@@ -25,7 +25,7 @@ final class PeerBody {
     private static final Pattern ACCEPTANCE = Pattern.compile("grant|accept|success");
     private static final Pattern REFUSAL = Pattern.compile("fail|reject|denied|deny|refus|nack|not(ok|grant)|nok$");
     private static final Pattern ADDRESSING =
-            Pattern.compile(".*id|inreplyto|src|dest|from|to|sender|candidate|leader|time(stamp)?");
+            Pattern.compile("(?!.*(log|commit)).*id|inreplyto|src|dest|from|to|sender|candidate|leader|time(stamp)?");
 
     private final JsonNode json;
     private final RaftVocabulary vocabulary;
@@ -196,11 +196,16 @@ final class PeerBody {
 
     /** Returns whether a field of this kind has no known meaning, so that it may be one that seems to be missing. */
     boolean hasUnknownField(Predicate<JsonNode> kind) {
+        return hasFieldBesides(kind, MappingKey.values());
+    }
+
+    /** Returns whether a field of this kind stands for none of these keys, and is not ignored. */
+    boolean hasFieldBesides(Predicate<JsonNode> kind, MappingKey... keys) {
         return fields.entrySet().stream()
                 .filter(field -> kind.test(field.getValue()))
                 .map(Map.Entry::getKey)
                 .filter(name -> !ADDRESSING.matcher(name).matches())
-                .anyMatch(name -> Stream.of(MappingKey.values())
+                .anyMatch(name -> Stream.concat(Stream.of(keys), Stream.of(MappingKey.IGNORE))
                         .noneMatch(key -> vocabulary.names(key).contains(name)));
     }
 

@@ -252,16 +252,20 @@ final class RaftTranslator {
             boolean list = key == MappingKey.ENTRIES;
             if (list ? body.entries().isPresent() : body.number(key).isPresent()) {
                 seen.add(key);
-            } else if (key == MappingKey.TERM
-                    || (!seen.contains(key)
-                            && !vocabulary.maps(key)
-                            && body.hasUnknownField(list ? JsonNode::isArray : JsonNode::isNumber))) {
+            } else if (key == MappingKey.TERM || (!seen.contains(key) && mayHaveAnotherName(key, body, keys))) {
                 missing.add(key);
             }
         }
         if (!missing.isEmpty()) {
             throw mapping(from, body, lines(missing.stream()));
         }
+    }
+
+    /** A mapping may be misspelled, and a name may belong to another message, so no value must remain unread. */
+    private boolean mayHaveAnotherName(MappingKey key, PeerBody body, MappingKey... keysOfMessage) {
+        Predicate<JsonNode> kind = key == MappingKey.ENTRIES ? JsonNode::isArray : JsonNode::isNumber;
+        return (!vocabulary.maps(key) && body.hasUnknownField(kind))
+                || body.hasFieldBesides(kind.and(value -> !value.isEmpty() || value.asLong() != 0), keysOfMessage);
     }
 
     private NotUnderstoodException unknownType(String from, PeerBody body) {

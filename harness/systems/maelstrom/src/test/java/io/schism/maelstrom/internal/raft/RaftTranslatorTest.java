@@ -14,6 +14,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** In the transcripts, {@code >} is a message from n0 to n1, and {@code <} one from n1 to n0. */
 class RaftTranslatorTest {
@@ -134,6 +135,27 @@ class RaftTranslatorTest {
                 .hasMessageContainingAll("n0 sent", "ask_vote", "lastLogIndex = FIELD; lastLogTerm = FIELD");
         assertThat(translate(transcript, "lastLogIndex = tip # a comment", "last_log_term: tip_era"))
                 .containsExactly("vote 1 at 0/0");
+    }
+
+    @Test
+    void doesNotTakeAMisspelledMappingForAnOmittedZero() {
+        String transcript = ELECTION + """
+                > {type:'append_entries', term:1, prev_log_index:1, prev_log_term:1, decided:1}
+                """;
+
+        assertThatThrownBy(() -> translate(transcript, "leaderCommit = decidde"))
+                .hasMessageEndingWith(": leaderCommit = FIELD");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"last_log_index", "prev_log_id"})
+    void doesNotOverlookAnIndexWhoseNameSuggestsAnotherMeaning(String name) throws IOException {
+        String transcript =
+                ELECTION + "> {type:'append_entries', term:1, %s:1, prev_log_term:1, leader_commit:0}".formatted(name);
+
+        assertThatThrownBy(() -> translate(transcript)).hasMessageEndingWith(": prevLogIndex = FIELD");
+        assertThat(translate(transcript, "prevLogIndex = " + name)).endsWith("append 1 at 1/1");
+        assertThat(translate(transcript, "Ignore = " + name)).endsWith("append 1 at 0/0");
     }
 
     @Test
