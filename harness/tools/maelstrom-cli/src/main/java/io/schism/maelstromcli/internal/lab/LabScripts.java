@@ -11,6 +11,7 @@ import static io.schism.maelstromcli.internal.lab.LabNetwork.Fate.deliverIf;
 
 import io.schism.checkers.history.Operation;
 import io.schism.checkers.raft.RaftMessage;
+import io.schism.maelstromcli.internal.lab.LabCluster.CaseOverException;
 import io.schism.maelstromcli.internal.lab.LabCluster.NotSetUpException;
 import io.schism.maelstromcli.internal.lab.LabCluster.Seen;
 import io.schism.maelstromcli.internal.lab.LabNetwork.Fate;
@@ -184,9 +185,19 @@ final class LabScripts {
         Leader again = leader();
         require(again.name().equals(name), again.name() + " was elected in place of " + name);
         Seen ack = awaitAck(again, cluster.except(name).get(0), old.end(), start);
-        if (ack.message().index() <= last) {
-            awaitReaction(again, ack);
+        if (ack.message().index() > last) {
+            require(last - old.end() >= BACKLOG, name + " had too few old entries to fill an append");
+            throw new CaseOverException("could not be set up: " + name + " sent all " + (last - old.end())
+                    + " old entries together with a new one; send at most 100 entries per append, or use --skip"
+                    + " figure-8");
         }
+        // Some heartbeats carry no commit index, so give the leader an entry to send.
+        var unused = cluster.write(name, cluster.newKey());
+        awaitReaction(again, ack);
+        cluster.awaitSent(
+                name + " to send its commit index in an append",
+                ack.next(),
+                m -> m.type() == APPEND && m.from().equals(name) && m.commit() > 0);
     }
 
     void staleRead() {
