@@ -45,6 +45,7 @@ import picocli.CommandLine.Parameters;
         footer = {"", "Exit codes: 0 all passed, 1 a case failed, 2 a case is unknown, 64 usage error."})
 final class RaftLabCommand extends Subcommand {
     private static final String INDENT = " ".repeat(9);
+    private static final Path DEFAULT_RUNS = Path.of("runs");
 
     @Option(
             names = "--bin",
@@ -79,7 +80,7 @@ final class RaftLabCommand extends Subcommand {
     private @Nullable Path junit;
 
     @Option(names = "--runs", paramLabel = "DIR", description = "Directory for runs (default: ./runs).")
-    private Path runs = Path.of("runs");
+    private Path runs = DEFAULT_RUNS;
 
     @Parameters(paramLabel = "ARGUMENT", description = "Arguments of your program, after --.")
     private List<String> arguments = List.of();
@@ -179,15 +180,18 @@ final class RaftLabCommand extends Subcommand {
         return outcome.reason().replaceFirst(".*--mapping", "");
     }
 
-    private static String tally(List<CaseOutcome> outcomes) {
+    private String tally(List<CaseOutcome> outcomes) {
         Map<Verdict, Long> counts =
                 outcomes.stream().collect(Collectors.groupingBy(CaseOutcome::verdict, Collectors.counting()));
-        return "%s passed, %s failed, %s unknown. To replay any case: %s serve"
+        return "%s passed, %s failed, %s unknown. To view any case: %s"
                 .formatted(
                         counts.getOrDefault(Verdict.VALID, 0L),
                         counts.getOrDefault(Verdict.INVALID, 0L),
                         counts.getOrDefault(Verdict.UNKNOWN, 0L),
-                        CommandLine.launcher());
+                        CommandLine.schism(
+                                runs.equals(DEFAULT_RUNS)
+                                        ? List.of("serve")
+                                        : List.of("serve", "--runs", runs.toString())));
     }
 
     private static Map<String, Object> toJson(Verdict verdict, List<CaseOutcome> outcomes) {
