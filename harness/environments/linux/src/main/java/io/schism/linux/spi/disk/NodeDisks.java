@@ -89,8 +89,9 @@ public final class NodeDisks implements DiskControl, AutoCloseable {
             for (Node node : nodes) {
                 Path data = Files.createDirectories(
                         run.resolve("data").resolve(node.name()).toAbsolutePath());
-                Path mount = Files.createDirectories(
-                        run.resolve("disks").resolve(node.name()).toAbsolutePath());
+                // The kernel lists a mount under its real path, and one that is not listed is never unmounted.
+                Path mount = Files.createDirectories(run.resolve("disks").resolve(node.name()))
+                        .toRealPath();
                 backingDirectories.put(node, data);
                 mounts.put(node, mount);
                 arguments.addAll(List.of(node.name(), data.toString(), mount.toString()));

@@ -74,6 +74,15 @@ final class NodeDisksIT {
     }
 
     @Test
+    void findsItsMountBehindASymbolicLink() throws Exception {
+        Requires.fuse();
+        Path link = Files.createSymbolicLink(run.resolve("link"), Files.createDirectory(run.resolve("real")));
+        try (NodeDisks disks = NodeDisks.create(List.of(N1), link, false)) {
+            assertThat(FuseMounts.all()).contains(disks.data(N1).orElseThrow());
+        }
+    }
+
+    @Test
     void reportsHoldsAndFailsOperations() throws Exception {
         Requires.fuse();
         try (NodeDisks disks = NodeDisks.create(List.of(N1), run, false)) {
