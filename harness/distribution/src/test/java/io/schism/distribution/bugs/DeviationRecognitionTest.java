@@ -6,13 +6,18 @@ import io.schism.checkers.CheckResult;
 import io.schism.checkers.Evidence;
 import io.schism.checkers.SystemFailure;
 import io.schism.checkers.Verdict;
+import io.schism.checkers.history.HistoryArchive;
 import io.schism.checkers.internal.raft.SequenceDiagram.Step;
 import io.schism.checkers.spi.raft.ProtocolMode;
 import io.schism.checkers.spi.raft.ProtocolReport;
 import io.schism.checkers.spi.raft.ProtocolReport.Finding;
 import io.schism.checkers.spi.raft.ProtocolReport.Harm;
+import io.schism.core.spi.verdict.Baseline;
+import io.schism.core.spi.verdict.CheckedRun;
+import io.schism.core.spi.verdict.RunVerdict;
 import io.schism.results.Failure;
 import io.schism.results.Incident;
+import io.schism.results.RunRecord;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -85,6 +90,33 @@ final class DeviationRecognitionTest extends RecognitionFixture {
         report();
 
         assertThat(classify("ratis", RATIS).failures()).extracting(Failure::bug).containsExactly(expected);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"true, UNKNOWN", "false, VALID"})
+    void aBaselineCannotMakeTheViolationsAfterADecidedElectionValid(boolean decided, Verdict expected) {
+        if (decided) {
+            call("a", 0, 10, "write", 3L, 3L);
+            call("a", 0, 30, "read", null, 99L);
+            harms = List.of(new Harm("ratis-forgotten-vote", Optional.empty(), nanos(25), Long.MAX_VALUE));
+        } else {
+            staleRead("a", 2);
+        }
+        report();
+        RunRecord record = record("ratis", RATIS);
+        CheckedRun run = new CheckedRun(
+                record,
+                HistoryArchive.of(record.history()),
+                Optional.of(PLUGINS.system("ratis")),
+                List.of(checker),
+                budget,
+                false);
+
+        RunVerdict verdict = run.verdict(shippedBaseline(), problem -> {});
+
+        assertThat(verdict.rejected()).isEmpty();
+        assertThat(verdict.verdict()).as(verdict.reason()).isEqualTo(expected);
+        assertThat(run.verdict(Baseline.EMPTY, problem -> {}).verdict()).isEqualTo(Verdict.INVALID);
     }
 
     @ParameterizedTest

@@ -8,6 +8,9 @@ import io.schism.checkers.CheckResult;
 import io.schism.checkers.Checker;
 import io.schism.checkers.Verdict;
 import io.schism.checkers.history.HistoryArchive;
+import io.schism.checkers.spi.Formats;
+import io.schism.checkers.spi.raft.ProtocolReport;
+import io.schism.checkers.spi.raft.ProtocolReport.Harm;
 import io.schism.core.internal.recognition.Recognition;
 import io.schism.core.spi.jvm.Heap;
 import io.schism.results.BugLabel;
@@ -65,7 +68,47 @@ public record CheckedRun(
                 Baseline.verifiedLabels(record.faults()),
                 Failure.chronological(classification.failures(), result()),
                 LocalDate.now(ZoneId.systemDefault()));
-        return new RunVerdict(result(), classification, decisions, failedFast);
+        return new RunVerdict(withHidden(classification.failures()), classification, decisions, failedFast);
+    }
+
+    /**
+     * Returns the result with a gap in each check whose violations go to a bug that decided an election. That
+     * attribution has no bound in nodes or time, so it can hide a new bug. In lock-step, it ends with the episode.
+     */
+    private CheckResult withHidden(List<Failure> failures) {
+        CheckResult result = result();
+        if (record.info().environment().equals("lock-step")) {
+            return result;
+        }
+        List<Harm> elections =
+                result.find(ProtocolReport.NAME).flatMap(part -> part.details(ProtocolReport.class)).stream()
+                        .flatMap(report -> report.harms().stream())
+                        .filter(harm -> harm.member().isEmpty())
+                        .toList();
+        List<CheckResult> parts = result.parts().stream()
+                .map(part -> part.checker().equals(ProtocolReport.NAME)
+                        ? part
+                        : part.withUnchecked(hiddenIn(part, elections, failures)))
+                .toList();
+        return new CheckResult(
+                result.checker(),
+                result.verdict(),
+                result.reason(),
+                result.details(),
+                result.evidence(),
+                parts,
+                result.guarantees(),
+                result.unchecked());
+    }
+
+    private static List<String> hiddenIn(CheckResult part, List<Harm> elections, List<Failure> failures) {
+        return elections.stream()
+                .filter(election -> failures.stream()
+                        .anyMatch(failure -> failure.checker().equals(part.checker())
+                                && failure.bug().equals(election.deviation())))
+                .map(election -> election.deviation() + " decided an election at " + Formats.timestamp(election.from())
+                        + ", after which a new bug cannot be told from its consequences")
+                .toList();
     }
 
     /**
@@ -85,14 +128,14 @@ public record CheckedRun(
         RunVerdict verdict = verdict(baseline, notes::add);
         Classification classification = verdict.classification();
         classification.label().map(BugLabel::describe).ifPresent(notes::add);
-        directory.writeVerdict(result(), notes, classification, failedFast);
+        directory.writeVerdict(verdict.result(), notes, classification, failedFast);
         RunRecord explained = record.withCause(classification.cause());
-        writeReport(explained.with(result(), notes), classification.failures(), directory)
+        writeReport(explained.with(verdict.result(), notes), classification.failures(), directory)
                 .ifPresent(problem -> {
                     notes.add("the report could not be written: " + problem);
-                    directory.writeVerdict(result(), notes, classification, failedFast);
+                    directory.writeVerdict(verdict.result(), notes, classification, failedFast);
                 });
-        return new RunOutcome(directory.path(), verdict, explained.with(result(), notes));
+        return new RunOutcome(directory.path(), verdict, explained.with(verdict.result(), notes));
     }
 
     private String target() {
