@@ -58,6 +58,22 @@ class SkippedSnapshotTest extends RecognitionFixture {
                 .containsExactly(expected);
     }
 
+    @ParameterizedTest
+    @CsvSource({"20, false", "33, true", "60, false"})
+    void explainsDivergedViewsOnlyWhileTheMemberHasItsOldData(int second, boolean expected) {
+        record Views(long time, String subject, Map<String, String> states) {}
+        script(SNAPSHOT, 29, 1);
+        logged("n2", NodeEvent.Kind.SNAPSHOT_INSTALLED, 35);
+        Views views = new Views(nanos(second), "user root", Map.of("n1", "a", "n2", "b", "n3", "a"));
+        Violation violation = new Violation(
+                record("etcd", ETCD), new Evidence("views-diverged", "", "", List.of(), views, null), Optional::empty);
+
+        assertThat(KnownBugs.of(PLUGINS.system("etcd")).recognizableBugs())
+                .filteredOn(bug -> bug.id().equals(BUG))
+                .extracting(bug -> bug.signature().symptom().resembles(violation))
+                .containsExactly(expected);
+    }
+
     private void script(String renamed, int installed, int reader) {
         logged("n2", NodeEvent.Kind.SNAPSHOT_INSTALLED, installed);
         Map<String, Object> loss =

@@ -40,13 +40,12 @@ final class SkippedSnapshot implements Symptom {
         Optional<OperatorViolation.Details> views =
                 OperatorViolation.details(violation, OperatorViolation.VIEWS_DIVERGED);
         if (views.isPresent()) {
-            return othersAgree(views.get().states(), damages);
+            return othersAgree(views.get().states(), visibleAt(views.get().time(), damages));
         }
         Optional<OperatorViolation.Details> alarm =
                 OperatorViolation.details(violation, OperatorViolation.CORRUPTION_ALARM);
         if (alarm.isPresent()) {
-            long time = alarm.get().time();
-            return damages.stream().anyMatch(damage -> damage.from() <= time && time - UNSYNCED_NANOS <= damage.to());
+            return !visibleAt(alarm.get().time(), damages).isEmpty();
         }
         return violation.evidence().operations().stream()
                 .filter(operation -> operation.ofClient() && operation.time() == violation.time())
@@ -62,6 +61,13 @@ final class SkippedSnapshot implements Symptom {
             String node = run.info().nodeOf(read.invocation().process());
             return damages.stream().anyMatch(damage -> damage.affects(node, read.end())) ? 0 : read.start();
         };
+    }
+
+    /** Returns the damages that a check which ended at this time may have seen. */
+    private static List<Damage> visibleAt(long time, List<Damage> damages) {
+        return damages.stream()
+                .filter(damage -> damage.from() <= time && time - UNSYNCED_NANOS <= damage.to())
+                .toList();
     }
 
     private static boolean othersAgree(Map<String, ?> states, List<Damage> damages) {
