@@ -24,7 +24,7 @@ final class StopExemptions {
     private static final Pattern ERRNO = Pattern.compile(
             "(?i)input/output error|i/o error|no space left|read-only file system|disk is full|\\bE(IO|NOSPC|ROFS)\\b");
 
-    private static final String WAITED = "time(d )?out|deadline|stall|too (long|slow)";
+    private static final String WAITED = "time(d )?out|deadline|\\bstall|too (long|slow)";
     private static final Pattern IO_FAILURE =
             Pattern.compile("(?i)IOException|disk|storage|file|director|write|sync|flush|" + WAITED);
     private static final Pattern NO_MEMORY =

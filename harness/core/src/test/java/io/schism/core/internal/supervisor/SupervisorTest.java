@@ -117,6 +117,7 @@ class SupervisorTest implements RecoveryCheck.Run {
         "IO_ERROR, 1, level=fatal msg=\"failed to commit\" error=\"input/output error\", VALID",
         "IO_ERROR, 2, panic: applied index is ahead of the commit, INVALID",
         "MEMORY_LIMIT, 1, level=fatal msg=\"applied index is ahead of the commit\", INVALID",
+        "MEMORY_LIMIT, 1, level=fatal msg=\"cannot install a snapshot\", INVALID",
         "IO_STALL, 2, panic: bug, INVALID",
         "IO_STALL, 1, Exception in thread main java.lang.NullPointerException, INVALID",
         "IO_STALL, 1, Exception in thread main java.io.IOException: timed out, VALID",
