@@ -85,8 +85,7 @@ public final class PlayCommand extends Subcommand {
             names = "--faults",
             paramLabel = "LIST",
             description =
-                    "Faults to offer (default: partition, packet, message, kill, pause, restart, clock and power). "
-                            + "Without power, nodes use the real disk instead of FUSE.")
+                    "Faults to offer (default: partition, packet, message, kill, pause, restart, clock and power).")
     private @Nullable String faults;
 
     @Option(names = "--time-limit", paramLabel = "TIME", description = "Time after which a run ends (default: 2h).")
