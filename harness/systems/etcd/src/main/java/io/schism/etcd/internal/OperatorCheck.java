@@ -39,7 +39,8 @@ import java.util.stream.Collectors;
  *   <li>The guarantees that the faults of {@link EtcdFaults} test themselves.
  * </ul>
  *
- * <p>Injected corruption excuses a violation. Retains the violations and the rejected requests. Not thread-safe.
+ * <p>Injected corruption excuses a violation, except in the views of other members. Retains the violations and the
+ * rejected requests. Not thread-safe.
  */
 final class OperatorCheck implements EventChecker<RunEvent> {
     static final String NAME = "operator";
@@ -172,10 +173,8 @@ final class OperatorCheck implements EventChecker<RunEvent> {
         for (Tested tested : failed) {
             OperatorViolation found = tested.violation().orElseThrow();
             long time = tested.time();
-            Optional<Exemption> exemption =
-                    faults.exemption(INJECTED_CORRUPTION, FaultPeriod::corruptsFiles, time, time, ALARM_DELAY);
             if (time <= until
-                    && collector.guarantee(tested.guarantee()).checkUnless(exemption)
+                    && collector.guarantee(tested.guarantee()).checkUnless(exemption(found, time))
                     && reported.add(List.of(found.anomaly(), found.subject()))) {
                 var details = new OperatorViolation.Details(time, found.subject(), found.states());
                 collector.add(found.anomaly(), found.message(), List.of(), details);
@@ -186,7 +185,26 @@ final class OperatorCheck implements EventChecker<RunEvent> {
         return collector.result(
                 Map.of(),
                 null,
-                "no corruption alarm was seen, and " + Formats.count(cases, "check")
+                (failed.isEmpty() ? "no corruption alarm was seen" : "injected corruption explains every anomaly")
+                        + ", and " + Formats.count(cases, "check")
                         + " of members, leases, users and recoveries passed");
+    }
+
+    /**
+     * Corruption excuses a view only if the corrupted members alone differ. The other violations belong to no member: a
+     * corrupt leader, for example, raises alarms about its healthy peers.
+     */
+    private Optional<Exemption> exemption(OperatorViolation found, long time) {
+        if (found.isOfViews()) {
+            Map<String, String> intact = new TreeMap<>(found.states());
+            faults.overlapping(time - ALARM_DELAY.toNanos(), time).stream()
+                    .filter(FaultPeriod::corruptsFiles)
+                    .forEach(fault -> fault.targets().forEach(intact::remove));
+            if (Set.copyOf(intact.values()).size() > 1
+                    || Set.copyOf(found.states().values()).equals(Set.copyOf(intact.values()))) {
+                return Optional.empty();
+            }
+        }
+        return faults.exemption(INJECTED_CORRUPTION, FaultPeriod::corruptsFiles, time, time, ALARM_DELAY);
     }
 }

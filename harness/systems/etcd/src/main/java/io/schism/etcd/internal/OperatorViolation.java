@@ -23,6 +23,11 @@ record OperatorViolation(String anomaly, String message, String subject, Map<Str
     /** The details of the evidence. {@code time} is in nanoseconds since the start of the run. */
     record Details(long time, String subject, Map<String, String> states) {}
 
+    /** Returns whether the {@link #states} are those of one item in the members' views. */
+    boolean isOfViews() {
+        return anomaly.equals(VIEWS_DIVERGED) || anomaly.equals(REJECTED_REQUEST_APPLIED);
+    }
+
     /** Returns the details of a recorded violation, if it has this anomaly. */
     static Optional<Details> details(Violation violation, String anomaly) {
         Evidence evidence = violation.evidence();

@@ -75,6 +75,23 @@ class OperatorCheckTest {
                 .isEqualTo(Verdict.INVALID);
     }
 
+    @Test
+    void excusesOnlyTheViewOfTheCorruptedMember() {
+        MemberView healthy = new MemberView(new TreeMap<>(HEALTHY));
+        MemberView odd = new MemberView(new TreeMap<>(WITHOUT_LEASE));
+        Map<Node, MemberView> corruptDiffers = Map.of(N1, odd, N2, healthy, new Node("n3"), healthy);
+        Map<Node, MemberView> intactDiffers = Map.of(N1, healthy, N2, odd, new Node("n3"), healthy);
+        RunEvent corruption = corruption("begun", 1);
+
+        CheckResult excused = check(corruption, new Views(2 * SECOND, corruptDiffers, corruptDiffers));
+        assertThat(excused.verdict()).isEqualTo(Verdict.VALID);
+        assertThat(excused.reason()).startsWith("injected corruption explains");
+        assertThat(check(corruption, new Views(2 * SECOND, intactDiffers, intactDiffers))
+                        .verdict())
+                .isEqualTo(Verdict.INVALID);
+        assertThat(check(corruption, MOVE, views(MOVED, MOVED)).verdict()).isEqualTo(Verdict.INVALID);
+    }
+
     @ParameterizedTest
     @CsvSource({
         "'memberID:18446744073709551615 alarm:CORRUPT ', alarm CORRUPT for member ffffffffffffffff",
