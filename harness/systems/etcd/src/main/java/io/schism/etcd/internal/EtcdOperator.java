@@ -52,13 +52,19 @@ record EtcdOperator(
         return "http://127.0.0.1:" + number;
     }
 
-    /** Reads and publishes the views of all members, and returns those that were read. */
-    Map<Node, MemberView> compareViews() {
+    /** Reads and publishes the views of all members, and the alarms in them. */
+    void compareViews() {
         Map<Node, MemberView> first = views(environment().nodes());
         Map<Node, MemberView> second = views(List.copyOf(first.keySet()));
         first.keySet().retainAll(second.keySet());
         events().publish(new OperatorEvent.Views(events().nanos(), first, second));
-        return second;
+        // All members agree on an alarm, and a run whose clients use jetcd polls no status that would show it.
+        second.forEach((node, view) -> {
+            if (!view.only("alarm " + EtcdAlarm.Type.CORRUPT).isEmpty()) {
+                var unused = client.query(
+                        node, VIEW_TIMEOUT, channel -> noticeAlarms(node, EtcdMembers.status(channel), channel));
+            }
+        });
     }
 
     private Map<Node, MemberView> views(List<Node> nodes) {
