@@ -80,6 +80,9 @@ final class UnsafeChanges implements Fault {
     }
 
     private static Optional<String> unsupportedReason(EtcdOperator operator) {
+        if (operator.settings().get(EtcdSettings.FLAG).contains("strict-reconfig-check=false")) {
+            return Optional.of("etcd accepts every change with --strict-reconfig-check=false; remove that flag");
+        }
         return operator.environment().nodes().size() % 2 == 0
                 ? Optional.of("one change never costs an even number of voters their quorum; use an odd --nodes")
                 : new MemberData(operator.environment().provisioning()).growUnsupportedReason();
