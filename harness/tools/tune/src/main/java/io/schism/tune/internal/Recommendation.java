@@ -43,13 +43,15 @@ public record Recommendation(
 
     /**
      * Returns invalid if no timeout helps, or if the recommended setting violated consistency. Otherwise returns valid,
-     * unless measurements were made and do not confirm the recommended setting.
+     * unless measurements were made and do not confirm the recommended setting or its rollout.
      */
     public Verdict verdict() {
         if (advice.decision() == Advice.Decision.FIX_STALLS || violation().isPresent()) {
             return Verdict.INVALID;
         }
-        if (rollout.flatMap(Measurement::problem).isPresent()) {
+        if (rollout.flatMap(Measurement::problem).isPresent()
+                || rollout.filter(run -> run.consistency().verdict() != Verdict.VALID)
+                        .isPresent()) {
             return Verdict.UNKNOWN;
         }
         return measured.isEmpty()

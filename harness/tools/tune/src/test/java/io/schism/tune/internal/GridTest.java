@@ -103,6 +103,24 @@ class GridTest {
                 .isFalse();
     }
 
+    @Test
+    void aRolloutDecidesTheVerdictToo() {
+        Recommendation confirmed = recommendation(20, 0);
+        for (Verdict verdict : Verdict.values()) {
+            Measurement rollout = new Measurement(
+                    BEST.timeouts(), List.of(), 0, 0, 0, Optional.empty(), new Consistency(verdict, "", 1));
+
+            assertThat(new Recommendation(
+                                    CONDITIONS,
+                                    confirmed.advisor(),
+                                    confirmed.advice(),
+                                    confirmed.measured(),
+                                    Optional.of(rollout))
+                            .verdict())
+                    .isEqualTo(verdict);
+        }
+    }
+
     private static Measurement failovers(IntStream millis) {
         List<Failover> all = millis.mapToObj(
                         each -> new Failover(Duration.ofMillis(each), Optional.empty(), Optional.empty()))

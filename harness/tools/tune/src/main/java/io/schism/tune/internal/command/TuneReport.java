@@ -230,7 +230,11 @@ final class TuneReport {
                 .map(problem -> "The rollout was aborted: " + problem + ".")
                 .orElseGet(() -> "Rolled out member by member, with a failover of "
                         + Timeouts.format(rollout.outages().median()) + " half-way, the run was "
-                        + rollout.consistency().verdict().id() + ".");
+                        + rollout.consistency().verdict().id()
+                        + (rollout.consistency().verdict() == Verdict.VALID
+                                ? ""
+                                : ": " + rollout.consistency().reason())
+                        + ".");
     }
 
     /** Returns the ways to configure the recommended setting; empty if nothing is to change. */
