@@ -24,8 +24,8 @@ import java.util.concurrent.CompletableFuture;
  *
  * <p>A crash stops all threads where they are, without running any {@code catch} or {@code finally} block, and closes
  * the node's files without flushing them. Static fields are shared with other nodes, and survive. A node must open no
- * socket. If it calls {@link System#exit} with 0, it has left the cluster and may be started again; any other status
- * counts as a crash.
+ * socket. A node that was added, or whose removal was requested, may leave the cluster by calling {@link System#exit}
+ * with 0, and may then be started again. Any other exit counts as a crash.
  */
 public interface EmbeddedNode extends Replicator {
     /** Starts the member, and recovers whatever is in its data directory. An exception counts as a crash. */

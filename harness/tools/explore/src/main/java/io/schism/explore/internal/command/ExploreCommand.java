@@ -175,6 +175,10 @@ public final class ExploreCommand extends LockStepCommand {
         totals.firstGap()
                 .ifPresent(gap -> missed.add("the rules in " + Formats.count(totals.partlyChecked(), "episode") + " ("
                         + gap.replaceFirst("^after [^,]*, ", "") + ")"));
+        if (totals.shutdowns() > 0) {
+            missed.add(
+                    Formats.count(totals.shutdowns(), "shutdown") + " of added nodes, which did not count as crashes");
+        }
         row("skipped", String.join("; ", missed));
     }
 

@@ -28,6 +28,7 @@ import java.util.stream.LongStream;
  * @param causes for the number of each delivery, the number of the step that sent its message
  * @param counts the number of steps of each kind, including those within {@code heal}
  * @param elections the number of elections that produced a leader, after the first
+ * @param shutdowns how often an added node shut itself down although its removal was not requested, which is no crash
  * @param milestones the events that tell its story
  * @param output what each node logged
  * @param protocol the check of the rules of Raft, which is also a part of the result
@@ -38,6 +39,7 @@ public record Episode(
         Map<Integer, Integer> causes,
         Map<StepKind, Long> counts,
         int elections,
+        int shutdowns,
         List<Milestone> milestones,
         History history,
         List<RaftEvent> trace,

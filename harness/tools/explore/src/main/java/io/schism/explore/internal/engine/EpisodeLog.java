@@ -31,6 +31,9 @@ final class EpisodeLog {
     final List<RoleChange> roles = new ArrayList<>();
     final List<Episode.Milestone> milestones = new ArrayList<>();
 
+    /** See {@link Episode#shutdowns}. */
+    int shutdowns;
+
     private final List<String> reactions = new ArrayList<>();
     private final Set<Long> ledTerms = new HashSet<>();
     private int step;

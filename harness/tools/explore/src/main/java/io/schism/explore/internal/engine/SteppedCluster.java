@@ -60,6 +60,7 @@ final class SteppedCluster implements LockStep.Host, AutoCloseable {
 
     private final Workspace workspace;
     private final boolean onDisks;
+    private final List<Node> voters;
     private final LockStep.Driver driver;
     private final RaftProtocol.Decoder decoder;
     private final DiskEvents diskEvents = new DiskEvents();
@@ -79,7 +80,7 @@ final class SteppedCluster implements LockStep.Host, AutoCloseable {
             var unused = workspace.disks();
         }
         Files.createDirectory(workspace.directory());
-        List<Node> voters = ClusterShape.nodes(shape.voters());
+        voters = ClusterShape.nodes(shape.voters());
         driver = servers.drive(voters, this);
         decoder = driver.decoder();
         log.trace.add(new RaftEvent.Bootstrapped(
@@ -311,8 +312,9 @@ final class SteppedCluster implements LockStep.Host, AutoCloseable {
             log.milestone(node.name() + " left the cluster");
             return;
         }
-        if (status == 0 && driver.startsBeforeAddition()) {
+        if (status == 0 && driver.startsBeforeAddition() && (node.removalRequested || !voters.contains(node.name()))) {
             // It believes that it is no member, which a new one may wrongly conclude. It can join again.
+            log.shutdowns += node.removalRequested ? 0 : 1;
             log.milestone(node.name() + " shut itself down");
             node.rejoins = true;
             return;

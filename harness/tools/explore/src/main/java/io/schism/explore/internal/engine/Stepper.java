@@ -5,6 +5,7 @@ import io.schism.api.system.LockStep.Request;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Evidence;
 import io.schism.checkers.history.History;
+import io.schism.checkers.spi.Formats;
 import io.schism.checkers.spi.raft.ProtocolMode;
 import io.schism.checkers.spi.raft.ProtocolReport;
 import io.schism.checkers.spi.raft.RaftChecker;
@@ -387,6 +388,7 @@ public final class Stepper {
                 log.causes,
                 counts,
                 log.elections(),
+                log.shutdowns,
                 log.milestones,
                 history,
                 log.trace,
@@ -399,8 +401,11 @@ public final class Stepper {
     private CheckResult systemHealth() {
         List<Evidence> evidence =
                 cluster.failures.stream().map(Incident.Failed::evidence).toList();
+        int shutdowns = cluster.log.shutdowns;
+        String excused =
+                shutdowns == 0 ? "" : ", apart from " + Formats.count(shutdowns, "shutdown") + " of added nodes";
         return evidence.isEmpty()
-                ? CheckResult.valid(Episode.SYSTEM_CHECKER, "no crash or stall was observed")
+                ? CheckResult.valid(Episode.SYSTEM_CHECKER, "no crash or stall was observed" + excused)
                 : Episode.invalid(Episode.SYSTEM_CHECKER, evidence);
     }
 }

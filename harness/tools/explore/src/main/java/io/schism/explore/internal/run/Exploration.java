@@ -301,6 +301,7 @@ public final class Exploration {
                         totals.elections(),
                         totals.operations(),
                         totals.steps(StepKind.CRASH, StepKind.POWER),
+                        totals.shutdowns(),
                         totals.cases(),
                         totals.deviations(),
                         accepted));
@@ -314,6 +315,7 @@ public final class Exploration {
             long elections,
             long operations,
             long restarts,
+            long shutdowns,
             Map<String, Long> cases,
             Map<String, Long> deviations,
             Map<String, Long> accepted) {}

@@ -18,6 +18,7 @@ public final class SearchTotals {
     private final Map<String, Long> deviations = new TreeMap<>();
     private long episodes;
     private long elections;
+    private long shutdowns;
     private long operations;
     private long partlyChecked;
     private Optional<String> firstGap = Optional.empty();
@@ -27,6 +28,7 @@ public final class SearchTotals {
     public synchronized void add(Episode episode) {
         episodes++;
         elections += episode.elections();
+        shutdowns += episode.shutdowns();
         operations += episode.history().invocations();
         episode.counts().forEach((kind, count) -> steps.merge(kind, count, Long::sum));
         ProtocolReport protocol = episode.protocol();
@@ -63,6 +65,11 @@ public final class SearchTotals {
     /** Returns the number of elections that produced a leader, without the first of each episode. */
     public synchronized long elections() {
         return elections;
+    }
+
+    /** Returns the number of {@linkplain Episode#shutdowns shutdowns} that did not count as crashes. */
+    public synchronized long shutdowns() {
+        return shutdowns;
     }
 
     /** Returns the number of reads and writes in the histories. */

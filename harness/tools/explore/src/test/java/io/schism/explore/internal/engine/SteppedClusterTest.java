@@ -1,0 +1,152 @@
+package io.schism.explore.internal.engine;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.schism.api.system.EmbeddedNode;
+import io.schism.api.system.EmbeddedServers;
+import io.schism.api.system.LockStep.Request;
+import io.schism.api.system.RaftProtocol;
+import io.schism.checkers.raft.Quorums;
+import io.schism.checkers.raft.RaftMessage;
+import io.schism.explore.internal.schedule.ClusterShape;
+import io.schism.explore.internal.schedule.ScheduleStep;
+import io.schism.explore.internal.schedule.StepKind;
+import io.schism.nemesis.control.Node;
+import io.schism.results.Failure;
+import io.schism.statemachine.KeyValueStateMachine;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import java.util.regex.Pattern;
+import org.junit.jupiter.api.Test;
+
+class SteppedClusterTest {
+    private static final Node N1 = ClusterShape.node(1);
+    private static final Node N2 = ClusterShape.node(2);
+
+    @Test
+    void reportsACrashWhenAnInitialVoterShutsItselfDown() throws IOException {
+        Episode episode = run(ScheduleStep.of(StepKind.READ, N1));
+
+        assertThat(episode.failures()).extracting(Failure::message).containsExactly("Crash: n1 exited with status 0");
+    }
+
+    @Test
+    void excusesTheShutdownOfANodeWhoseRemovalWasRequested() throws IOException {
+        Episode episode = run(ScheduleStep.of(StepKind.REMOVE, N1, N1), ScheduleStep.of(StepKind.READ, N1));
+
+        assertThat(episode.failures()).isEmpty();
+        assertThat(episode.shutdowns()).isZero();
+    }
+
+    @Test
+    void countsTheShutdownOfAnAddedNode() throws IOException {
+        Episode episode = run(ScheduleStep.of(StepKind.ADD_VOTER, N1, N2), ScheduleStep.of(StepKind.READ, N2));
+
+        assertThat(episode.failures()).isEmpty();
+        assertThat(episode.shutdowns()).isOne();
+    }
+
+    private static Episode run(ScheduleStep... steps) throws IOException {
+        try (Workspace workspace = new Workspace(Optional.empty())) {
+            return Stepper.run(
+                    new Quitters(),
+                    new ClusterShape(1, 0, false, Map.of()),
+                    workspace,
+                    Stepper.Script.of(List.of(steps)));
+        }
+    }
+
+    /** Exits with status 0 at its first read, and responds to nothing. */
+    public static final class Quitter implements EmbeddedNode {
+        @Override
+        public void start(Context context) {}
+
+        @Override
+        public void receive(String from, Object message) {}
+
+        @Override
+        public KeyValueStateMachine store() {
+            return new KeyValueStateMachine();
+        }
+
+        @Override
+        public Collection<String> members() {
+            return List.of("n1");
+        }
+
+        @Override
+        public CompletableFuture<?> administer(Request request) {
+            return new CompletableFuture<>();
+        }
+
+        @Override
+        public CompletableFuture<byte[]> write(byte[] command) {
+            return new CompletableFuture<>();
+        }
+
+        @Override
+        @SuppressWarnings("SystemExitOutsideMain") // ends only the virtual process
+        public CompletableFuture<byte[]> read(byte[] query) {
+            System.exit(0);
+            return new CompletableFuture<>();
+        }
+    }
+
+    private static final class Quitters implements EmbeddedServers, RaftProtocol.Decoder {
+        @Override
+        public Class<? extends EmbeddedNode> nodeClass() {
+            return Quitter.class;
+        }
+
+        @Override
+        public boolean supports(Request request) {
+            return true;
+        }
+
+        @Override
+        public Map<String, String> description() {
+            return Map.of();
+        }
+
+        @Override
+        public Duration tick() {
+            return Duration.ofSeconds(1);
+        }
+
+        @Override
+        public Duration electionTimeout() {
+            return tick();
+        }
+
+        @Override
+        public Decoder raftDecoder() {
+            return this;
+        }
+
+        @Override
+        public Quorums quorums() {
+            return Quorums.majorities(Quorums.Changes.ON_APPEND);
+        }
+
+        @Override
+        public Pattern files() {
+            return Pattern.compile("log");
+        }
+
+        @Override
+        public ConnectionDecoder connection(Node client, Node server, Consumer<RaftMessage> messages) {
+            throw new UnsupportedOperationException();
+        }
+
+        @Override
+        public FileDecoder file(Node node, String path, FileContent content) {
+            throw new UnsupportedOperationException();
+        }
+    }
+}
