@@ -81,6 +81,19 @@ class RecognitionTest extends RecognitionFixture {
         assertThat(outcome(system, Map.of("version", version, "read", read))).isEqualTo(expected);
     }
 
+    @ParameterizedTest
+    @CsvSource({
+        "3d7bc9aa4dd603beb4819c1d77d697ce3e5d4c86547e425edea04808119c933b, ratis-linearizable-reads",
+        "patched, resembles ratis-linearizable-reads"
+    })
+    void confirmsAStaleLeaseReadOnlyInTheBundledRatis(String sha256, String expected) {
+        fault("partition", "");
+        staleRead("a", 2);
+
+        assertThat(outcome("ratis", Map.of("version", "3.3.0", "read", "lease", "sha256", sha256)))
+                .isEqualTo(expected);
+    }
+
     @Test
     void doesNotLabelAStaleReadOfTheNewLeader() {
         staleRead("a", 0);

@@ -49,7 +49,7 @@ final class RatisBugs {
                     .reproduction(DELAYED_RESPONSES + " --set read=default")
                     .control(DELAYED_RESPONSES + " --set read=logged")
                     .reproduced(2, 2, 39),
-            entry("ratis-linearizable-reads", "Apache Ratis 3.3.0, linearizable reads", LEADER_DROP_INBOUND)
+            entry(UnconfirmedRead.BUG, "Apache Ratis 3.3.0, linearizable reads", LEADER_DROP_INBOUND)
                     .breaks("linearizable reads", """
                             Reads at the same commit index share one round of heartbeats (ReadIndexHeartbeats), and \
                             the commit index of a partitioned leader does not advance. Delayed responses to earlier \
@@ -58,9 +58,7 @@ final class RatisBugs {
                             RATIS-1643). The control run appends a log entry before each read""")
                     .recognizedBy(
                             // A leader whose lease has expired falls back to the same heartbeats.
-                            Signature.of(
-                                            Symptom.causedBy(Cause.Rule.STALE_LEADER),
-                                            Map.of("read", "linearizable or lease"))
+                            Signature.of(new UnconfirmedRead(), Map.of("read", "linearizable or lease"))
                                     .deviates(Circumstance.CONFIRMED_EARLIER, RaftRule.READ_INDEX_CONFIRMED)
                                     .deviates(Circumstance.STALE_LEADER, RaftRule.READ_INDEX_CURRENT)
                                     .seenIn("3.2.1", "3.3.0")

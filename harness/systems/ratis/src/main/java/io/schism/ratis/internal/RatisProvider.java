@@ -12,6 +12,7 @@ import io.schism.api.system.SystemOptions;
 import io.schism.api.system.TestDefaults;
 import io.schism.api.system.timeouts.TimeoutModel;
 import io.schism.api.system.timeouts.Tunable;
+import io.schism.checkers.raft.RaftRule.Deviation;
 import io.schism.nemesis.schedule.Parameter;
 import io.schism.results.NodeEvent;
 import io.schism.results.logs.LogFormat;
@@ -146,6 +147,15 @@ public final class RatisProvider
     public List<Recognizable> recognizableBugs() {
         return Stream.of(KnownBugs.super.recognizableBugs(), RatisBugs.STUCK_SERVERS, RatisBugs.PROTOCOL)
                 .flatMap(List::stream)
+                .toList();
+    }
+
+    /** Does not name {@link UnconfirmedRead} in a modified build that uses a lease, so that no baseline accepts a lease bug. */
+    @Override
+    public List<Deviation> raftDeviations(Map<String, String> description, boolean release) {
+        boolean ambiguous = !release && UnconfirmedRead.mayBeLeaseBug(description);
+        return KnownBugs.super.raftDeviations(description, release).stream()
+                .filter(deviation -> !ambiguous || !deviation.name().equals(UnconfirmedRead.BUG))
                 .toList();
     }
 

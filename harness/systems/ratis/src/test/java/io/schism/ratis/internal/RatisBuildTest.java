@@ -39,6 +39,18 @@ final class RatisBuildTest {
         }
     }
 
+    @Test
+    void attributesAStaleLeaseReadOnlyInARelease() {
+        Map<String, String> lease = Map.of("version", "3.3.0", "read", "lease");
+
+        assertThat(new RatisProvider().raftDeviations(lease, true))
+                .extracting(Deviation::name)
+                .contains("ratis-linearizable-reads");
+        assertThat(new RatisProvider().raftDeviations(lease, false))
+                .extracting(Deviation::name)
+                .doesNotContain("ratis-linearizable-reads");
+    }
+
     private static Path jars(Path directory, String version, String... modules) throws IOException {
         for (String module : modules) {
             Path target = Files.createDirectories(directory.resolve("ratis-" + module + "/target"));
