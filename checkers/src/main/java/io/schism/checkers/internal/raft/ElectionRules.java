@@ -199,7 +199,8 @@ final class ElectionRules {
             Circumstance circumstance = Circumstance.ANY;
             if (later.resurrected.contains(voter)) {
                 circumstance = Circumstance.RESURRECTED;
-            } else if (earlier.offeredToCandidates.contains(voter) && ack.position() > vote.position()) {
+            } else if (index <= earlier.offeredToCandidates.getOrDefault(voter, 0L)
+                    && ack.position() > vote.position()) {
                 circumstance = Circumstance.CAMPAIGNING;
             }
             tally.report(

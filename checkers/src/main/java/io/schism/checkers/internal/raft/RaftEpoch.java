@@ -228,7 +228,7 @@ public final class RaftEpoch {
             }
             case APPEND, SNAPSHOT -> {
                 if (receiver.campaigning && !message.entries().isEmpty()) {
-                    term.offeredToCandidates.add(message.to());
+                    term.offeredToCandidates.merge(message.to(), Traced.lastIndex(traced), Math::max);
                 }
                 membership.deliver(term, traced);
                 replication.offer(term, traced);

@@ -20,8 +20,8 @@ final class TermState {
     /** The members whose vote fits a {@linkplain LeaderLogs#fitsResurrectedLog resurrected log}. */
     final Set<String> resurrected = new HashSet<>();
 
-    /** The members that got entries of this term during a campaign of their own. */
-    final Set<String> offeredToCandidates = new HashSet<>();
+    /** The last index of the entries of this term that each member got during a campaign of its own. */
+    final Map<String, Long> offeredToCandidates = new HashMap<>();
     /** The votes that were delivered, by candidate and voter. */
     final Map<String, Map<String, Traced>> grants = new HashMap<>();
     /** The furthest append or snapshot that was delivered to each member. */

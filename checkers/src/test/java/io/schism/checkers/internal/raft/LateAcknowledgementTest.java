@@ -12,6 +12,7 @@ import io.schism.checkers.raft.RaftMessage.MessageType;
 import io.schism.checkers.raft.RaftRule;
 import io.schism.checkers.raft.RaftRule.Circumstance;
 import io.schism.checkers.raft.RaftRule.Deviation;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -33,5 +34,19 @@ class LateAcknowledgementTest {
         }
 
         assertThat(script.broken()).containsExactly(broken);
+    }
+
+    @Test
+    void isNotKnownIfOnlyAnEarlierEntryReachedACandidate() {
+        RaftScript script = new RaftScript(
+                        new Deviation("late", RaftRule.ELECTION_RESTRICTION, Circumstance.CAMPAIGNING))
+                .firstTerm();
+        script.send(RaftMessage.of(MessageType.PRE_VOTE, "b", "c", 1).at(1, 1));
+        script.pass(append("a", "b", 1, entry(1, 2))).send(ack("b", "a", 1, 2));
+
+        script.pass(append("a", "b", 1, entry(1, 3))).pass(campaign("c", "b", 2, 1, 2));
+        script.send(vote("b", "c", 2)).send(ack("b", "a", 1, 3));
+
+        assertThat(script.broken()).containsExactly("election-restriction");
     }
 }
