@@ -53,7 +53,8 @@ public class TracingRpc extends BoltRaftRpcFactory {
 
     @Override
     public RpcServer createRpcServer(Endpoint endpoint, ConfigHelper<RpcServer> helper) {
-        RpcServer server = new BoltRpcServer(new com.alipay.remoting.rpc.RpcServer(endpoint.getPort(), true, false)) {
+        // SOFAJRaft would listen on every interface.
+        RpcServer server = new BoltRpcServer(new com.alipay.remoting.rpc.RpcServer(endpoint.getIp(), endpoint.getPort(), true)) {
             @Override
             @SuppressWarnings("rawtypes") // as in the superclass
             public void registerProcessor(RpcProcessor processor) {
