@@ -54,7 +54,8 @@ public class TracingRpc extends BoltRaftRpcFactory {
     @Override
     public RpcServer createRpcServer(Endpoint endpoint, ConfigHelper<RpcServer> helper) {
         // SOFAJRaft would listen on every interface.
-        RpcServer server = new BoltRpcServer(new com.alipay.remoting.rpc.RpcServer(endpoint.getIp(), endpoint.getPort(), true)) {
+        var bolt = new com.alipay.remoting.rpc.RpcServer(endpoint.getIp(), endpoint.getPort(), true);
+        RpcServer server = new BoltRpcServer(bolt) {
             @Override
             @SuppressWarnings("rawtypes") // as in the superclass
             public void registerProcessor(RpcProcessor processor) {
