@@ -48,6 +48,7 @@ class ComposeIT {
         ForkedJvm.Result result = etcd(
                 engine,
                 "--time-limit=9s",
+                "--baseline=builtin:known-bugs", // the kill may expose etcd-unsynced-recovery
                 plan(fault(1, 3, "partition", "one"), fault(2, 2, "clock", "bump"), fault(5, 1, "kill", "one")));
 
         assertThat(result.output()).contains("n1 is etcd1:2379", "3 injected, 3 verified, 3 healed");

@@ -81,6 +81,12 @@ record EtcdRelease(String program, EtcdVersion version, Optional<String> image) 
         return Optional.of(OFFICIAL_IMAGE);
     }
 
+    /** Returns whether this is known to be the release of its version. Any image but Schism's default may be patched. */
+    boolean isUnmodified() {
+        return image.map(OFFICIAL_IMAGE::equals)
+                .orElseGet(() -> EtcdReleases.ofThisMachine().isRelease(program));
+    }
+
     /**
      * Returns the tool that restores snapshots: {@code etcdutl}, or {@code etcdctl} as a fallback before 3.6. Images
      * are assumed to contain the same tools as the official ones.

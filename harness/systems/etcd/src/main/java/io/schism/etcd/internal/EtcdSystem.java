@@ -321,10 +321,8 @@ final class EtcdSystem
         }
         // An upgrade may have fixed the bugs, and a regression must then be noticed.
         description.put("version", newest.text());
-        // Nothing shows whether an image is patched, and nearly all are not.
-        boolean released = Stream.concat(Stream.of(release), upgradeTarget.stream())
-                .allMatch(each ->
-                        each.image().isPresent() || EtcdReleases.ofThisMachine().isRelease(each.program()));
+        boolean released =
+                Stream.concat(Stream.of(release), upgradeTarget.stream()).allMatch(EtcdRelease::isUnmodified);
         return new EtcdProvider().raftDeviations(description, released);
     }
 

@@ -78,6 +78,17 @@ class ProbesTest {
                 .noneMatch(Deviation::excused);
     }
 
+    @Test
+    void excusesDeviationsOfTheDefaultImageOnly() {
+        assertThat(deviationsOfImage(EtcdRelease.OFFICIAL_IMAGE)).isNotEmpty().allMatch(Deviation::excused);
+        assertThat(deviationsOfImage("patched/etcd:v3.5.30")).isNotEmpty().noneMatch(Deviation::excused);
+    }
+
+    private static List<Deviation> deviationsOfImage(String image) {
+        EtcdRelease release = new EtcdRelease("/usr/bin/env", new EtcdVersion(3, 5, "3.5.30"), Optional.of(image));
+        return new EtcdSystem(release, EtcdSettings.of(Map.of()), false).raftDeviations();
+    }
+
     private EtcdSystem etcd(Map<String, String> settings, boolean versionsChange) throws IOException {
         return new EtcdSystem(EtcdRelease.of(program("3.7.5")), EtcdSettings.of(settings), versionsChange);
     }
