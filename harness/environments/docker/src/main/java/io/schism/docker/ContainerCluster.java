@@ -284,6 +284,11 @@ public class ContainerCluster implements Cluster, OwnEnvironment {
         }
 
         @Override
+        public Optional<String> diskUnsupportedReason(Node node, String directory) {
+            return prepared.diskUnsupportedReason(node, directory);
+        }
+
+        @Override
         public String dataHint() {
             return "with ContainerCluster.withDataDirectory";
         }

@@ -184,20 +184,32 @@ final class ComposeModel {
         return services().stream().filter(name -> service(name).has("links")).findFirst();
     }
 
-    /** Returns a service that is no node, but mounts the volume which holds a directory of the given one. */
+    /**
+     * Returns a service whose files a disk at this directory of a node could hide. Nodes may share a volume if each has a
+     * directory of its own in it.
+     */
     Optional<String> otherUserOf(String name, String directory, Set<String> nodes) {
-        Set<String> sources = service(name)
-                .path("volumes")
-                .valueStream()
-                .filter(mount -> mount.has("source")
-                        && Path.of(directory).startsWith(mount.path("target").asText()))
-                .map(mount -> mount.path("source").asText())
-                .collect(Collectors.toSet());
-        return services().stream()
-                .filter(other -> !nodes.contains(other)
-                        && service(other).path("volumes").findValuesAsText("source").stream()
-                                .anyMatch(sources::contains))
-                .findFirst();
+        JsonNode lender = service(name).at("/volumes_from/0");
+        if (lender.isTextual()) {
+            return Optional.of(lender.asText().split(":", 2)[0]);
+        }
+        for (JsonNode mount : service(name).path("volumes")) {
+            Path target = Path.of(mount.path("target").asText());
+            if (!mount.has("source") || !Path.of(directory).startsWith(target)) {
+                continue;
+            }
+            for (String other : services()) {
+                boolean mountsIt = service(other)
+                        .path("volumes")
+                        .findValuesAsText("source")
+                        .contains(mount.path("source").asText());
+                boolean separate = !other.equals(name) || replicas(name) > 1;
+                if (mountsIt && separate && (!nodes.contains(other) || target.equals(Path.of(directory)))) {
+                    return Optional.of(other);
+                }
+            }
+        }
+        return Optional.empty();
     }
 
     int containers(List<String> names) {

@@ -6,6 +6,7 @@ import com.github.dockerjava.api.model.HostConfig;
 import com.github.dockerjava.api.model.Ports;
 import com.github.dockerjava.api.model.Volume;
 import io.schism.nemesis.control.Node;
+import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -73,6 +74,15 @@ public final class PreparedContainers {
                         || !container(node).getExtraHosts().isEmpty())
                 .findFirst()
                 .map(node -> node + " has extra hosts or no network; use only withNetwork and withNetworkAliases");
+    }
+
+    /** See {@link UserContainers#diskUnsupportedReason}. */
+    public Optional<String> diskUnsupportedReason(Node node, String directory) {
+        return container(node).getBinds().stream()
+                .filter(bind -> Path.of(directory).startsWith(bind.getVolume().getPath()))
+                .findFirst()
+                .map(bind -> "a disk at " + directory + " would hide " + bind.getPath() + " from " + node
+                        + "; use withCopyToContainer instead of that mount");
     }
 
     /** Starts the holders that the run needs, and makes the nodes use them and their disks when they are created. */

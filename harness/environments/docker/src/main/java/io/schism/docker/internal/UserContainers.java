@@ -29,9 +29,7 @@ public interface UserContainers {
     Optional<String> holdersUnsupportedReason();
 
     /** Returns why a disk must not hide a directory of a node, with a hint, or empty if it may. */
-    default Optional<String> diskUnsupportedReason(Node node, String directory) {
-        return Optional.empty();
-    }
+    Optional<String> diskUnsupportedReason(Node node, String directory);
 
     /** Says how to name the data directory, as the end of a sentence. */
     String dataHint();

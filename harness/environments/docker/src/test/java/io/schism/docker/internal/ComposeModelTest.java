@@ -11,7 +11,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -96,6 +99,25 @@ class ComposeModelTest {
         assertThat(isolated.findValuesAsText("run"))
                 .as("labels of a service, a network and three volumes")
                 .hasSize(5);
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            a: {MOUNT}                           | /data   |
+            a: {MOUNT}, b: {MOUNT}               | /data/a |
+            a: {MOUNT}, b: {MOUNT}               | /data   | b
+            a: {MOUNT, scale: 2}                 | /data   | a
+            a: {MOUNT}, seed: {MOUNT}            | /data/a | seed
+            a: {MOUNT}, seed: {MOUNT}            | /other  |
+            a: {volumes_from: ["seed:rw"]}       | /data   | seed
+            """)
+    void findsServiceWhoseFilesADiskWouldHide(String services, String data, @Nullable String expected)
+            throws IOException {
+        String mount = "volumes: [{source: \"shared\", target: \"/data\"}]";
+
+        assertThat(model("{services: {" + services.replace("MOUNT", mount) + "}}")
+                        .otherUserOf("a", data, Set.of("a", "b")))
+                .isEqualTo(Optional.ofNullable(expected));
     }
 
     private ComposeModel model(String json) throws IOException {
