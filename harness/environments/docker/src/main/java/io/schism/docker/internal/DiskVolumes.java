@@ -27,7 +27,7 @@ final class DiskVolumes {
             if (directory == null) {
                 return Optional.of("the data directory of " + node + " is not known; name it " + containers.dataHint());
             }
-            if (!entry.getValue().runsAsRoot() && !"root".equals(System.getProperty("user.name"))) {
+            if (!entry.getValue().runsAsRoot() && !harnessIsRoot()) {
                 return Optional.of(node + " runs as user " + entry.getValue().user()
                         + ", and only root can give it files; run Schism as root");
             }
@@ -37,6 +37,11 @@ final class DiskVolumes {
             }
         }
         return Optional.empty();
+    }
+
+    /** Returns whether Schism runs as root. Otherwise all files on its disks belong to its own user. */
+    static boolean harnessIsRoot() {
+        return "root".equals(System.getProperty("user.name"));
     }
 
     /** Creates the volume of a mounted disk, and returns its name. It is removed with the run's other resources. */

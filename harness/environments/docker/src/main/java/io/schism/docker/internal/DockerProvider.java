@@ -17,6 +17,7 @@ import io.schism.docker.internal.DockerEngine.EngineLimits;
 import io.schism.docker.internal.image.LocalImages;
 import io.schism.docker.internal.sidecar.PortForwarder;
 import io.schism.docker.internal.sidecar.Sidecar;
+import io.schism.linux.spi.disk.NodeDisks;
 import io.schism.linux.spi.image.ImageSpec;
 import io.schism.linux.spi.machine.MachineShell;
 import io.schism.nemesis.FaultException;
@@ -80,7 +81,11 @@ public final class DockerProvider implements EnvironmentProvider, ContainerImage
                         : Optional.empty());
         DockerEnvironment environment =
                 DockerEnvironment.create(engine, options, noProxy, HostProcesses.ofThisMachine());
-        if (request.disks() || environment.proxy.isPresent()) {
+        if (environment.proxy.isPresent() && !DiskVolumes.harnessIsRoot()) {
+            // The engine keeps this machine's file owners, and a node has no capability to write another user's files.
+            environment.useDisks(NodeDisks.unsupported(
+                    "only root can give disks to the nodes of --env docker; run Schism as root, or use --env local"));
+        } else if (request.disks() || environment.proxy.isPresent()) {
             try {
                 environment.useDisks(engine.disks(request, options.sidecarImage(), !request.disks()));
             } catch (RuntimeException e) {
