@@ -295,10 +295,14 @@ public final class Report {
 
     /** Returns the time of the run's last event, in nanoseconds since its start. */
     public static long end(RunRecord run) {
-        return run.faults().stream()
+        long end = run.faults().stream()
                 .map(FaultPeriod::healed)
                 .filter(Objects::nonNull)
                 .reduce(run.activity().end(), Math::max);
+        // In lock-step, the steps go on after the last request, if there is one at all.
+        return RunDescription.inLockStep(run.info()) && run.result() != null
+                ? Math.max(end, run.result().firstViolationTime().orElse(0))
+                : end;
     }
 
     /** Suggests a larger budget for an unknown verdict, since the checker may have run out of time. */

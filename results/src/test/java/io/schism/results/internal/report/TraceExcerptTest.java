@@ -33,6 +33,8 @@ class TraceExcerptTest {
     @TempDir
     Path directory;
 
+    private String environment = "local";
+
     @ParameterizedTest
     @ValueSource(longs = {0, 1_000_000})
     void keepsTheEventsAroundDoubleVoteWithOrWithoutTimes(long nanosPerTerm) throws IOException {
@@ -59,6 +61,14 @@ class TraceExcerptTest {
         assertThat(recording.trace().cut()).isFalse();
     }
 
+    @ParameterizedTest
+    @ValueSource(ints = {-1, 22})
+    void drawsAllStepsInLockStepWithoutAnyRequest(int twice) throws IOException {
+        environment = "lock-step";
+
+        assertThat(recordVotes(22, twice, 1_000_000_000).timeline().end()).isEqualTo(23_000_000_000L);
+    }
+
     /** Lets n1 vote for n2 in each term, and in one term for n3 too. */
     private ViewerRecording recordVotes(int terms, int twice, long nanosPerTerm) throws IOException {
         Path file = directory.resolve(RaftTraceReader.FILE);
@@ -75,8 +85,8 @@ class TraceExcerptTest {
         }
         RaftChecker rules = new RaftChecker();
         RaftTraceReader.read(file, rules);
-        RunInfo info =
-                new RunInfo("w", "s", "local", NODES, 3, 1, Instant.EPOCH, null, null, List.of(), Map.of(), Map.of());
+        RunInfo info = new RunInfo(
+                "w", "s", environment, NODES, 3, 1, Instant.EPOCH, null, null, List.of(), Map.of(), Map.of());
         RunRecord run = new RunRecord(
                 info, History.of(List.of()), List.of(), rules.report().result(ProtocolMode.AUTO), List.of(), List.of());
         return TraceExcerpt.of(run, Optional.of(directory));
