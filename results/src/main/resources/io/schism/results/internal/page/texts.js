@@ -28,7 +28,7 @@ const TEXTS = {
   'link.impaired': ['degraded', '已降级'],
   'link.open': ['open', '畅通'],
   logs: ['Logs', '日志'],
-  'logs.entries': ['Numbers are terms. Filled: committed.', '数字是任期。实心：已提交。'],
+  'logs.entries': ['Cells show terms. Filled: committed.', '格内是任期。实心：已提交。'],
   'logs.folded': ['Entries 1 to {0}, which all nodes have committed', '第 1 到 {0} 条，所有节点均已提交'],
   'logs.untraced': ['Messages and logs are kept from {0} to {1}.', '消息和日志的保留范围：{0} 到 {1}。'],
   'entry.committed': ['Entry {0} of term {1}, committed', '第 {0} 条，任期 {1}，已提交'],
