@@ -130,8 +130,9 @@ function clusterTimeline(data) {
       node.strip = top + 2;
       node.mark = node.strip + STRIP * placeLabelled(node.strips, x, '11px');
       node.call = node.mark + MARKED * placeLabelled(node.marked, x, 'bold 12px');
-      node.line = node.call + CALLS + 1;
-      top = node.bottom = node.line + ROLE + GAP;
+      // A client has no role, so its name is level with its calls.
+      node.line = data.clientsOnly ? node.mark : node.call + CALLS + 1;
+      top = node.bottom = Math.max(node.call + CALLS, node.line + ROLE) + GAP;
     }
     return top;
   }

@@ -146,7 +146,7 @@ function notableStops({ lockStep }, events) {
 }
 
 /** Returns a timeline with what the nodes logged, and with the roles in the trace if it knows them better. */
-function annotatedTimeline({ timeline, trace, notes, faults, lockStep }, events, calls) {
+function annotatedTimeline({ timeline, trace, notes, faults, lockStep, clientsOnly }, events, calls) {
   const rolesOf = name =>
     events
       .filter(({ member, state }) => member === name && state?.term)
@@ -159,6 +159,7 @@ function annotatedTimeline({ timeline, trace, notes, faults, lockStep }, events,
   const translated = periods => periods.map(([from, to, text]) => [from, to, label(text)]);
   return {
     ...timeline,
+    clientsOnly,
     nodes: timeline.nodes.map(node => ({
       ...node,
       roles:
