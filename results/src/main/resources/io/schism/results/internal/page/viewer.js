@@ -21,10 +21,11 @@ function updateLink(changes) {
  * @param {Function} [options.onSelect] makes nodes and links selectable; see topology.js
  * @param {Function} [options.onPacket] called with a packet that was chosen; by default, the viewer goes to its message
  * @param {Function} [options.onMove] called after the cursor has moved
+ * @param {Function} [options.onEnd] called when a lecturer steps beyond the last stop
  * @param {Function} [options.adjust] returns the frame to draw in place of a recorded one
  * @param {Function} [options.fetchLatest] resolves to the recording of a live cluster, when the user rewinds
  */
-function viewer(element, { onSelect, onPacket, onMove = () => {}, adjust = frame => frame, fetchLatest } = {}) {
+function viewer(element, { onSelect, onPacket, onMove = () => {}, onEnd, adjust = frame => frame, fetchLatest } = {}) {
   const STEP_MILLIS = 1100,
     MAX_NODES = 9,
     LIVE = 1000;
@@ -58,7 +59,7 @@ function viewer(element, { onSelect, onPacket, onMove = () => {}, adjust = frame
     first: rewinding(() => seek(0)),
     back: rewinding(() => seek(position - 1)),
     play: rewinding(() => (timer ? seek(position) : play())),
-    forward: rewinding(() => seek(position + 1)),
+    forward: rewinding(() => (onEnd && inLecture() && position === stops.length - 1 ? onEnd() : seek(position + 1))),
     highlight: rewinding(() => seek(highlights().find(stop => stop > position) ?? Infinity)),
     previousHighlight: rewinding(() => seek(highlights().findLast(stop => stop < position) ?? 0)),
     last: rewinding(() => seek(Infinity)),

@@ -17,6 +17,7 @@ Object.assign(TEXTS, {
   'lesson.recorded': ['Recorded on {0}. Step through it with ← and →.', '录制于 {0}。用 ← 和 → 逐步查看。'],
   'lesson.written': ['A hand-written history.', '手写的操作历史。'],
   'lesson.preview': ['Show the situation', '显示当前情形'],
+  'lesson.slide': ['Question', '问题'],
   'lesson.run': ['Run it yourself', '自己运行'],
   'lesson.by-hand': ['Or break the cluster by hand:', '或者手动制造故障：'],
   'lesson.score': ['{0} of {1} at the first try', '一次答对 {0}/{1}'],
@@ -156,7 +157,25 @@ function beforeAnswer({ recording, question }) {
   let answers = '',
     shown = -1;
   $('viewer').hidden = false;
-  const view = viewer($('viewer'), { onMove: markLine });
+  const view = viewer($('viewer'), {
+    onMove() {
+      markLine();
+      showSlide(false);
+    },
+    onEnd: () => showSlide(true),
+  });
+  $('lecture').before(button('slide', t('lesson.slide'), () => showSlide(!$('text').classList.contains('slide'))));
+
+  /** Covers the lecture with the text, at the result that the viewer shows or else at the open question. */
+  function showSlide(on) {
+    const opens = on && !$('text').classList.contains('slide');
+    $('text').classList.toggle('slide', on);
+    $('slide').setAttribute('aria-pressed', String(on));
+    if (opens) {
+      const start = $('result-' + shown) ?? /** @type {HTMLElement} */ ($('text').lastElementChild);
+      $('text').scrollTop = start.offsetTop - 12;
+    }
+  }
 
   /** Renders a diagram in characters, in type that is small enough for the column. */
   function diagram(text) {
