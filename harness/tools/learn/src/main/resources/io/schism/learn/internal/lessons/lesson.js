@@ -51,8 +51,10 @@ function withCommentary(run, { remarks, marks }) {
         ...more,
       });
     if (kind === 'entry') {
-      const { log } = run.trace.steps.findLast(each => each.time < time && each.state?.name === second).state;
-      entryNames[log.last + '/' + termOfEntry(log, log.last)] = first;
+      const log = run.trace.steps.findLast(each => each.time < time && each.state?.name === second)?.state.log;
+      if (log) {
+        entryNames[log.last + '/' + termOfEntry(log, log.last)] = first;
+      }
     } else if (kind === 'down') {
       some.forEach(node =>
         add('down', t('lesson.down', node), t('lesson.up', node), { targets: [node], down: [node] }),
