@@ -117,7 +117,8 @@ final class SystemBenchmarkCommand extends Subcommand {
 
     private Database system(String name) {
         try {
-            return plugins().system(name).create(SystemOptions.local(settings, Optional.ofNullable(program)));
+            Optional<String> binary = Optional.ofNullable(program).filter(path -> name.equals("etcd"));
+            return plugins().system(name).create(SystemOptions.local(settings, binary));
         } catch (IllegalArgumentException e) {
             throw new UsageException(String.valueOf(e.getMessage()));
         }
