@@ -110,6 +110,8 @@ final class FinalHeal {
             acknowledged = write;
             members.addAll(cluster.members(writer));
             behind.addAll(members);
+        } else {
+            forgetRemovedMembers();
         }
         for (SteppedNode node : stepper.running()) {
             if (behind.contains(node.name())) {
@@ -117,6 +119,21 @@ final class FinalHeal {
                 reads.add(cluster.invoke(node, new Request.Read(!node.equals(writer) || node.removalRequested)));
                 stepper.drain();
             }
+        }
+    }
+
+    /** A removal that was waiting for a leader can be committed after the write, and end the member before it has read. */
+    private void forgetRemovedMembers() throws IOException {
+        Optional<SteppedNode> witness = stepper.running().stream()
+                .filter(node ->
+                        members.contains(node.name()) && !behind.contains(node.name()) && !node.removalRequested)
+                .findFirst();
+        if (witness.isPresent()) {
+            Set<Node> current = cluster.members(witness.get());
+            cluster.nodes().stream()
+                    .filter(node -> node.removalRequested && !current.contains(node.name()))
+                    .forEach(node -> members.remove(node.name()));
+            behind.retainAll(members);
         }
     }
 
