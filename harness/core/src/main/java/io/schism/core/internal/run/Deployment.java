@@ -82,8 +82,10 @@ public final class Deployment implements AutoCloseable {
         boolean disks = planning.needs().contains(Control.DISKS)
                 || (configuration.placement() == Placement.PROCESSES
                         && ProtocolExtension.needsDisks(configuration.protocol(), system));
+        // Proxied containers get disks. Their data then counts toward no node's memory, and limits rarely kill one.
         boolean proxied = ProtocolExtension.decodes(configuration.protocol(), system)
-                && !planning.needs().contains(Control.SINGLE_PACKETS);
+                && !planning.needs().contains(Control.SINGLE_PACKETS)
+                && !planning.needs().contains(Control.MEMORY);
         environment = Environments.create(configuration, system, directory.path(), disks, proxied, run.progressLog());
         messages = ProtocolExtension.gate(configuration.protocol(), environment, system);
         controls = planning.controls(environment, system, messages);

@@ -158,8 +158,8 @@ abstract class ContainerEnvironment implements Environment, Tappable, ContainerP
     static Optional<String> proxyUnwanted(EnvironmentRequest request) {
         return request.proxied()
                 ? Optional.empty()
-                : Optional.of("peer traffic bypasses the proxy if packets are lost, duplicated, reordered or corrupted;"
-                        + " omit those faults");
+                : Optional.of("peer traffic bypasses the proxy if packets are lost, duplicated, reordered or corrupted,"
+                        + " or if memory is limited; omit those faults");
     }
 
     /** Gives the nodes disks, which are discarded with this environment. Call this before they start. */
