@@ -44,7 +44,7 @@ abstract sealed class Policy permits SingleSteps, Rounds {
         crashesOnChange = weights.includes(StepKind.CRASH) ? oneOf(0.01, 0.03, 0.1) : 0;
         requestsOnElection = oneOf(0.1, 0.5);
         impatience = oneOf(0.1, 0.4, 0.7);
-        staleResponses = oneOf(0.05, 0.3, 0.6);
+        staleResponses = oneOf(0.1, 0.5, 0.9);
         if (cluster.shape().learners() > 0) {
             learners.add(ClusterShape.node(cluster.shape().size()));
         }

@@ -27,7 +27,7 @@ final class RandomNetwork {
     /** Each kind of message draws its rate of delays. All progress depends on votes and appends, so theirs are low. */
     private static final double[] LOW_DELAY_RATES = {0, 0, 0, 0.03, 0.1, 0.3};
 
-    private static final double[] DELAY_RATES = {0.05, 0.3, 0.6};
+    private static final double[] DELAY_RATES = {0.05, 0.4, 0.6};
 
     private final HeldMessages messages;
     private final RandomGenerator random;

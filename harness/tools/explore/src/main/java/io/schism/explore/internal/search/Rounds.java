@@ -19,6 +19,7 @@ import java.util.random.RandomGenerator;
 final class Rounds extends Policy {
     private static final int MAX_DELIVERIES = 60;
     private static final int MAX_CAMPAIGNS = 3;
+    private static final int MAX_BACKLOG = 8;
 
     private final double repartitions = oneOf(0.2, 0.5);
     private final double interruptions = oneOf(0.03, 0.1, 0.25);
@@ -54,7 +55,8 @@ final class Rounds extends Policy {
         Optional<SteppedNode> successor = justRebuilt().filter(rebuilt -> chance(succession));
         StepKind kind = successor.isPresent() ? StepKind.TIMEOUT : drawKind();
         SteppedNode node = successor.orElseGet(() -> drawNode(kind));
-        if (node.leads() && kind.isRequest() && chance(stranding)) {
+        boolean stranded = node.leads() && kind.isRequest() && chance(stranding);
+        if (stranded) {
             isolateWithAllies(node.name());
         }
         if (kind == StepKind.TIMEOUT) {
@@ -65,6 +67,9 @@ final class Rounds extends Policy {
                 act(kind, node.name());
             }
         }
+        if (stranded) {
+            flushBacklog(node);
+        }
         Node receiver =
                 chance(0.5) ? node.name() : anyNode(0.3, SteppedNode::leads).name();
         for (boolean late = chance(lateness); late; late = chance(backlog)) {
@@ -72,6 +77,21 @@ final class Rounds extends Policy {
         }
         if (!chance(overlap) && !flow() && chance(abandonment)) {
             network.delayAll();
+        }
+    }
+
+    /**
+     * Lets the nodes that wait for a response retry, and hands an isolated leader many late messages. It must not take any
+     * of them for a response to what it has just sent.
+     */
+    private void flushBacklog(SteppedNode leader) throws IOException {
+        for (SteppedNode peer : cluster.running()) {
+            if (!peer.equals(leader) && cluster.hasOpenRequest(peer)) {
+                apply(StepKind.PAUSE, peer.name());
+            }
+        }
+        for (int i = random.nextInt(MAX_BACKLOG); i > 0; i--) {
+            deliverLate(leader.name());
         }
     }
 

@@ -14,6 +14,7 @@ import java.util.random.RandomGenerator;
 final class StepWeights {
     private static final List<Map<StepKind, Double>> FEATURES = List.of(
             Map.of(StepKind.READ, 5.0, StepKind.PAUSE, 2.0),
+            Map.of(StepKind.READ, 5.0, StepKind.PAUSE, 0.5, StepKind.WRITE, 1.0, StepKind.TRANSFER, 0.3),
             Map.of(StepKind.TRANSFER, 2.5, StepKind.WAIT, 1.5, StepKind.WRITE, 1.0),
             Map.of(
                     StepKind.ADD_VOTER, 1.0,
