@@ -91,6 +91,8 @@ final class FinalHeal {
             stepper.perform(ScheduleStep.of(
                     StepKind.TIMEOUT, running.get(number % running.size()).name()));
             stepper.drain();
+            // Any delivery can make a node exit.
+            running = stepper.running();
         }
         if (acknowledgedWrite().isEmpty() && !running.isEmpty()) {
             // A node may take itself for the leader without being one, so every other attempt goes round.
@@ -106,7 +108,10 @@ final class FinalHeal {
             return;
         }
         SteppedNode writer = cluster.find(write.get().node).orElseThrow();
-        if (acknowledged.isEmpty()) {
+        if (acknowledged.isEmpty() && !writer.running()) {
+            writes.remove(write.get()); // it cannot name the members that must apply the write
+            return;
+        } else if (acknowledged.isEmpty()) {
             acknowledged = write;
             members.addAll(cluster.members(writer));
             behind.addAll(members);
@@ -114,7 +119,7 @@ final class FinalHeal {
             forgetRemovedMembers();
         }
         for (SteppedNode node : stepper.running()) {
-            if (behind.contains(node.name())) {
+            if (node.running() && behind.contains(node.name())) {
                 // Learners serve only local reads. One linearizable read shows whether a write was lost.
                 reads.add(cluster.invoke(node, new Request.Read(!node.equals(writer) || node.removalRequested)));
                 stepper.drain();
