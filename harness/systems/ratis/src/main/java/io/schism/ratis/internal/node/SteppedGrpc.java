@@ -40,6 +40,9 @@ import org.jspecify.annotations.Nullable;
 final class SteppedGrpc {
     private static final Status RESET = Status.UNAVAILABLE.withDescription("connection reset");
 
+    /** An open stream waits this much longer for a response than a closed one, so that responses can be very late. */
+    private static final int OPEN_STREAM_FACTOR = 15;
+
     private final EmbeddedNode.Context context;
     private final Duration resetAfter;
     private final RatisDecoder decoder;
@@ -138,6 +141,8 @@ final class SteppedGrpc {
         private final Executor callbacks;
         private ClientCall.Listener<R> listener = new ClientCall.Listener<>() {};
         private boolean established;
+        private long requests;
+        private long responses;
 
         Outgoing(MethodDescriptor<Q, R> method, CallOptions options) {
             this.method = method;
@@ -146,8 +151,8 @@ final class SteppedGrpc {
         }
 
         @Override
-        public void start(ClientCall.Listener<R> responses, Metadata headers) {
-            listener = responses;
+        public void start(ClientCall.Listener<R> newListener, Metadata headers) {
+            listener = newListener;
             outgoing.put(id, this);
             if (options.getDeadline() != null) {
                 closeAfter(options.getDeadline().timeRemaining(TimeUnit.NANOSECONDS), Status.DEADLINE_EXCEEDED);
@@ -174,11 +179,26 @@ final class SteppedGrpc {
                     ? "heartbeat"
                     : raft.map(message -> message.type().id()).orElse("timeout-now");
             context.send(to, kind, new CallRequest(id, method.getFullMethodName(), kind, body, established), raft);
+            if (options.getDeadline() == null) {
+                resetUnlessAnswered(++requests);
+            }
+        }
+
+        /** Ratis repeats a request only after an error, because a real stream loses no message without breaking. */
+        private void resetUnlessAnswered(long count) {
+            var unused = new CompletableFuture<Status>()
+                    .completeOnTimeout(RESET, resetAfter.toNanos() * OPEN_STREAM_FACTOR, TimeUnit.NANOSECONDS)
+                    .thenAccept(reset -> {
+                        if (responses < count) {
+                            close(reset, new Metadata());
+                        }
+                    });
         }
 
         @SuppressWarnings("unchecked") // the peer serves the same method
         void received(CallResponse response) {
             established = true;
+            responses++;
             callbacks.execute(() -> listener.onMessage((R) response.body()));
             if (response.last()) {
                 close(Status.OK, new Metadata());
