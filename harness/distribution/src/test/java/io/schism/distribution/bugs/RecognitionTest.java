@@ -363,6 +363,7 @@ class RecognitionTest extends RecognitionFixture {
                 .containsExactlyInAnyOrder(
                         "ratis-linearizable-reads",
                         "ratis-unsynced-snapshot",
+                        "ratis-idle-leader",
                         "ratis-stuck-first-leader",
                         "ratis-unwritten-acks",
                         "ratis-early-read-index",

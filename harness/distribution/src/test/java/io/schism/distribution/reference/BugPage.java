@@ -124,6 +124,10 @@ final class BugPage {
                 Apache Ratis 3.3.0. A follower installs a snapshot and never applies another entry. [The report](../found/ratis-snapshot-while-writing.md) withholds the reproduction.
                 The nodes work around it, so a stuck server counts as this bug only with `--set snapshot-install=plain`.
 
+                ## ratis-idle-leader
+
+                Apache Ratis 3.3.0. A new leader never accepts a write. Only `explore` recognizes it. [The report](../found/ratis-idle-leader.md) withholds the reproduction.
+
                 ## ratis-stuck-first-leader
 
                 Apache Ratis 3.3.0. The first leader of a group never catches up with its successors. [The report](../found/ratis-stuck-first-leader.md) withholds the reproduction.

@@ -134,6 +134,10 @@ final class RatisBugs {
                             .seenIn("3.3.0"),
                     "give raft.server.log.purge.upto.snapshot.index its default value, false"),
             new KnownBugs.Recognizable(
+                    "ratis-idle-leader",
+                    Signature.of(StuckServer.IDLE_LEADER, Map.of()).seenIn("3.3.0"),
+                    "try a restart of the leader"),
+            new KnownBugs.Recognizable(
                     "ratis-stuck-first-leader",
                     Signature.of(StuckServer.FIRST_LEADER, Map.of()).seenIn("3.3.0"),
                     "give the group an empty member in place of that server"));

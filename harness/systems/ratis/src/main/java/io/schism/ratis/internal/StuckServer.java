@@ -15,14 +15,16 @@ import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** The ways in which a single server of Ratis is known to stop applying entries while the others go on. */
+/** The ways in which a single server of Ratis is known to stop making progress. */
 enum StuckServer implements Symptom {
     /** The server exits at startup, because a power failure truncated a snapshot that it had installed. */
     LOST_SNAPSHOT,
     /** The server installed a snapshot, kept it, and applied nothing after it. */
     AFTER_SNAPSHOT,
     /** The group's first leader applied no more than the first entry. */
-    FIRST_LEADER;
+    FIRST_LEADER,
+    /** In lock-step, the leader sent only heartbeats, although its last entry was not committed. */
+    IDLE_LEADER;
 
     private static final String SNAPSHOT_LOADER = "ReplicatedStore.load(";
     private static final Pattern SNAPSHOT_INDEX = Pattern.compile("entire snapshot-(\\d{1,18})");
@@ -50,6 +52,7 @@ enum StuckServer implements Symptom {
                 installed >= 0
                         && stalledAt.filter(applied -> applied <= installed).isPresent()
                         && !lostSnapshot(violation, details, installed);
+            case IDLE_LEADER -> violation.evidence().anomaly().equals("no-progress (idle leader)");
             case FIRST_LEADER ->
                 stalledAt.filter(applied -> applied <= 0).isPresent()
                         && violation.run().roles().stream()

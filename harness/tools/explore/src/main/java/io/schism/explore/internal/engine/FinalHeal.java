@@ -45,6 +45,7 @@ final class FinalHeal {
 
     void run() throws IOException {
         cluster.log.milestone("the network healed");
+        long start = cluster.log.now();
         cluster.messages.clear();
         for (SteppedNode node : stepper.running()) {
             stepper.perform(ScheduleStep.of(StepKind.SYNC, node.name()));
@@ -70,7 +71,7 @@ final class FinalHeal {
             }
         }
         if (!stepper.ended()) {
-            reportStall(round);
+            reportStall(round, start);
         }
     }
 
@@ -155,7 +156,8 @@ final class FinalHeal {
         return behind.isEmpty();
     }
 
-    private void reportStall(int rounds) {
+    private void reportStall(int rounds, long start) {
+        String ofCluster = IdleLeader.in(cluster.log.trace, start) ? "idle leader" : "cluster";
         List<String> nodes = (acknowledged.isEmpty()
                         ? stepper.running().stream().map(SteppedNode::name)
                         : behind.stream())
@@ -166,7 +168,7 @@ final class FinalHeal {
         cluster.failures.add(new Incident.Failed(
                 cluster.log.now(),
                 SystemFailure.NO_PROGRESS,
-                acknowledged.isEmpty() ? "cluster" : "member",
+                acknowledged.isEmpty() ? ofCluster : "member",
                 nodes,
                 stall + " in " + Formats.count(rounds, "heartbeat interval") + ", although every message was delivered",
                 Incident.NodeFacts.NONE,

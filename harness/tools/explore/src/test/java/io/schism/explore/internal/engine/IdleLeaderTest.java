@@ -1,0 +1,40 @@
+package io.schism.explore.internal.engine;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.schism.checkers.raft.RaftEvent;
+import io.schism.checkers.raft.RaftMessage;
+import io.schism.checkers.raft.RaftMessage.MessageType;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+class IdleLeaderTest {
+    private static final RaftMessage ACK =
+            RaftMessage.of(MessageType.APPEND_RESPONSE, "n2", "n1", 2).at(0, 5);
+    private static final RaftMessage EMPTY_APPEND =
+            RaftMessage.of(MessageType.APPEND, "n1", "n2", 2).at(2, 5).withCommit(4);
+    private static final RaftEvent SENT_ACK = new RaftEvent.Sent(1, ACK, 0);
+    private static final RaftEvent HEARTBEAT = new RaftEvent.Sent(11, EMPTY_APPEND, 0);
+
+    @Test
+    void recognizesALeaderThatWaitsForALostAcknowledgement() {
+        assertThat(IdleLeader.in(List.of(SENT_ACK, HEARTBEAT), 10)).isTrue();
+    }
+
+    @Test
+    void doesNotMatchALeaderThatIgnoresAnAcknowledgement() {
+        assertThat(IdleLeader.in(List.of(SENT_ACK, new RaftEvent.Delivered(2, ACK, 1), HEARTBEAT), 10))
+                .isFalse();
+    }
+
+    @Test
+    void doesNotMatchAFollowerThatNeverAcknowledges() {
+        assertThat(IdleLeader.in(List.of(HEARTBEAT), 10)).isFalse();
+    }
+
+    @Test
+    void doesNotMatchALeaderThatHasCommittedItsLog() {
+        assertThat(IdleLeader.in(List.of(SENT_ACK, new RaftEvent.Sent(11, EMPTY_APPEND.withCommit(5), 0)), 10))
+                .isFalse();
+    }
+}
