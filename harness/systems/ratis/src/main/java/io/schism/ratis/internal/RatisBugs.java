@@ -136,7 +136,7 @@ final class RatisBugs {
             new KnownBugs.Recognizable(
                     "ratis-idle-leader",
                     Signature.of(StuckServer.IDLE_LEADER, Map.of()).seenIn("3.3.0"),
-                    "try a restart of the leader"),
+                    "give the group another leader"),
             new KnownBugs.Recognizable(
                     "ratis-stuck-first-leader",
                     Signature.of(StuckServer.FIRST_LEADER, Map.of()).seenIn("3.3.0"),
