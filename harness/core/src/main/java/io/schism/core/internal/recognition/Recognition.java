@@ -40,7 +40,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Attributes each violation of a run to a known bug, or to none. A violation is attributed only if the version is
- * affected, the settings match, and it the bug's {@link BugMatcher} explains it. This includes the violations that a checker counts
+ * affected, the settings match, and the bug's {@link BugMatcher} explains it. This includes the violations that a checker counts
  * but does not list. The run's label is confirmed only if known bugs explain all of them; otherwise the run at most
  * resembles a bug.
  */
@@ -53,10 +53,12 @@ public final class Recognition {
     private final KnownBugs system;
     private final List<Checker> checkers;
     private final Budget budget;
-    private final BudgetMeter meter;
     private final Surroundings surroundings;
     private final Map<String, Optional<CheckResult>> rechecked = new HashMap<>();
     private final Map<String, BugMatcher> matchers = new HashMap<>();
+
+    /** Restarts for each check, so that an expensive one does not leave the violations of the others unexamined. */
+    private BudgetMeter meter;
 
     private Recognition(
             RunRecord run, HistoryArchive archive, KnownBugs system, List<Checker> checkers, Budget budget) {
@@ -76,7 +78,7 @@ public final class Recognition {
      * @param archive the whole history
      * @param bugs the known bugs of the run's system
      * @param checkers the checkers of the workload, which are run again to get the violations that they did not list
-     * @param budget limits the search; if it runs out, the remaining violations are attributed to no bug
+     * @param budget limits the search in each check; if it runs out, the remaining violations are attributed to no bug
      */
     public static Classification classify(
             RunRecord run, HistoryArchive archive, KnownBugs bugs, List<Checker> checkers, Budget budget) {
@@ -226,6 +228,7 @@ public final class Recognition {
 
     /** Returns the failures that one check found, each attributed to the first candidate that explains it. */
     private List<Failure> attribute(Check part, List<Recognizable> candidates) {
+        meter = BudgetMeter.start(budget);
         List<Failure> unexplained = part.failures();
         for (Recognizable bug : candidates) {
             if (matcher(bug).precedesAll(part.result())) {
