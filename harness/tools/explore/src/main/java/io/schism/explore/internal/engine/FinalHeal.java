@@ -45,7 +45,7 @@ final class FinalHeal {
 
     void run() throws IOException {
         cluster.log.milestone("the network healed");
-        long start = cluster.log.now();
+        long start = (stepper.length() + 1) * EpisodeLog.STEP_NANOS;
         cluster.messages.clear();
         for (SteppedNode node : stepper.running()) {
             stepper.perform(ScheduleStep.of(StepKind.SYNC, node.name()));
