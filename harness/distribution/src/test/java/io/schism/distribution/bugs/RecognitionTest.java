@@ -364,6 +364,8 @@ class RecognitionTest extends RecognitionFixture {
                         "ratis-linearizable-reads",
                         "ratis-unsynced-snapshot",
                         "ratis-idle-leader",
+                        "ratis-failed-takeover",
+                        "ratis-refused-votes",
                         "ratis-stuck-first-leader",
                         "ratis-unwritten-acks",
                         "ratis-early-read-index",

@@ -128,6 +128,14 @@ final class BugPage {
 
                 Apache Ratis 3.3.0. A new leader never accepts a write. Only `explore` recognizes it. [The report](../found/ratis-idle-leader.md) withholds the reproduction.
 
+                ## ratis-failed-takeover
+
+                Apache Ratis 3.3.0. The winner of an election fails to start leading. Only `explore` recognizes it. See [the report](../found/ratis-leaderless-groups.md).
+
+                ## ratis-refused-votes
+
+                Apache Ratis 3.3.0. A member whose vote is needed refuses every candidate. Only `explore` recognizes it. See [the report](../found/ratis-leaderless-groups.md).
+
                 ## ratis-stuck-first-leader
 
                 Apache Ratis 3.3.0. The first leader of a group never catches up with its successors. [The report](../found/ratis-stuck-first-leader.md) withholds the reproduction.

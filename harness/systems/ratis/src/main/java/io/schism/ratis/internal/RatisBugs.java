@@ -138,6 +138,14 @@ final class RatisBugs {
                     Signature.of(StuckServer.IDLE_LEADER, Map.of()).seenIn("3.3.0"),
                     "give the group another leader"),
             new KnownBugs.Recognizable(
+                    "ratis-failed-takeover",
+                    Signature.of(StuckServer.FAILED_TAKEOVER, Map.of()).seenIn("3.3.0"),
+                    "keep the membership unchanged during network faults"),
+            new KnownBugs.Recognizable(
+                    "ratis-refused-votes",
+                    Signature.of(StuckServer.REFUSED_VOTES, Map.of()).seenIn("3.3.0"),
+                    "keep the membership unchanged during network faults"),
+            new KnownBugs.Recognizable(
                     "ratis-stuck-first-leader",
                     Signature.of(StuckServer.FIRST_LEADER, Map.of()).seenIn("3.3.0"),
                     "give the group an empty member in place of that server"));

@@ -24,9 +24,17 @@ enum StuckServer implements Symptom {
     /** The group's first leader applied no more than the first entry. */
     FIRST_LEADER,
     /** In lock-step, the leader sent only heartbeats, although its last entry was not committed. */
-    IDLE_LEADER;
+    IDLE_LEADER,
+    /** In lock-step, a server won an election, and then failed to set up its state as the leader. */
+    FAILED_TAKEOVER,
+    /** In lock-step, no server was elected while one refused to vote, because it considered itself to be starting. */
+    REFUSED_VOTES;
 
     private static final String SNAPSHOT_LOADER = "ReplicatedStore.load(";
+    private static final Pattern DUPLICATE_APPENDER =
+            Pattern.compile("the heal: IllegalStateException: Found duplicated element ");
+    private static final Pattern STILL_STARTING = Pattern.compile(
+            "during the heal: ServerNotReadyException: .* is not in \\[RUNNING]: current state is STARTING");
     private static final Pattern SNAPSHOT_INDEX = Pattern.compile("entire snapshot-(\\d{1,18})");
     private static final Pattern SNAPSHOT_FILE = Pattern.compile("[^/]+/sm/snapshot\\.\\d+_(\\d{1,18})");
 
@@ -53,6 +61,8 @@ enum StuckServer implements Symptom {
                         && stalledAt.filter(applied -> applied <= installed).isPresent()
                         && !lostSnapshot(violation, details, installed);
             case IDLE_LEADER -> violation.evidence().anomaly().equals("no-progress (idle leader)");
+            case FAILED_TAKEOVER -> isLeaderless(violation, DUPLICATE_APPENDER);
+            case REFUSED_VOTES -> isLeaderless(violation, STILL_STARTING);
             case FIRST_LEADER ->
                 stalledAt.filter(applied -> applied <= 0).isPresent()
                         && violation.run().roles().stream()
@@ -61,6 +71,11 @@ enum StuckServer implements Symptom {
                                 .filter(first -> List.of(first.node()).equals(details.nodes()))
                                 .isPresent();
         };
+    }
+
+    private static boolean isLeaderless(Violation violation, Pattern logged) {
+        return violation.evidence().anomaly().equals("no-progress (no leader)")
+                && logged.matcher(violation.evidence().explanation()).find();
     }
 
     /** The state machine syncs its own snapshots, so only an installed one can lose data. */

@@ -77,6 +77,30 @@ class StuckServerTest {
                 .isFalse();
     }
 
+    @ParameterizedTest
+    @CsvSource({
+        "FAILED_TAKEOVER, no leader, before the heal: IllegalStateException: Found duplicated element n4, true",
+        "FAILED_TAKEOVER, member, before the heal: IllegalStateException: Found duplicated element n4, false",
+        "FAILED_TAKEOVER, no leader, during the heal: IllegalStateException: closed, false",
+        "REFUSED_VOTES, no leader, during the heal: ServerNotReadyException: n4 is not in [RUNNING]: current state is STARTING, true",
+        "REFUSED_VOTES, no leader, before the heal: ServerNotReadyException: n4 is not in [RUNNING]: current state is STARTING, false",
+        "REFUSED_VOTES, cluster, during the heal: ServerNotReadyException: n4 is not in [RUNNING]: current state is STARTING, false"
+    })
+    void explainsALeaderlessGroupOnlyWithTheExceptionOfTheBug(
+            StuckServer symptom, String signature, String logged, boolean expected) {
+        Evidence stall = new Incident.Failed(
+                        9,
+                        SystemFailure.NO_PROGRESS,
+                        signature,
+                        List.of("n1"),
+                        "",
+                        Incident.NodeFacts.NONE,
+                        List.of(logged))
+                .evidence();
+
+        assertThat(symptom.resembles(violation(stall, List.of()))).isEqualTo(expected);
+    }
+
     private static boolean blamesLostSnapshot(String error, String method, FaultPeriod... faults) {
         Evidence exit = new Incident.Failed(
                         9,

@@ -10,7 +10,9 @@ import io.schism.nemesis.control.Node;
 import io.schism.results.Incident;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
@@ -36,6 +38,7 @@ final class FinalHeal {
     private final List<Invocation> reads = new ArrayList<>();
     private final Set<Node> members = new TreeSet<>();
     private final Set<Node> behind = new TreeSet<>();
+    private final Map<Node, Long> logOffsets = new HashMap<>();
     private Optional<Invocation> acknowledged = Optional.empty();
 
     FinalHeal(Stepper stepper, SteppedCluster cluster) {
@@ -47,6 +50,7 @@ final class FinalHeal {
         cluster.log.milestone("the network healed");
         long start = (stepper.length() + 1) * EpisodeLog.STEP_NANOS;
         cluster.messages.clear();
+        cluster.nodes().forEach(node -> logOffsets.put(node.name(), cluster.outputSize(node)));
         for (SteppedNode node : stepper.running()) {
             stepper.perform(ScheduleStep.of(StepKind.SYNC, node.name()));
         }
@@ -156,22 +160,49 @@ final class FinalHeal {
         return behind.isEmpty();
     }
 
-    private void reportStall(int rounds, long start) {
-        String ofCluster = IdleLeader.in(cluster.log.trace, start) ? "idle leader" : "cluster";
-        List<String> nodes = (acknowledged.isEmpty()
-                        ? stepper.running().stream().map(SteppedNode::name)
-                        : behind.stream())
-                .map(Node::name)
-                .toList();
-        String stall =
-                acknowledged.isEmpty() ? "no write succeeded" : String.join(", ", nodes) + " did not apply a new write";
+    private void reportStall(int rounds, long start) throws IOException {
+        List<Node> nodes = acknowledged.isEmpty()
+                ? stepper.running().stream().map(SteppedNode::name).toList()
+                : List.copyOf(behind);
+        List<String> names = nodes.stream().map(Node::name).toList();
+        String signature = "cluster";
+        String stall = "no write succeeded";
+        if (acknowledged.isPresent()) {
+            signature = "member";
+            stall = String.join(", ", names) + " did not apply a new write";
+        } else if (IdleLeader.in(cluster.log.trace, start)) {
+            signature = "idle leader";
+        } else if (nodes.size() > 1 && stepper.running().stream().noneMatch(SteppedNode::leads)) {
+            signature = "no leader";
+            stall = "no node became a working leader";
+        }
         cluster.failures.add(new Incident.Failed(
                 cluster.log.now(),
                 SystemFailure.NO_PROGRESS,
-                acknowledged.isEmpty() ? ofCluster : "member",
-                nodes,
+                signature,
+                names,
                 stall + " in " + Formats.count(rounds, "heartbeat interval") + ", although every message was delivered",
                 Incident.NodeFacts.NONE,
-                List.of()));
+                exceptionsOf(nodes)));
+    }
+
+    /** The report supplies the heading of the first node. */
+    private List<String> exceptionsOf(List<Node> nodes) throws IOException {
+        List<String> lines = new ArrayList<>();
+        for (Node name : nodes) {
+            Optional<SteppedNode> node = cluster.find(name).filter(found -> found.started);
+            if (node.isPresent()) {
+                String all = cluster.output(node.get(), node.get().logOffset);
+                String during =
+                        cluster.output(node.get(), Math.max(node.get().logOffset, logOffsets.getOrDefault(name, 0L)));
+                List<String> exceptions =
+                        StallLog.exceptions(all.substring(0, Math.max(0, all.length() - during.length())), during);
+                if (!exceptions.isEmpty() && !name.equals(nodes.get(0))) {
+                    lines.add("Log of " + name + ":");
+                }
+                lines.addAll(exceptions);
+            }
+        }
+        return lines;
     }
 }

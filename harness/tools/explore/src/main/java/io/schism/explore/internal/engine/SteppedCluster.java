@@ -150,7 +150,7 @@ final class SteppedCluster implements LockStep.Host, AutoCloseable {
         SteppedNode node = find(name).orElseThrow();
         log.trace.add(new RaftEvent.Started(log.now(), name.name(), driver.snapshotIndex(name)));
         diskEvents.restarted(node.name());
-        node.logOffset = workspace.log(name).toFile().length();
+        node.logOffset = outputSize(node);
         node.clock += RESTART_TIME.toNanos();
         node.restarted();
         return node;
@@ -327,6 +327,11 @@ final class SteppedCluster implements LockStep.Host, AutoCloseable {
                 message,
                 new Incident.NodeFacts((long) status, null, null),
                 report.map(CrashReport::lines).orElse(List.of())));
+    }
+
+    /** Returns how many bytes a node has logged. */
+    long outputSize(SteppedNode node) {
+        return workspace.log(node.name()).toFile().length();
     }
 
     /** Returns what a node has logged, from an offset in bytes on. */

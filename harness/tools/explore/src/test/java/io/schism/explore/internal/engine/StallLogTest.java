@@ -1,0 +1,18 @@
+package io.schism.explore.internal.engine;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import org.junit.jupiter.api.Test;
+
+class StallLogTest {
+    @Test
+    void keepsTheLastOccurrenceOfEachExceptionWithItsPhase() {
+        String before = "WARN java.io.IOException: call 1 failed\nINFO ignoring a.IllegalStateException: closed\n";
+        String during = "INFO elected\nWARN java.io.IOException: call 27 failed\n\tat a.B.c(B.java:1)\n";
+
+        assertThat(StallLog.exceptions(before, during))
+                .containsExactly(
+                        "before the heal: IllegalStateException: closed",
+                        "during the heal: IOException: call 27 failed");
+    }
+}
