@@ -12,6 +12,7 @@ import io.schism.checkers.spi.Formats;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /** The rules about votes and leaders. A rule that relates two messages runs when either of them is sent. */
 final class ElectionRules {
@@ -153,6 +154,7 @@ final class ElectionRules {
                             member + " takes part in the first election, but is not among the voters"));
         }
         anyElected = true;
+        grants.keySet().forEach(voter -> checkLateAcknowledgement(term, term.votes.get(voter)));
         if (elected && logs.terms.tailMap(term.number, false).values().stream().anyMatch(TermState::hasLeader)) {
             // The campaign is blamed if its candidate had forgotten those later terms.
             tally.blamed(campaign)
@@ -215,11 +217,18 @@ final class ElectionRules {
                                     .dueTo(ack))
                     .ifPresent(deviation -> {
                         tally.blame(vote, deviation);
-                        if (deviation.circumstance() == Circumstance.CAMPAIGNING) {
-                            // The vote may already have been counted.
-                            tally.decidedElection(deviation, vote.event().time());
-                        }
+                        checkLateAcknowledgement(later, vote);
                     });
+        }
+    }
+
+    /** A vote that a later acknowledgement contradicts decides an election once its candidate leads, in either order. */
+    private void checkLateAcknowledgement(TermState term, @Nullable Traced vote) {
+        if (vote != null && term.hasLeader() && term.leader.equals(candidate(vote.message()))) {
+            tally.blamed(vote)
+                    .filter(deviation -> deviation.circumstance() == Circumstance.CAMPAIGNING)
+                    .ifPresent(deviation ->
+                            tally.decidedElection(deviation, vote.event().time()));
         }
     }
 

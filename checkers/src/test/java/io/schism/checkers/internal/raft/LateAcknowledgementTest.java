@@ -36,6 +36,27 @@ class LateAcknowledgementTest {
         assertThat(script.broken()).containsExactly(broken);
     }
 
+    @ParameterizedTest
+    @CsvSource({"never, 0", "before, 1", "after, 1"})
+    void decidesAnElectionOnlyIfTheCandidateLeads(String leads, int harms) {
+        RaftScript script = new RaftScript(
+                        new Deviation("late", RaftRule.ELECTION_RESTRICTION, Circumstance.CAMPAIGNING))
+                .firstTerm();
+        RaftMessage firstAppend = append("c", "a", 2, entry(2, 2));
+        script.send(RaftMessage.of(MessageType.PRE_VOTE, "b", "c", 1).at(1, 1));
+        script.pass(append("a", "b", 1, entry(1, 2))).pass(campaign("c", "b", 2, 1, 1));
+        script.pass(vote("b", "c", 2));
+        if (leads.equals("before")) {
+            script.send(firstAppend);
+        }
+        script.send(ack("b", "a", 1, 2));
+        if (leads.equals("after")) {
+            script.send(firstAppend);
+        }
+
+        assertThat(script.report().harms()).hasSize(harms);
+    }
+
     @Test
     void isNotKnownIfOnlyAnEarlierEntryReachedACandidate() {
         RaftScript script = new RaftScript(
