@@ -43,9 +43,20 @@ class SkippedSnapshotTest extends RecognitionFixture {
     }
 
     @ParameterizedTest
-    @CsvSource({"a, b, a, true", "a, a, b, false", "a, b, c, false"})
-    void explainsADivergenceOnlyIfTheOtherMembersAgree(String n1, String n2, String n3, boolean expected) {
+    @CsvSource({
+        "a, b, a, false, true",
+        "a, a, b, false, false",
+        "a, b, c, false, false",
+        "a, b, a, true, true",
+        "a after the run, b after the run, a after the run, false, true",
+        "a after the run, b after the run, a after the run, true, false"
+    })
+    void explainsADivergenceOnlyOfTheDamagedMember(
+            String n1, String n2, String n3, boolean repaired, boolean expected) {
         script(SNAPSHOT, 29, 1);
+        if (repaired) {
+            logged("n2", NodeEvent.Kind.SNAPSHOT_INSTALLED, 35);
+        }
         Map<String, Object> states = Map.of("n1", n1, "n2", n2, "n3", n3);
         Violation violation = new Violation(
                 record("etcd", ETCD),

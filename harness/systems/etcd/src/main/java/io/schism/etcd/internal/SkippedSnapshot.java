@@ -21,6 +21,9 @@ import java.util.stream.LongStream;
 final class SkippedSnapshot implements Symptom {
     private static final String RENAME = ".snap.db to member/snap/db";
 
+    /** Marks a final state hash, which a member that has been repaired must get right. */
+    private static final String AFTER_THE_RUN = " after the run";
+
     /** A rename becomes durable within five seconds; the rest allows for a busy machine. */
     private static final long UNSYNCED_NANOS = TimeUnit.SECONDS.toNanos(10);
 
@@ -35,7 +38,14 @@ final class SkippedSnapshot implements Symptom {
     public boolean resembles(Violation violation) {
         List<Damage> damages = damages(violation.run());
         if (violation.evidence().anomaly().equals("replicas-diverged")) {
-            return othersAgree(violation.evidence().details(), damages);
+            Map<String, ?> states = violation.evidence().details();
+            return othersAgree(
+                    states,
+                    damages.stream()
+                            .filter(damage -> damage.to() == Long.MAX_VALUE
+                                    || !String.valueOf(states.get(damage.node()))
+                                            .contains(AFTER_THE_RUN))
+                            .toList());
         }
         Optional<OperatorViolation.Details> views =
                 OperatorViolation.details(violation, OperatorViolation.VIEWS_DIVERGED);
@@ -78,9 +88,8 @@ final class SkippedSnapshot implements Symptom {
                 .toList();
         return others.size() < states.size()
                 && others.stream()
-                                .flatMap(state -> List.of(
-                                        state.replace(" after the run", "").split(", "))
-                                        .stream())
+                                .flatMap(state ->
+                                        List.of(state.replace(AFTER_THE_RUN, "").split(", ")).stream())
                                 .distinct()
                                 .count()
                         <= 1;
