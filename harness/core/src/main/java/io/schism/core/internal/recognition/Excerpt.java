@@ -57,13 +57,13 @@ public final class Excerpt {
     }
 
     /**
-     * Reads the {@value #LEAD} operations before an index and the {@value #MARGIN} after it.
+     * Reads the {@value #LEAD} operations before an index, and those up to {@value #MARGIN} after a later one.
      *
      * @param size the number of operations in the history
      * @param nemesis the history's nemesis operations, which are all included
      */
-    public static History around(HistoryArchive archive, long size, List<Operation> nemesis, long index) {
-        return read(archive, size, nemesis, new TreeMap<>(Map.of(index - LEAD, index + MARGIN)));
+    public static History around(HistoryArchive archive, long size, List<Operation> nemesis, long index, long last) {
+        return read(archive, size, nemesis, new TreeMap<>(Map.of(index - LEAD, last + MARGIN)));
     }
 
     /**
@@ -72,13 +72,18 @@ public final class Excerpt {
      * @param background selects calls by their invocations
      */
     public static History withBackground(
-            HistoryArchive archive, long size, List<Operation> nemesis, long index, Predicate<Operation> background) {
+            HistoryArchive archive,
+            long size,
+            List<Operation> nemesis,
+            long index,
+            long last,
+            Predicate<Operation> background) {
         List<Operation> operations = new ArrayList<>(nemesis);
         long from = Math.max(0, index - LEAD - BACKGROUND_LEADS * LEAD);
         addCalls(
                 archive,
                 from,
-                Math.min(index + MARGIN, size),
+                Math.min(last + MARGIN, size),
                 size,
                 operations,
                 invocation -> invocation.index() >= index - LEAD || background.test(invocation));

@@ -16,6 +16,9 @@ import java.util.List;
  * violations share it. Not thread-safe.
  */
 final class Surroundings {
+    /** How far ahead a window serves. Violations come in order, and reading a window costs more than searching it. */
+    private static final int REACH = Excerpt.LEAD;
+
     private final RunRecord run;
     private final HistoryArchive archive;
     private final KnownBugs system;
@@ -43,14 +46,17 @@ final class Surroundings {
         }
         // Whether a lease had expired at a former leader depends on keep-alives from long before the violation.
         boolean needsRenewals = LeaseRenewal.isEarlyExpiry(evidence.anomaly());
-        if (anchor < 0 || Math.abs(index - anchor) > Excerpt.MARGIN / 2 || needsRenewals != hasRenewals) {
+        if (anchor < 0
+                || index < anchor - Excerpt.MARGIN / 2
+                || index > anchor + REACH
+                || needsRenewals != hasRenewals) {
             anchor = index;
             hasRenewals = needsRenewals;
             List<Operation> nemesis = run.activity().nemesis();
             window = run.withHistory(
                     needsRenewals
-                            ? Excerpt.withBackground(archive, size, nemesis, index, LeaseRenewal::renews)
-                            : Excerpt.around(archive, size, nemesis, index));
+                            ? Excerpt.withBackground(archive, size, nemesis, index, index + REACH, LeaseRenewal::renews)
+                            : Excerpt.around(archive, size, nemesis, index, index + REACH));
         }
         return violation(window, evidence);
     }
