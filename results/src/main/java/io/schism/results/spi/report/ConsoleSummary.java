@@ -29,7 +29,7 @@ import java.util.stream.Stream;
 
 /**
  * The console summary of a run: the verdict, its reason, key metrics and the commands to run next. The HTML report has
- * the rest. The summary of a valid run is cut to {@value #MAX_LINES_IF_VALID} lines, but always says what the
+ * the rest. The summary of a valid or accepted run is cut to {@value #MAX_LINES_IF_VALID} lines, but always says what the
  * run missed, and names a new violation of a Raft rule.
  */
 public final class ConsoleSummary {
@@ -39,6 +39,7 @@ public final class ConsoleSummary {
     private static final int INDENT = 8;
     private static final int WIDTH = 80;
     private static final int MAX_LINES_IF_VALID = 15;
+    private static final String ACCEPTED = "accepted";
     private static final String BOLD = "\u001b[1m";
     private static final String RESET = "\u001b[0m";
 
@@ -69,10 +70,18 @@ public final class ConsoleSummary {
      */
     public static String of(RunRecord run, String status, List<Failure.Card> cards, String directory, boolean colours) {
         ConsoleSummary summary = new ConsoleSummary(cards, colours);
-        summary.verdict(run, status);
+        boolean accepted = status.equals(ACCEPTED);
+        summary.title(run.info(), status);
+        if (accepted) {
+            // The caller lists what the baseline accepts, and the report has the evidence.
+            cards.stream().findFirst().ifPresent(card -> summary.paragraph("", card.violation(), ""));
+        } else {
+            summary.verdict(run);
+            summary.failures(run);
+        }
         summary.events(run, status);
         summary.nextSteps(run.info(), directory);
-        if (run.result() != null && run.result().verdict() == Verdict.VALID) {
+        if (accepted || (run.result() != null && run.result().verdict() == Verdict.VALID)) {
             summary.layout.fit(MAX_LINES_IF_VALID);
         }
         return summary.layout.text();
@@ -89,19 +98,22 @@ public final class ConsoleSummary {
             return of(run, directory, false);
         }
         ConsoleSummary summary = new ConsoleSummary(List.of(), false);
-        summary.verdict(run, Verdict.INVALID.id());
+        summary.title(run.info(), Verdict.INVALID.id());
+        summary.verdict(run);
         summary.nextSteps(run.info(), directory);
         return summary.layout.text();
     }
 
-    private void verdict(RunRecord run, String status) {
-        Headline headline = Headline.of(run.result());
-        RunInfo info = run.info();
+    private void title(RunInfo info, String status) {
         layout.add(
                 Priority.ESSENTIAL,
                 List.of(styled(colour(status), status.toUpperCase(Locale.ROOT)) + "  " + info.workload() + " on "
                         + info.system() + ", " + info.environment() + ", seed " + info.seed()));
         blankLine();
+    }
+
+    private void verdict(RunRecord run) {
+        Headline headline = Headline.of(run.result());
         Optional<Failure.Card> earlier =
                 cards.stream().findFirst().filter(card -> !headline.reason().contains(card.violation()));
         earlier.ifPresent(card -> {
@@ -169,7 +181,7 @@ public final class ConsoleSummary {
         }
     }
 
-    private void events(RunRecord run, String status) {
+    private void failures(RunRecord run) {
         if (run.result() != null) {
             List<Failure> failures = Failure.in(run.result());
             anomalies(
@@ -182,6 +194,9 @@ public final class ConsoleSummary {
                     .forEach(failure ->
                             paragraph("system", failure.anomaly() + " × " + Formats.count(failure.count()), ""));
         }
+    }
+
+    private void events(RunRecord run, String status) {
         load(run);
         errors(Aggregates.of(run).unexpected(), run.isExcerpt() ? "history/" : "history.jsonl");
         for (CheckResult checker : Headline.checkers(run.result())) {

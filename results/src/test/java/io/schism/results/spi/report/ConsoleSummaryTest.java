@@ -47,6 +47,17 @@ class ConsoleSummaryTest {
     }
 
     @Test
+    void omitsTheEvidenceOfAnAcceptedRun() {
+        String text = ConsoleSummary.of(SampleRuns.invalid(900), "accepted", List.of(), "r", false);
+
+        assertThat(text)
+                .startsWith("ACCEPTED  ")
+                .contains("\nreport  r/report.html\n")
+                .doesNotContain("✗");
+        assertThat(text.lines()).hasSizeLessThanOrEqualTo(15);
+    }
+
+    @Test
     void listsOnlyTheLatestOfManyFaultsBesideTheEvidence() {
         RunRecord run = SampleRuns.invalid(900);
         long end = run.history().operations().get(run.history().size() - 1).time();

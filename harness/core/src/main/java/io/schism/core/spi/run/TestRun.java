@@ -32,6 +32,7 @@ import io.schism.nemesis.spi.run.NemesisSummary;
 import io.schism.results.RunInfo;
 import io.schism.results.spi.store.RunDirectory;
 import io.schism.results.spi.store.RunStore;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
@@ -42,6 +43,8 @@ import org.jspecify.annotations.Nullable;
  * {@link #cluster} are thread-safe.
  */
 public final class TestRun {
+    private static final int MAX_SKIP_NOTES = 3;
+
     private final RunContext run;
     private final ClientLoad load;
     private final FailFast failFast;
@@ -193,7 +196,13 @@ public final class TestRun {
         run.problems()
                 .faults(summary, endsEarly() ? Optional.empty() : run.planning().missing(summary));
         if (!endsEarly()) {
-            summary.describeSkipped().forEach(skipped -> events().note("skipped " + skipped));
+            List<String> skipped = summary.describeSkipped();
+            int shown = skipped.size() > MAX_SKIP_NOTES ? MAX_SKIP_NOTES - 1 : skipped.size();
+            skipped.subList(0, shown).forEach(faults -> events().note("skipped " + faults));
+            if (shown < skipped.size()) {
+                events().note("faults were skipped for " + (skipped.size() - shown)
+                        + " more reasons; see faults.jsonl");
+            }
         }
     }
 
