@@ -328,6 +328,14 @@ final class ChangeSources {
         return deletedKeys.equals(all) ? first.lease() : 0;
     }
 
+    /** Returns whether an undecided expiration up to a time is early, unless a fault has yet to be recorded. */
+    boolean seemsToExpireEarly(long time) {
+        return suspects.stream()
+                .takeWhile(suspect -> suspect.expiry.observedAt() <= time)
+                .anyMatch(suspect ->
+                        suspect.candidates.isEmpty() && !suspect.forgotten && leases.seemsEarly(suspect.expiry));
+    }
+
     /** Decides the expirations up to a time, by which all faults that had begun must have been recorded. */
     void decideExpiriesUntil(long time) {
         while (!suspects.isEmpty() && suspects.element().expiry.observedAt() <= time) {

@@ -346,23 +346,39 @@ final class LeaseCheck {
         if (!expiry.revokes.stream().allMatch(StoreCall::failed)) {
             return Optional.empty();
         }
-        Optional<Exemption> formerLeader = formerLeader(expiry);
-        Optional<Extension> binding = Stream.concat(
-                        Stream.of(expiry.grant).filter(grant -> covers(grant, expiry.observedAt())),
-                        expiry.keepAlives.stream()
-                                .filter(keepAlive ->
-                                        formerLeader.isEmpty() && confirmed(keepAlive, expiry.revision.number())))
-                .max(Comparator.comparingLong(Extension::until));
+        Optional<Extension> binding = binding(expiry);
         if (binding.isEmpty()) {
             Extension last = expiry.keepAlives.get(expiry.keepAlives.size() - 1);
-            earlyExpiry.excuse(
-                    formerLeader.orElse(LeaseTiming.UNCONFIRMED_KEEP_ALIVE.since(last.sent(), last.call.completion())));
+            earlyExpiry.excuse(formerLeader(expiry)
+                    .orElse(LeaseTiming.UNCONFIRMED_KEEP_ALIVE.since(last.sent(), last.call.completion())));
             return Optional.empty();
         }
-        Optional<Exemption> exemption = timing.mayEndEarly(
-                        expiry.grant.sent(), binding.get().sent(), expiry.observedAt())
+        return earlyExpiry.checkUnless(exemption(expiry, binding.get()))
+                ? Optional.of(describe(expiry, binding.get()))
+                : Optional.empty();
+    }
+
+    /** Returns whether {@link #decide} would now report a violation, without counting a case. */
+    boolean seemsEarly(Expiry expiry) {
+        return expiry.revokes.stream().allMatch(StoreCall::failed)
+                && binding(expiry)
+                        .filter(binding -> exemption(expiry, binding).isEmpty())
+                        .isPresent();
+    }
+
+    /** Returns the grant or keep-alive that guarantees the longest life beyond an expiration. */
+    private Optional<Extension> binding(Expiry expiry) {
+        boolean atFormerLeader = formerLeader(expiry).isPresent();
+        return Stream.concat(
+                        Stream.of(expiry.grant).filter(grant -> covers(grant, expiry.observedAt())),
+                        expiry.keepAlives.stream()
+                                .filter(keepAlive -> !atFormerLeader && confirmed(keepAlive, expiry.revision.number())))
+                .max(Comparator.comparingLong(Extension::until));
+    }
+
+    private Optional<Exemption> exemption(Expiry expiry, Extension binding) {
+        return timing.mayEndEarly(expiry.grant.sent(), binding.sent(), expiry.observedAt())
                 .or(() -> retriedRevoke(expiry));
-        return earlyExpiry.checkUnless(exemption) ? Optional.of(describe(expiry, binding.get())) : Optional.empty();
     }
 
     /**

@@ -32,6 +32,9 @@ final class LeaseTiming {
     /** The longest time until a fault is recorded, which happens when its injection has ended. */
     static final Duration RECORDING_DELAY = Duration.ofSeconds(35);
 
+    /** The time within which a clock fault is normally recorded. A run need not wait longer to announce a violation. */
+    static final Duration USUAL_RECORDING_DELAY = Duration.ofSeconds(2);
+
     /** A partitioned leader keeps acknowledging keep-alives from memory (etcd-io/etcd#18428). */
     static final ExemptionRule UNCONFIRMED_KEEP_ALIVE =
             new ExemptionRule("unconfirmed-keep-alive", "a stale leader may have acknowledged the keep-alive");

@@ -168,7 +168,7 @@ final class Pass {
     }
 
     boolean violated() {
-        return violations.violated();
+        return violations.violated() || sources.seemsToExpireEarly(now - LeaseTiming.USUAL_RECORDING_DELAY.toNanos());
     }
 
     Unchecked unchecked() {

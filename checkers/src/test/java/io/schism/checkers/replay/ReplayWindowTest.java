@@ -229,8 +229,10 @@ class ReplayWindowTest {
                 """.formatted(expiry, exhaust ? 1_000_000 : 3, fault));
         IncrementalCheck check =
                 new Replay().start(Budget.ofDefaults().withBytes(10_000_000), HistoryArchive.of(history));
-        history.operations().subList(0, 8).forEach(check::accept);
+        history.operations().subList(0, 6).forEach(check::accept);
         assertThat(check.violated()).isFalse();
+        history.operations().subList(6, 8).forEach(check::accept);
+        assertThat(check.violated()).as("before the final decision").isEqualTo(verdict == Verdict.INVALID);
         assertThat(check.unchecked().abandoned()).isEqualTo(exhaust);
 
         check.accept(history.get(8));
