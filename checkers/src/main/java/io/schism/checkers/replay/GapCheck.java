@@ -339,7 +339,7 @@ final class GapCheck {
                 boolean watched = watch.watched() == null || watch.watched().delivers(change.key(), change.deletion());
                 if (watched && !delivered.contains(List.<Object>of(change.key(), change.revision()))) {
                     String observation = "no event for " + change.key() + " at revision " + change.revision();
-                    report("wrong-event", "Missed event", step, observation, change);
+                    report("missing-event", "Missed event", step, observation, change);
                 }
             }
         }

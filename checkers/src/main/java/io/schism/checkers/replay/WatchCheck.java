@@ -103,12 +103,12 @@ final class WatchCheck {
                     .toList();
             if (!actual.equals(expected)) {
                 Operation completion = poll.completion();
-                String anomaly =
-                        actual.isEmpty() ? "Missed event" : expected.isEmpty() ? "Unexpected event" : "Wrong event";
-                String message = anomaly + " at revision " + revision + ": a watch of " + watched + " "
+                boolean missed = actual.size() < expected.size() && expected.containsAll(actual);
+                String title = missed ? "Missed event" : expected.isEmpty() ? "Unexpected event" : "Wrong event";
+                String message = title + " at revision " + revision + ": a watch of " + watched + " "
                         + completion.origin() + " delivered " + Entry.events(actual, expected)
                         + Witnesses.time(completion) + "; expected " + Entry.events(expected, actual);
-                violations.add(wrongEvent(poll, message, revision)
+                violations.add(violation(missed ? "missing-event" : "wrong-event", poll, message, revision)
                         .withDetail("failing", completion.index())
                         .withResponse(poll, revision)
                         .withResponse(log.at(revision).delivery(), revision));
@@ -207,7 +207,11 @@ final class WatchCheck {
     }
 
     private static PendingViolation wrongEvent(StoreCall poll, String message, long revision) {
-        return new PendingViolation(Stage.FILTERED_WATCH, poll.completion().index(), "wrong-event", message)
+        return violation("wrong-event", poll, message, revision);
+    }
+
+    private static PendingViolation violation(String anomaly, StoreCall poll, String message, long revision) {
+        return new PendingViolation(Stage.FILTERED_WATCH, poll.completion().index(), anomaly, message)
                 .withDetail("revision", revision);
     }
 }

@@ -67,7 +67,7 @@ class GapCheckTest {
             failed-write-applied   | 1 invoke put {"key":"b","value":"z"} ~ 1 fail put null ~ 2 invoke get {"key":"b"} ~ 2 ok get {"at":1000,"count":1,"entries":[["b",999,"z",1,999]]}
                                | 1 invoke put {"key":"b","value":"z"} ~ 1 info put null ~ 2 invoke get {"key":"b"} ~ 2 ok get {"at":1000,"count":1,"entries":[["b",999,"z",1,999]]}
             write-applied-twice         | 1 invoke put {"key":"b","value":"z"} ~ 1 ok put {"at":998} ~ 2 invoke get {"key":"b"} ~ 2 ok get {"at":1000,"count":1,"entries":[["b",999,"z",2,998]]}
-            wrong-event    | 1 invoke put {"key":"b","value":"z"} ~ 1 ok put {"at":1000} ~ 9 invoke changes {"from":999} ~ 9 ok changes {"at":1000}
+            missing-event  | 1 invoke put {"key":"b","value":"z"} ~ 1 ok put {"at":1000} ~ 9 invoke changes {"from":999} ~ 9 ok changes {"at":1000}
                                | 1 invoke put {"key":"b","value":"z"} ~ 1 ok put {"at":1000} ~ 9 invoke changes {"from":999,"key":"a"} ~ 9 ok changes {"at":1000}
             """)
     void reportsOnlyWhatNoGapCanExplain(String anomaly, String afterTheGap) {

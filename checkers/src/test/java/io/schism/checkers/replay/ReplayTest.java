@@ -115,7 +115,7 @@ class ReplayTest {
                 8 ok changes {"at":5,"changes":[["a",3,"y",2,2],["a",5]]}
                 """),
         WATCH_OF_ONE_KEY(Verdict.VALID, "", WRITES + LOG + watchOfA("[\"a\",3,\"y\",2,2],[\"a\",5]")),
-        WATCH_OF_ONE_KEY_THAT_MISSES_A_CHANGE(Verdict.INVALID, "wrong-event", WRITES + LOG + watchOfA("[\"a\",5]")),
+        WATCH_OF_ONE_KEY_THAT_MISSES_A_CHANGE(Verdict.INVALID, "missing-event", WRITES + LOG + watchOfA("[\"a\",5]")),
         WATCH_THAT_INVENTS_AN_EVENT_AT_A_COVERED_REVISION(Verdict.INVALID, "wrong-event", WRITES + LOG + """
                 8 invoke changes {"from":5}
                 8 ok changes {"at":5,"changes":[["a",5]],"late":["b",5]}
