@@ -7,6 +7,7 @@ import io.schism.results.RecordedCall.Ending;
 import io.schism.results.internal.timeline.OperationText;
 import io.schism.results.spi.cluster.CauseContext;
 import io.schism.results.spi.cluster.ViolationCalls;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -25,7 +26,7 @@ final class Writers {
     /** A value of a register or of a key, or an element of a collection. */
     private record Value(@Nullable Object key, @Nullable Object value) {}
 
-    /** Returns a sentence about the last write of each value, unless the evidence already shows it. */
+    /** Returns a sentence about the last write of each value, unless the evidence or another sentence shows it. */
     static List<String> of(CauseContext context) {
         ViolationCalls violation = context.violation();
         RecordedCall offending = violation.offending();
@@ -53,12 +54,16 @@ final class Writers {
             }
         }
         Set<Long> shown = RecordedCall.indices(violation.calls());
-        return values.stream()
-                .filter(value -> writers.containsKey(value)
-                        && !shown.contains(writers.get(value).invocation().index()))
-                .limit(MAX_WRITES)
-                .map(value -> describe(value, Objects.requireNonNull(writers.get(value)), context))
-                .toList();
+        List<String> sentences = new ArrayList<>();
+        for (Value value : values) {
+            RecordedCall write = writers.get(value);
+            if (write != null
+                    && sentences.size() < MAX_WRITES
+                    && shown.add(write.invocation().index())) {
+                sentences.add(describe(value, write, context));
+            }
+        }
+        return sentences;
     }
 
     private static String describe(Value value, RecordedCall write, CauseContext context) {
