@@ -43,9 +43,14 @@ public final class Fingerprint {
     private static final Set<String> CAUSES =
             Set.of("stale-read", "write-out-of-order", "wrong-list", "events-out-of-order", "wrong-event");
 
-    /** The other anomalies that clients observe once replicas have diverged. */
-    private static final Set<String> WRITE_ANOMALIES =
-            Set.of("write-applied-twice", "failed-write-applied", "unexpected-write", "torn-write");
+    /** The other anomalies that clients and operators observe once replicas have diverged. */
+    private static final Set<String> AFTER_DIVERGENCE =
+            Set.of("write-applied-twice", "failed-write-applied", "unexpected-write", "torn-write", "corruption-alarm");
+
+    private static final String EARLY_EXPIRY = "lease-expired-early";
+
+    /** The anomalies that clients observe once a lease has expired early. */
+    private static final Set<String> AFTER_EARLY_EXPIRY = Set.of("lease-granted-twice", "lock-held-twice");
 
     /** Matches Adya's phenomena, such as {@code G1c} and {@code G-single-realtime}. */
     private static final Pattern ISOLATION = Pattern.compile("G[-\\d].*");
@@ -56,26 +61,43 @@ public final class Fingerprint {
     private Fingerprint() {}
 
     /**
-     * Groups the failures of one run by id, in order of first occurrence. If replicas have diverged, the anomalies that
-     * clients must then observe have the id of the divergence, and follow it in its list.
+     * Groups the failures of one run by id, in order of first occurrence. If replicas have diverged or a lease has expired
+     * early, the anomalies that clients must then observe have the id of that failure, and follow it in its list.
+     *
+     * @param failures the failures in {@linkplain Failure#chronological chronological} order
      */
     public static Map<String, List<Failure>> group(String target, List<Failure> failures) {
         Optional<Failure> divergence = failures.stream()
                 .filter(failure -> failure.bug().isEmpty() && guarantee(failure).equals(DIVERGENCE))
                 .findFirst();
         Map<String, List<Failure>> groups = new LinkedHashMap<>();
-        for (Failure failure : failures) {
-            Failure root =
-                    divergence.filter(found -> followsFromDivergence(failure)).orElse(failure);
+        for (int i = 0; i < failures.size(); i++) {
+            Failure failure = failures.get(i);
+            List<Failure> earlier = failures.subList(0, i);
+            Failure root = divergence
+                    .filter(found -> followsFromDivergence(failure))
+                    .or(() -> earlier.stream()
+                            .filter(cause -> explainsLater(cause, failure))
+                            .findFirst())
+                    .orElse(failure);
             List<Failure> group = groups.computeIfAbsent(of(target, root), id -> new ArrayList<>());
             group.add(divergence.equals(Optional.of(failure)) ? 0 : group.size(), failure);
         }
         return groups;
     }
 
+    /** A checker that has seen replicas diverge has no single state to compare the later responses with. */
+    private static boolean explainsLater(Failure cause, Failure later) {
+        return cause.bug().isEmpty()
+                && later.bug().isEmpty()
+                && cause.checker().equals(later.checker())
+                && (guarantee(cause).equals(DIVERGENCE)
+                        || (cause.anomaly().equals(EARLY_EXPIRY) && AFTER_EARLY_EXPIRY.contains(later.anomaly())));
+    }
+
     private static boolean followsFromDivergence(Failure failure) {
         return failure.bug().isEmpty()
-                && (GUARANTEES.containsKey(guarantee(failure)) || WRITE_ANOMALIES.contains(failure.anomaly()));
+                && (GUARANTEES.containsKey(guarantee(failure)) || AFTER_DIVERGENCE.contains(failure.anomaly()));
     }
 
     /** Returns the guarantee that a failure violates, such as {@code durability}, or else its checker and anomaly. */

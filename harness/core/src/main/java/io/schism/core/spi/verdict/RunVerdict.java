@@ -85,9 +85,11 @@ public record RunVerdict(
                 : verdict().id();
     }
 
-    /** Returns the reason for the verdict, in one line. It describes a new failure rather than an accepted one. */
+    /** Returns the reason for the verdict, in one line. It describes the earliest new failure. */
     public String reason() {
-        if (accepted().isEmpty()) {
+        boolean leadsWithEarliest = rejected().size() < 2
+                || result.reason().contains(rejected().get(0).failure().message());
+        if (accepted().isEmpty() && leadsWithEarliest) {
             return result.reason();
         }
         if (!onlyAccepted()) {

@@ -60,7 +60,7 @@ class FingerprintTest {
     void countsOnlyWhatFollowsFromDivergedReplicasUnderTheirId() {
         Failure diverged = failure("watches-diverged");
         Failure expired = failure("lease-expired-early");
-        Failure crash = failure("crash");
+        Failure crash = new Failure("supervisor", "crash", "", 1, "");
 
         assertThat(Fingerprint.group(ETCD, List.of(LOST, expired, diverged, crash, failure("replicas-diverged")))
                         .values())
@@ -72,6 +72,19 @@ class FingerprintTest {
 
     private static Failure failure(String anomaly) {
         return new Failure("replay", anomaly, "", 1, "");
+    }
+
+    @Test
+    void countsAnomaliesOfLeasesUnderACauseOnlyIfItCameFirst() {
+        Failure diverged = failure("watches-diverged");
+        Failure expired = failure("lease-expired-early");
+        Failure twice = failure("lease-granted-twice");
+
+        assertThat(Fingerprint.group(ETCD, List.of(diverged, expired, twice))).hasSize(1);
+        assertThat(Fingerprint.group(ETCD, List.of(expired, twice))).hasSize(1);
+        assertThat(Fingerprint.group(ETCD, List.of(twice, expired))).hasSize(2);
+        assertThat(Fingerprint.group(ETCD, List.of(LEASE, twice))).hasSize(2);
+        assertThat(Fingerprint.group(ETCD, List.of(expired, LOST))).hasSize(2);
     }
 
     @Test
