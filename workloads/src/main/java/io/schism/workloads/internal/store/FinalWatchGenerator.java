@@ -74,6 +74,11 @@ final class FinalWatchGenerator implements Generator {
             return new WatchProgress(from, -1, served ? failures : failures + 1, 0, idleSince, false);
         }
 
+        /** A node that rejects the sentinel's revision does not have it, so waiting for its event is futile. */
+        WatchProgress afterRejectedRead(long time) {
+            return new WatchProgress(from, -1, failures + 1, 0, time - IDLE_TIMEOUT_NANOS, false);
+        }
+
         WatchProgress afterIdlePoll(long time, long delay) {
             return new WatchProgress(
                     from,
@@ -239,7 +244,9 @@ final class FinalWatchGenerator implements Generator {
     private WatchProgress after(WatchProgress progress, Operation completion, long time) {
         boolean ok = completion.type() == Operation.Type.OK;
         if (progress.reads()) {
-            return progress.afterRead(ok);
+            return Outcome.failedWith(StoreException.Kind.INVALID_REQUEST, completion)
+                    ? progress.afterRejectedRead(time)
+                    : progress.afterRead(ok);
         }
         long next = progress.from();
         if (ok) {

@@ -87,6 +87,30 @@ class FinalWatchGeneratorTest {
     }
 
     @Test
+    void givesUpEarlyOnlyOnANodeThatRejectsTheLastRevision() {
+        assertThat(pollsAfterTwoSeconds(Kind.INVALID_REQUEST)).isFalse();
+        assertThat(pollsAfterTwoSeconds(Kind.UNAVAILABLE)).isTrue();
+    }
+
+    private static boolean pollsAfterTwoSeconds(Kind errorOfReads) {
+        Generator generator = after(finalWatches(History.of(List.of())), 0, Outcome.ok(Map.of("at", 12L)));
+        for (long time = SECOND; time < 3 * SECOND; time += SECOND / 50) {
+            Map<?, ?> request = (Map<?, ?>) nextRequest(generator, time);
+            boolean poll = request.containsKey("until");
+            if (!poll && !KnownState.key(0).equals(request.get("key"))) {
+                return false; // the final read of all keys
+            }
+            generator = after(
+                    generator,
+                    time,
+                    poll
+                            ? Outcome.ok(Map.of("at", 0L))
+                            : Outcome.of(new StoreException(errorOfReads, "failed", null), true));
+        }
+        return true;
+    }
+
+    @Test
     void resumesAfterEventsThatTheFinalPhaseHasDelivered() {
         History main =
                 History.of(List.of(changes(Operation.Type.INVOKE, "from", 1), changes(Operation.Type.OK, "at", 283)));

@@ -25,8 +25,8 @@ import org.jspecify.annotations.Nullable;
  * that it does not accept ends the workload. Thread-safe.
  */
 public final class FailFast {
-    /** The shortest pause between two reviews. A new failure ends the workload after two of them. */
-    private static final Duration REVIEW_PAUSE = Duration.ofSeconds(2);
+    /** The shortest time between the starts of two reviews. A new failure ends the workload after two of them. */
+    private static final Duration REVIEW_INTERVAL = Duration.ofSeconds(2);
 
     /** The pause after a review that accepts everything, relative to its duration. Leaves the CPU to the run. */
     private static final int PAUSE_FACTOR = 4;
@@ -98,7 +98,7 @@ public final class FailFast {
                 onReview(checkers.isEmpty() ? List.of() : review.decide(checkers));
                 long took = System.nanoTime() - start;
                 boolean suspect = !reviewed.stream().allMatch(Decision::accepted);
-                long pause = Math.max(REVIEW_PAUSE.toNanos(), suspect ? 0 : PAUSE_FACTOR * took);
+                long pause = Math.max(REVIEW_INTERVAL.toNanos() - took, suspect ? 0 : PAUSE_FACTOR * took);
                 if (!Polling.sleep(Duration.ofNanos(pause))) {
                     return;
                 }
