@@ -88,6 +88,14 @@ final class RecordedIncident {
             return new Selection(others, true, holdDivisor, rounds, options);
         }
 
+        /** Returns whether this has all faults of another part, for as long and with the same options. */
+        boolean includes(Selection other) {
+            return faults.containsAll(other.faults)
+                    && rounds >= other.rounds
+                    && holdDivisor <= other.holdDivisor
+                    && options.equals(other.options);
+        }
+
         Selection withHalvedHolds() {
             return new Selection(faults, excerpt, 2 * holdDivisor, rounds, options);
         }

@@ -38,6 +38,7 @@ final class RunReplay implements Replayer.Recording {
     private final RunReproducer reproducer;
     private final Options options;
     private volatile Optional<RunProcess> playing = Optional.empty();
+    private volatile boolean stopped;
 
     /** A difference from the recording. It is {@code decisive} if the run then says nothing about the bug. */
     private record Difference(String description, boolean decisive) {}
@@ -63,14 +64,25 @@ final class RunReplay implements Replayer.Recording {
         return false;
     }
 
+    /** Stops at the first violation. If that is not the recorded one, which it may have cut off, plays to the end. */
     @Override
     public Trial play(Optional<String> binary) {
+        Trial trial = play(binary, true);
+        boolean cutOff = trial.finding() != Finding.FAILED
+                && trial.directory()
+                        .map(RunStore::open)
+                        .filter(RunDirectory::failedFast)
+                        .isPresent();
+        return cutOff && !stopped ? play(binary, false) : trial;
+    }
+
+    private Trial play(Optional<String> binary, boolean failFast) {
         List<String> arguments = arguments(binary);
         try {
             Path scratch = Files.createTempDirectory("schism-replay");
             try {
                 RunProcess process = new RunProcess(options.schism(), scratch, options.runs());
-                process.failFast(false); // another violation must not end the run
+                process.failFast(failFast);
                 playing = Optional.of(process);
                 Outcome outcome = process.run(arguments);
                 if (process.rejectedArguments()) {
@@ -87,6 +99,7 @@ final class RunReplay implements Replayer.Recording {
 
     @Override
     public void stop() {
+        stopped = true;
         playing.ifPresent(RunProcess::stop);
     }
 
@@ -159,7 +172,7 @@ final class RunReplay implements Replayer.Recording {
                 .or(() -> Optional.of(outcome.reason()).filter(reason -> verdict == Verdict.UNKNOWN));
         if (verdict == Verdict.INVALID) {
             return trial(
-                    doubt.isPresent() ? Finding.INCONCLUSIVE : Finding.PASSED,
+                    doubt.isPresent() || stored.orElseThrow().failedFast() ? Finding.INCONCLUSIVE : Finding.PASSED,
                     verdict,
                     outcome.reason(),
                     differences,
@@ -182,17 +195,19 @@ final class RunReplay implements Replayer.Recording {
         Map<Integer, InjectedFault> injected = run.readInfo().stream()
                 .flatMap(info -> InjectedFault.in(run, info).stream())
                 .collect(Collectors.toMap(fault -> fault.planned().id(), fault -> fault));
+        boolean complete = !run.failedFast();
         List<Difference> differences = new ArrayList<>();
         for (RunReproducer.Step step : reproducer.faults()) {
             PlannedFault planned = step.fault();
             difference(step, injected.get(planned.id()))
+                    .filter(what -> complete || injected.containsKey(planned.id()))
                     .filter(what -> !planned.fault().equals(FaultPeriod.Family.LAG.id()))
                     .ifPresent(what -> differences.add(new Difference(
                             "fault " + planned.id() + " (" + planned.label() + ") " + what, step.required())));
         }
         List<String> met = RecordedIncident.conditionsIn(result);
         reproducer.expected().conditions().stream()
-                .filter(condition -> !met.contains(condition))
+                .filter(condition -> complete && !met.contains(condition))
                 .forEach(condition ->
                         differences.add(new Difference("the condition " + condition + " was not met", true)));
         return differences;

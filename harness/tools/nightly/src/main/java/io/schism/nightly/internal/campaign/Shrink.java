@@ -48,9 +48,12 @@ public final class Shrink {
     /** The trials from which the failure rate of the result is reported. */
     private static final int MEASUREMENTS = 6;
 
+    /** How often faults are repeated if they fail only sometimes. Only a trial that passes takes longer for it. */
+    private static final int ROUNDS = 4;
+
     private static final int MAX_INCONCLUSIVE = 3;
-    private static final int MAX_ROUNDS = 4;
     private static final int RECENT_FAULTS = 4;
+    private static final int FEW_FAULTS = 2;
     private static final int MIN_NODES = 3;
 
     /** A workload with more clients per node than this still works with half of them. */
@@ -64,6 +67,7 @@ public final class Shrink {
     private final Duration budget;
     private final Consumer<String> progress;
     private final List<LoggedTrial> trials;
+    private final List<Selection> tooSmall = new ArrayList<>();
     private final long startNanos = System.nanoTime();
     private volatile boolean stopped;
     private volatile Optional<RunReplay> playing = Optional.empty();
@@ -153,9 +157,12 @@ public final class Shrink {
         try {
             guess();
             if (best.isPresent()) {
-                strengthen(CONFIRMATIONS);
                 reduce();
-                strengthen(MEASUREMENTS);
+                strengthen();
+                if (best().rounds() > 1 && best().faults().size() > FEW_FAULTS) {
+                    reduce(); // it was too unreliable to confirm a reduction
+                    strengthen();
+                }
             }
         } catch (BudgetExhaustedException e) {
             finished = false;
@@ -225,20 +232,21 @@ public final class Shrink {
                 adopt(guess);
                 return;
             }
+            tooSmall.add(guess);
         }
     }
 
-    /** Measures the best selection, and repeats its faults until it fails in every trial. */
-    private void strengthen(int runs) {
-        double rate = playUntil(best(), tally -> tally.runs >= runs).rate();
-        for (int rounds = 2 * best().rounds(); rate < 1 && rounds <= MAX_ROUNDS; rounds *= 2) {
-            Selection repeated = best().withRounds(rounds);
-            double higher = playUntil(repeated, tally -> tally.runs >= runs).rate();
-            if (higher > rate) {
-                rate = higher;
+    /** Measures the best selection, and repeats its faults unless it fails in every trial. */
+    private void strengthen() {
+        Predicate<Tally> measured = tally -> tally.runs >= MEASUREMENTS;
+        if (best().rounds() < ROUNDS) {
+            Tally once = playUntil(best(), measured.or(tally -> tally.failed < tally.runs));
+            Selection repeated = best().withRounds(ROUNDS);
+            if (once.rate() < 1 && playUntil(repeated, measured).rate() > once.rate()) {
                 adopt(repeated);
             }
         }
+        var unused = playUntil(best(), measured);
     }
 
     /** Removes faults, requests, clients, nodes and time, for as long as every trial fails. */
@@ -302,6 +310,9 @@ public final class Shrink {
     }
 
     private boolean adoptIfFailing(Selection smaller) {
+        if (tooSmall.stream().anyMatch(guess -> guess.includes(smaller))) {
+            return false;
+        }
         Tally tally = playUntil(smaller, sofar -> sofar.failed < sofar.runs || sofar.runs >= CONFIRMATIONS);
         boolean fails = tally.failed >= CONFIRMATIONS && tally.failed == tally.runs;
         if (fails) {

@@ -65,6 +65,18 @@ class RunReplayTest {
     }
 
     @Test
+    void playsToTheEndOnlyIfAnotherViolationStoppedTheRun() throws IOException {
+        assertThat(play(scripted.run, "stopped=true anomaly=stale-read").finding())
+                .isEqualTo(Finding.FAILED);
+        assertThat(scripted.calls()).singleElement().asString().contains("--fail-fast");
+
+        String behavior =
+                "case \"$*\" in *--fail-fast*) stopped=true anomaly=lost-write ;; *) anomaly=stale-read ;; esac";
+        assertThat(play(scripted.run, behavior).finding()).isEqualTo(Finding.FAILED);
+        assertThat(scripted.calls()).hasSize(3);
+    }
+
+    @Test
     void isInconclusiveWithoutTheRecordedCondition() throws IOException {
         Path file = edited("\"conditions\":[]", "\"conditions\":[\"snapshot-installed\"]");
 

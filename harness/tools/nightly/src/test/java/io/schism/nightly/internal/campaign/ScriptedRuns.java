@@ -18,7 +18,7 @@ final class ScriptedRuns {
             plan=/dev/null
             for argument; do [ "$previous" = --plan ] && plan=$argument; previous=$argument; done
             partitions=$(grep -c partition "$plan")
-            anomaly= verdict=valid isolated=n1
+            anomaly= verdict=valid isolated=n1 stopped=false
             %s
             [ -z "$anomaly" ] || verdict=invalid
             run="$runs/store/$call"; mkdir -p "$run"
@@ -31,7 +31,7 @@ final class ScriptedRuns {
                 printf '{"event":"%%s","id":%%s,"time":5,"fault":"%%s","targets":["%%s"],"verified":true}\\n' $event $id $fault $node
               done
             done >> "$run/faults.jsonl"
-            printf '{"verdict":"%%s","checkers":[{"checker":"replay","verdict":"%%s","reason":"scripted"}],"failures":[%%s]}' \\
+            printf '{"failedFast":'$stopped',"verdict":"%%s","checkers":[{"checker":"replay","verdict":"%%s","reason":"scripted"}],"failures":[%%s]}' \\
               $verdict $verdict "${anomaly:+{\\"checker\\":\\"replay\\",\\"anomaly\\":\\"$anomaly\\",\\"message\\":\\"$anomaly\\"\\}}" > "$run/verdict.json"
             printf '{"verdict": "%%s", "reason": "scripted", "directory": "%%s"}' $verdict "$run"
             """;

@@ -81,7 +81,7 @@ class ShrinkTest {
     void repeatsAFaultThatFailsOnlySometimes() throws IOException {
         RunReproducer shrunk = shrink("[ $((partitions + call % 2)) -lt 2 ] || anomaly=stale-read");
 
-        assertThat(shrunk.faults()).map(step -> step.fault().label()).containsExactly("partition@one", "partition@one");
+        assertThat(shrunk.faults()).map(step -> step.fault().label()).hasSize(4).containsOnly("partition@one");
         assertThat(shrunk.expected().failed()).isEqualTo(shrunk.expected().runs());
     }
 
