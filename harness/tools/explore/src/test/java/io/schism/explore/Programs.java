@@ -18,6 +18,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReentrantLock;
@@ -116,6 +117,15 @@ public final class Programs {
         long end = System.currentTimeMillis() + 1_000;
         while (System.currentTimeMillis() < end) {
             // Only a step moves the clock.
+        }
+        say("done");
+    }
+
+    public static void polls(Path data) {
+        AtomicBoolean ready = new AtomicBoolean();
+        new Thread(() -> ready.set(true)).start();
+        while (!ready.get()) {
+            // Nothing here blocks.
         }
         say("done");
     }

@@ -26,7 +26,7 @@ import org.objectweb.asm.Type;
 /**
  * Rewrites a class so that it runs in a {@link VirtualProcess}. It redirects the calls that a method {@link Replaces}
  * or that the node {@linkplain EmbeddedNode.Intercepts intercepts}, the monitors, the thread pools and the standard
- * output. No branch changes, so the stack map frames stay valid. Thread-safe.
+ * output, and counts the iterations of loops. No branch changes, so the stack map frames stay valid. Thread-safe.
  */
 final class CallRewriter {
     private static final String THREAD = "java/lang/Thread";
@@ -229,6 +229,8 @@ final class CallRewriter {
         /** The files that have been allocated and not initialized. Any other initialization is that of a subclass. */
         private int newFiles;
 
+        private final Set<Label> passed = new HashSet<>();
+
         Calls(MethodVisitor next, String className) {
             super(Opcodes.ASM9, next);
             this.className = className;
@@ -248,6 +250,20 @@ final class CallRewriter {
             } else {
                 super.visitInsn(opcode);
             }
+        }
+
+        @Override
+        public void visitLabel(Label label) {
+            passed.add(label);
+            super.visitLabel(label);
+        }
+
+        @Override
+        public void visitJumpInsn(int opcode, Label target) {
+            if (passed.contains(target)) {
+                call(THREAD_CALLS, "iterate", "()V");
+            }
+            super.visitJumpInsn(opcode, target);
         }
 
         @Override

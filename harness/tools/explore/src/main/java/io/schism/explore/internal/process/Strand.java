@@ -13,6 +13,12 @@ final class Strand {
     /** A strand that reads the frozen clock this often without blocking is waiting for it to move. */
     private static final int MAX_CLOCK_READS = 20_000;
 
+    /** A strand whose loops iterate this often without blocking is in a busy wait. */
+    private static final int MAX_ITERATIONS = 5_000_000;
+
+    /** How far such a strand runs in each later step, in which it can notice that its wait is over. */
+    private static final int ITERATIONS_PER_STEP = 10_000;
+
     /** A strand that catches this many of the errors that unwind it is left blocked. */
     private static final int MAX_UNWINDINGS = 100;
 
@@ -37,6 +43,7 @@ final class Strand {
     private BooleanSupplier condition = () -> true;
     private long deadline = VirtualProcess.NEVER;
     private int clockReads;
+    private int iterations;
     private int unwindings;
 
     /** Ends a strand whose episode is over. */
@@ -124,6 +131,14 @@ final class Strand {
         return process.now;
     }
 
+    /** Counts an iteration of a loop, and ends the turn of a strand that seems to be in a busy wait. */
+    void iterate() {
+        if (++iterations > MAX_ITERATIONS) {
+            awaitInput();
+            iterations = MAX_ITERATIONS - ITERATIONS_PER_STEP;
+        }
+    }
+
     /** Blocks a strand that spins until the next step. */
     void awaitInput() {
         long seen = process.inputs;
@@ -159,6 +174,7 @@ final class Strand {
         condition = until;
         deadline = time;
         clockReads = 0;
+        iterations = 0;
         draws = 0;
         int holder = monitors.isEmpty() ? 0 : 1;
         process.monitorHolders += holder;

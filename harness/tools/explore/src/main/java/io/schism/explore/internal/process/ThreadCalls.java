@@ -122,6 +122,14 @@ public final class ThreadCalls {
         strandOf(thread).ifPresent(strand -> strand.permit = true);
     }
 
+    /** Precedes every backward jump. */
+    public static void iterate() {
+        Strand strand = Strand.current();
+        if (strand != null) {
+            strand.iterate();
+        }
+    }
+
     /** Begins a synchronized block or method. A real monitor would block its carrier without passing the turn. */
     public static void enterMonitor(Object monitor) {
         Strand strand = Strand.current();

@@ -91,6 +91,13 @@ class VirtualProcessTest {
     }
 
     @Test
+    void aBusyWaitLetsTheOtherThreadsRun() throws IOException {
+        VirtualProcess process = start("polls");
+
+        assertThat(afterOneSecond(process)).isEqualTo("done");
+    }
+
+    @Test
     void randomNumbersDependOnlyOnTheClock() throws IOException {
         start("random");
         String first = output();
