@@ -326,11 +326,15 @@ final class EtcdBugs {
                     "check the learner and all voters just before a promotion"),
             new Recognizable(
                     "etcd-lease-ends-early-in-retune",
-                    Signature.of(OperatorSymptom.RAISED_TTL, Map.of()).seenIn("3.4", "3.5", "3.6", "3.7"),
+                    Signature.of(OperatorSymptom.RAISED_TTL, Map.of())
+                            .seenIn("3.4", "3.5", "3.6", "3.7")
+                            .upTo(Ceiling.rate(52, 233_644)),
                     "ask for a TTL of at least 1.5 times the longest election timeout"),
             new Recognizable(
                     "etcd-sorted-stream",
-                    Signature.of(RangeSymptom.SORTED_STREAM, Map.of()).seenIn("3.7"),
+                    Signature.of(RangeSymptom.SORTED_STREAM, Map.of())
+                            .seenIn("3.7")
+                            .upTo(Ceiling.rate(8, 233_644)),
                     "set no sort_target in a RangeStream"),
             new Recognizable(
                     "etcd-unpinned-stream",
@@ -339,7 +343,8 @@ final class EtcdBugs {
             new Recognizable(
                     "etcd-negative-revision-in-txn",
                     Signature.of(RangeSymptom.NEGATIVE_REVISION_IN_TRANSACTION, Map.of())
-                            .seenIn("3.4", "3.5", "3.6", "3.7"),
+                            .seenIn("3.4", "3.5", "3.6", "3.7")
+                            .upTo(Ceiling.rate(173, 230_852)),
                     "ask for the latest revision with 0"));
 
     private EtcdBugs() {}
