@@ -112,8 +112,13 @@ public enum RaftRule {
          * that one.
          */
         LATE_MESSAGE,
-        /** The entry reached the member during its own campaign, and was acknowledged only after its vote. */
+        /**
+         * The entry reached the member during its own campaign, and was acknowledged only after its vote or after a
+         * conflicting entry of a later term.
+         */
         CAMPAIGNING,
+        /** The entry is covered by a snapshot that the member installed over a longer, conflicting log. */
+        OVERLAPPING_SNAPSHOT,
         /** The member sent the term in a rejection. */
         REJECTION,
         /** The read index, or the membership change, is the leader's first entry of its term. */

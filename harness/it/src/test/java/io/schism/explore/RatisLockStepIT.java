@@ -86,6 +86,7 @@ class RatisLockStepIT {
                 "ratis-ignored-configuration",
                 "ratis-reverted-configuration",
                 "ratis-append-after-vote",
+                "ratis-stale-entries-after-snapshot",
                 "ratis-skipped-joint-consensus"
             })
     void replaysAKnownBugExactly(String bug) throws IOException {

@@ -204,6 +204,11 @@ final class ElectionRules {
             } else if (index <= earlier.offeredToCandidates.getOrDefault(voter, 0L)
                     && ack.position() > vote.position()) {
                 circumstance = Circumstance.CAMPAIGNING;
+            } else if (voter.equals(last.from()) && endsInDeferredAppend(last)) {
+                circumstance = Circumstance.CAMPAIGNING;
+            } else if (ack.message().type() == MessageType.SNAPSHOT_RESPONSE
+                    && logs.logsBehindSnapshot(voter).findAny().isPresent()) {
+                circumstance = Circumstance.OVERLAPPING_SNAPSHOT;
             }
             tally.report(
                             RaftRule.ELECTION_RESTRICTION,
@@ -222,6 +227,14 @@ final class ElectionRules {
         }
     }
 
+    /** Returns whether a candidate's log ends with an entry from an earlier campaign, which it has yet to acknowledge. */
+    private boolean endsInDeferredAppend(RaftMessage campaign) {
+        return logs.terms.subMap(campaign.logTerm(), campaign.term()).values().stream()
+                .anyMatch(term -> campaign.index() <= term.offeredToCandidates.getOrDefault(campaign.from(), 0L)
+                        && campaign.index() > Traced.lastIndex(term.acknowledged.get(campaign.from()))
+                        && logs.termAt(term.number, campaign.index()) == campaign.logTerm());
+    }
+
     /** A vote that a later acknowledgement contradicts decides an election once its candidate leads, in either order. */
     private void checkLateAcknowledgement(TermState term, @Nullable Traced vote) {
         if (vote != null && term.hasLeader() && term.leader.equals(candidate(vote.message()))) {
@@ -237,10 +250,10 @@ final class ElectionRules {
             return;
         }
         long index = earlier.commit();
-        boolean lacks = differ(earlier, later, index);
+        boolean lacks = logs.differ(earlier, later, index);
         if (lacks) {
             suspendIfElectedWithLoss(
-                    later, later.leader, loss -> differ(earlier, later, Math.min(index, loss.index())));
+                    later, later.leader, loss -> logs.differ(earlier, later, Math.min(index, loss.index())));
         }
         if (tally.violated(RaftRule.LEADER_COMPLETENESS, !lacks)) {
             List<String> supporters = later.supporters(later.leader);
@@ -262,12 +275,6 @@ final class ElectionRules {
                             proof)
                     .ifPresent(deviation -> tally.decidedElection(deviation, proof.time()));
         }
-    }
-
-    private boolean differ(TermState one, TermState other, long index) {
-        long first = logs.termAt(one.number, index);
-        long second = logs.termAt(other.number, index);
-        return first != second && first != LeaderLogs.UNKNOWN && second != LeaderLogs.UNKNOWN;
     }
 
     /** Raft guarantees nothing once an election has depended on data that a fault destroyed. */

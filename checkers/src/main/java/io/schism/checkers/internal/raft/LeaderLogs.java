@@ -17,6 +17,7 @@ import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.function.IntUnaryOperator;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -315,5 +316,25 @@ public final class LeaderLogs {
 
     boolean committed(long index, long upToTerm) {
         return index <= bootstrapIndex || committer(index, upToTerm) != null;
+    }
+
+    /** Returns whether the leaders of two terms are known to have different entries at an index. */
+    boolean differ(TermState one, TermState other, long index) {
+        long first = termAt(one.number, index);
+        long second = termAt(other.number, index);
+        return first != second && first != UNKNOWN && second != UNKNOWN;
+    }
+
+    /** Returns the terms whose log a member may have had, if that conflicts with its last snapshot and is longer. */
+    Stream<TermState> logsBehindSnapshot(String member) {
+        Traced delivered = member(member).snapshot;
+        if (delivered == null) {
+            return Stream.empty();
+        }
+        RaftMessage snapshot = delivered.message();
+        return terms.headMap(snapshot.term(), false).values().stream().filter(earlier -> {
+            long end = earlier.leader.equals(member) ? earlier.seen : Traced.lastIndex(earlier.offered.get(member));
+            return end > snapshot.index() && termAt(earlier.number, snapshot.index()) != snapshot.logTerm();
+        });
     }
 }

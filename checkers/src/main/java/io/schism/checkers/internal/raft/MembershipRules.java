@@ -271,7 +271,8 @@ final class MembershipRules {
 
     /**
      * Returns the truncating append that brought a candidate its latest configuration, or else the late message that
-     * followed it, if an earlier configuration of its log explains what it did. Otherwise returns null.
+     * followed it, if an earlier configuration of its log explains what it did; or a snapshot that covers a conflicting one.
+     * Otherwise returns null.
      */
     @Nullable Traced ignoredChange(@Nullable Traced request, TermState log, Voters latest, Predicate<Voters> explains) {
         return request == null
@@ -284,7 +285,7 @@ final class MembershipRules {
         boolean explained = logs.configurations(log).stream()
                 .anyMatch(earlier -> earlier.index() < latest.index() && explains.test(earlier));
         if (!explained) {
-            return null;
+            return snapshotOverConflictingChange(member, explains);
         }
         MemberState state = logs.member(member);
         Traced truncation = state.truncationWith(logs.termAt(log.number, latest.index()), latest.index(), incarnation);
@@ -296,12 +297,29 @@ final class MembershipRules {
         return truncation == null && late != null && overtaken ? late.delivered() : truncation;
     }
 
+    /** Returns a member's snapshot if a configuration of the conflicting log that it covers explains what it did. */
+    private @Nullable Traced snapshotOverConflictingChange(String member, Predicate<Voters> explains) {
+        Traced snapshot = logs.member(member).snapshot;
+        return snapshot != null
+                        && logs.logsBehindSnapshot(member)
+                                .flatMap(log -> logs.configurations(log).stream())
+                                .anyMatch(voters ->
+                                        voters.index() <= snapshot.message().index() && explains.test(voters))
+                ? snapshot
+                : null;
+    }
+
     /** Returns the circumstance of a result of {@link #ignoredChange}. */
     Circumstance circumstance(@Nullable Traced cause) {
         if (cause == null) {
             return Circumstance.ANY;
         }
         LateMessage late = logs.member(cause.message().to()).lateMessage;
-        return late != null && late.delivered().equals(cause) ? Circumstance.LATE_MESSAGE : Circumstance.TRUNCATED;
+        if (late != null && late.delivered().equals(cause)) {
+            return Circumstance.LATE_MESSAGE;
+        }
+        return cause.message().type() == MessageType.SNAPSHOT
+                ? Circumstance.OVERLAPPING_SNAPSHOT
+                : Circumstance.TRUNCATED;
     }
 }

@@ -176,6 +176,12 @@ public final class RuleTally {
         suspend(time, deviation.name() + " decided an election");
     }
 
+    /** Ends the check like {@link #decidedElection}, because a member now has entries that no leader sent it. */
+    void corruptedLog(Deviation deviation, long time) {
+        harm(new Harm(deviation.name(), Optional.empty(), time, Long.MAX_VALUE));
+        suspend(time, deviation.name() + " corrupted a log");
+    }
+
     void harm(Harm harm) {
         harms.merge(
                 List.of(harm.deviation(), harm.member().orElse("")),

@@ -44,7 +44,7 @@ public record ProtocolReport(
      * start of the run.
      *
      * @param member the member that was told to commit an entry which it had lost, and may exit for that reason; empty
-     *     if the deviation decided an election, after which any guarantee can be violated
+     *     if the deviation decided an election or corrupted a log, after which any guarantee can be violated
      */
     public record Harm(String deviation, Optional<String> member, long from, long to) {}
 

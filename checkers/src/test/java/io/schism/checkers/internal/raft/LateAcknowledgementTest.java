@@ -57,6 +57,22 @@ class LateAcknowledgementTest {
         assertThat(script.report().harms()).hasSize(harms);
     }
 
+    @ParameterizedTest
+    @CsvSource({"true, 1", "false, 0"})
+    void corruptsALogOnlyIfADeferredAppendFollowsAConflictingOne(boolean campaigns, int harms) {
+        RaftScript script = new RaftScript(
+                        new Deviation("late", RaftRule.NO_ACK_TO_STALE_LEADER, Circumstance.CAMPAIGNING))
+                .firstTerm();
+        if (campaigns) {
+            script.send(RaftMessage.of(MessageType.PRE_VOTE, "b", "c", 1).at(1, 1));
+        }
+        script.pass(append("a", "b", 1, entry(1, 2))).elect("c", "b", 2, 1, 1).replicate("c", "b", 2, entry(2, 2));
+
+        script.send(ack("b", "a", 1, 2));
+
+        assertThat(script.report().harms()).hasSize(harms);
+    }
+
     @Test
     void isNotKnownIfOnlyAnEarlierEntryReachedACandidate() {
         RaftScript script = new RaftScript(

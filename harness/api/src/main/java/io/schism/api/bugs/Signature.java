@@ -22,7 +22,7 @@ import java.util.stream.Stream;
  * @param releases the affected versions or release series, such as {@code 3.5}; empty for all
  * @param fixed the first fixed version of each release series, oldest first; empty if there is no fix
  * @param deviations the rules of Raft that the bug breaks, each with the evidence that the trace must show. What
- *     follows from them in the trace belongs to the bug too. If they decide an election, so does every later violation
+ *     follows from them in the trace belongs to the bug too. If they decide an election or corrupt a log, so does every later violation
  *     in any checker, and a real-time run with such a violation is at best unknown.
  * @param ceiling how often and how long the bug may occur
  */

@@ -373,6 +373,7 @@ class RecognitionTest extends RecognitionFixture {
                         "ratis-ignored-configuration",
                         "ratis-reverted-configuration",
                         "ratis-append-after-vote",
+                        "ratis-stale-entries-after-snapshot",
                         "ratis-skipped-joint-consensus",
                         "ratis-forgotten-vote",
                         "etcd-unsynced-recovery",

@@ -105,6 +105,10 @@ final class BugPage {
 
                 Apache Ratis 3.3.0. A former candidate acknowledges an entry after it has voted in a later term. See [the report](../found/ratis-append-after-vote.md).
 
+                ## ratis-stale-entries-after-snapshot
+
+                Apache Ratis 3.3.0. A server keeps conflicting entries when it installs a snapshot. See [the report](../found/ratis-stale-entries-after-snapshot.md).
+
                 ## ratis-skipped-joint-consensus
 
                 Apache Ratis 3.3.0. A new leader leaves a joint configuration that is not committed. See [the report](../found/ratis-skipped-joint-consensus.md).

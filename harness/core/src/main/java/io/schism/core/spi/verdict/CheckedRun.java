@@ -106,7 +106,8 @@ public record CheckedRun(
                 .filter(election -> failures.stream()
                         .anyMatch(failure -> failure.checker().equals(part.checker())
                                 && failure.bug().equals(election.deviation())))
-                .map(election -> election.deviation() + " decided an election at " + Formats.timestamp(election.from())
+                .map(election -> election.deviation() + " decided an election or corrupted a log at "
+                        + Formats.timestamp(election.from())
                         + ", after which a new bug cannot be told from its consequences")
                 .toList();
     }

@@ -188,7 +188,22 @@ final class RatisBugs {
                                     RaftRule.CHANGE_FROM_LATEST)),
             deviation(
                     "ratis-append-after-vote",
-                    Signature.inProtocol(Map.of()).deviates(Circumstance.CAMPAIGNING, RaftRule.ELECTION_RESTRICTION)),
+                    Signature.inProtocol(Map.of())
+                            .deviates(
+                                    Circumstance.CAMPAIGNING,
+                                    RaftRule.ELECTION_RESTRICTION,
+                                    RaftRule.NO_ACK_TO_STALE_LEADER)),
+            deviation(
+                    "ratis-stale-entries-after-snapshot",
+                    Signature.inProtocol(Map.of())
+                            .deviates(
+                                    Circumstance.OVERLAPPING_SNAPSHOT,
+                                    RaftRule.LEADER_APPEND_ONLY,
+                                    RaftRule.ELECTION_RESTRICTION,
+                                    RaftRule.CONFIGURATION_MATCHES,
+                                    RaftRule.CANDIDATE_ASKS_VOTERS,
+                                    RaftRule.ELECTED_BY_QUORUM,
+                                    RaftRule.CHANGE_FROM_LATEST)),
             deviation(
                     "ratis-skipped-joint-consensus",
                     Signature.inProtocol(Map.of()).deviates(Circumstance.NEW_LEADER, RaftRule.JOINT_CONSENSUS)),

@@ -23,6 +23,7 @@ final class SteppedRatis implements EmbeddedServers {
             "ratis-ignored-configuration",
             "ratis-reverted-configuration",
             "ratis-append-after-vote",
+            "ratis-stale-entries-after-snapshot",
             "ratis-skipped-joint-consensus");
 
     private final RatisSystem system;
