@@ -188,7 +188,7 @@ final class RatisBugs {
                                     RaftRule.CHANGE_FROM_LATEST)),
             deviation(
                     "ratis-append-after-vote",
-                    Signature.inProtocol(Map.of())
+                    Signature.of(StuckServer.DEFERRED_APPEND, Map.of())
                             .deviates(
                                     Circumstance.CAMPAIGNING,
                                     RaftRule.ELECTION_RESTRICTION,

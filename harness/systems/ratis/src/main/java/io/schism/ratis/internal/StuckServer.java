@@ -28,13 +28,17 @@ enum StuckServer implements Symptom {
     /** In lock-step, a server won an election, and then failed to set up its state as the leader. */
     FAILED_TAKEOVER,
     /** In lock-step, no server was elected while one refused to vote, because it considered itself to be starting. */
-    REFUSED_VOTES;
+    REFUSED_VOTES,
+    /** In lock-step, a former candidate closed itself when it wrote an entry of a term that had ended. */
+    DEFERRED_APPEND;
 
     private static final String SNAPSHOT_LOADER = "ReplicatedStore.load(";
     private static final Pattern DUPLICATE_APPENDER =
             Pattern.compile("the heal: IllegalStateException: Found duplicated element ");
     private static final Pattern STILL_STARTING = Pattern.compile(
             "during the heal: ServerNotReadyException: .* is not in \\[RUNNING]: current state is STARTING");
+    private static final Pattern MISPLACED_ENTRY =
+            Pattern.compile("the heal: IllegalStateException: lastWrittenIndex == \\d+, entry == term: (\\d{1,18})");
     private static final Pattern SNAPSHOT_INDEX = Pattern.compile("entire snapshot-(\\d{1,18})");
     private static final Pattern SNAPSHOT_FILE = Pattern.compile("[^/]+/sm/snapshot\\.\\d+_(\\d{1,18})");
 
@@ -63,6 +67,7 @@ enum StuckServer implements Symptom {
             case IDLE_LEADER -> violation.evidence().anomaly().equals("no-progress (idle leader)");
             case FAILED_TAKEOVER -> isLeaderless(violation, DUPLICATE_APPENDER);
             case REFUSED_VOTES -> isLeaderless(violation, STILL_STARTING);
+            case DEFERRED_APPEND -> wroteDeferredEntry(violation, details.nodes());
             case FIRST_LEADER ->
                 stalledAt.filter(applied -> applied <= 0).isPresent()
                         && violation.run().roles().stream()
@@ -76,6 +81,20 @@ enum StuckServer implements Symptom {
     private static boolean isLeaderless(Violation violation, Pattern logged) {
         return violation.evidence().anomaly().equals("no-progress (no leader)")
                 && logged.matcher(violation.evidence().explanation()).find();
+    }
+
+    private static boolean wroteDeferredEntry(Violation violation, List<String> stalled) {
+        Matcher entry = MISPLACED_ENTRY.matcher(violation.evidence().explanation());
+        if (!violation.evidence().anomaly().equals("no-progress (member)") || stalled.size() != 1 || !entry.find()) {
+            return false;
+        }
+        long term = Long.parseLong(entry.group(1));
+        List<RoleChange> roles = violation.run().roles();
+        return roles.stream().anyMatch(change -> change.role() == RoleChange.Role.LEADER && change.term() > term)
+                && roles.stream()
+                        .anyMatch(change -> change.role() == RoleChange.Role.CANDIDATE
+                                && stalled.contains(change.node())
+                                && (change.term() == term || change.term() == term - 1));
     }
 
     /** The state machine syncs its own snapshots, so only an installed one can lose data. */

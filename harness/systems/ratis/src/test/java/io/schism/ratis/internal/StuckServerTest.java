@@ -101,6 +101,24 @@ class StuckServerTest {
         assertThat(symptom.resembles(violation(stall, List.of()))).isEqualTo(expected);
     }
 
+    @ParameterizedTest
+    @CsvSource({"n3, 1, true", "n3, 2, false", "n1, 1, false"})
+    void blamesADeferredAppendOnlyForAnOldEntryAtAFormerCandidate(String node, int term, boolean expected) {
+        String logged = "before the heal: IllegalStateException: lastWrittenIndex == 21, entry == term: " + term;
+        Evidence stall = new Incident.Failed(
+                        9,
+                        SystemFailure.NO_PROGRESS,
+                        "member",
+                        List.of(node),
+                        "",
+                        Incident.NodeFacts.NONE,
+                        List.of(logged))
+                .evidence();
+
+        assertThat(StuckServer.DEFERRED_APPEND.resembles(violation(stall, List.of())))
+                .isEqualTo(expected);
+    }
+
     private static boolean blamesLostSnapshot(String error, String method, FaultPeriod... faults) {
         Evidence exit = new Incident.Failed(
                         9,
@@ -157,6 +175,7 @@ class StuckServerTest {
                 Map.of());
         List<RoleChange> roles = List.of(
                 new RoleChange("n1", 0, 0, RoleChange.Role.LEADER, 1),
+                new RoleChange("n3", 1, 1, RoleChange.Role.CANDIDATE, 1),
                 new RoleChange("n2", 1, 1, RoleChange.Role.LEADER, 2));
         RunRecord run = new RunRecord(info, History.of(List.of()), faults, null, List.of(), roles);
         return new Violation(run, evidence, Optional::empty);
