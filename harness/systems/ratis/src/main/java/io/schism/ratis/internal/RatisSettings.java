@@ -47,8 +47,8 @@ final class RatisSettings {
     static final Parameter<SnapshotInstall> SNAPSHOT_INSTALL = Parameter.choice(
             "snapshot-install",
             SnapshotInstall.GUARDED,
-            "With `guarded`, the state machine works around known bugs by which installing a snapshot can disable a"
-                    + " server. With `plain`, it leaves the installation to Ratis.");
+            "With `guarded`, the state machine works around known bugs by which installing a snapshot or recovering"
+                    + " the log can disable a server. With `plain`, it leaves both to Ratis.");
     static final Parameter<Boolean> SPARES = Parameter.onOff(
             "spares",
             false,

@@ -14,7 +14,7 @@ import org.apache.ratis.server.storage.RaftStorageDirectory;
 import org.apache.ratis.util.FileUtils;
 
 /**
- * Makes the installation of a snapshot durable and atomic. Without this, Ratis 3.3.0 can lose a server
+ * Makes the installation of a snapshot durable and atomic, and a recovered log durable. Without this, Ratis 3.3.0 can lose a server
  * ({@code ratis-unsynced-snapshot}, {@code ratis-stuck-after-snapshot}), and a run would find nothing else after that.
  */
 final class SnapshotGuard {
@@ -43,8 +43,13 @@ final class SnapshotGuard {
         sync(directory.getRoot().toPath());
     }
 
-    /** Restores the previous snapshot directory if an installation did not complete. */
+    /** Syncs the log that Ratis is about to rely on, and restores the previous snapshot if an installation did not complete. */
     static void recover(RaftStorageDirectory directory) throws IOException {
+        for (Path file : entries(directory.getCurrentDir().toPath())) {
+            if (file.getFileName().toString().startsWith("log_inprogress_")) {
+                sync(file);
+            }
+        }
         Path current = directory.getStateMachineDir().toPath();
         try (DirectoryStream<Path> previous =
                 Files.newDirectoryStream(directory.getRoot().toPath(), current.getFileName() + ".tmp*")) {
