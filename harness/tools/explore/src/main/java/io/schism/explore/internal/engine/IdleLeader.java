@@ -12,15 +12,14 @@ import java.util.Set;
 final class IdleLeader {
     private IdleLeader() {}
 
-    /** Returns whether the trace ends in that state, and no entry has been sent since the given time. */
+    /** Returns whether the trace ends in that state, and those members have been sent no entry since the given time. */
     static boolean in(List<RaftEvent> trace, long since) {
         List<RaftMessage> appends = trace.stream()
                 .filter(event -> event.time() >= since)
                 .flatMap(event -> sent(event).stream())
                 .filter(message -> message.type() == MessageType.APPEND)
                 .toList();
-        if (appends.isEmpty()
-                || appends.stream().anyMatch(append -> !append.entries().isEmpty())) {
+        if (appends.isEmpty() || !appends.get(appends.size() - 1).entries().isEmpty()) {
             return false;
         }
         RaftMessage last = appends.get(appends.size() - 1);
@@ -33,7 +32,13 @@ final class IdleLeader {
                 delivered.add(ack.message().from());
             }
         }
-        return last.logTerm() == last.term() && last.index() > last.commit() && !delivered.containsAll(sent);
+        sent.removeAll(delivered);
+        return last.logTerm() == last.term()
+                && last.index() > last.commit()
+                && !sent.isEmpty()
+                && appends.stream()
+                        .noneMatch(append ->
+                                sent.contains(append.to()) && !append.entries().isEmpty());
     }
 
     private static Optional<RaftMessage> sent(RaftEvent event) {

@@ -28,6 +28,19 @@ class IdleLeaderTest {
     }
 
     @Test
+    void looksOnlyAtTheEntriesForMembersWhoseAcknowledgementWasLost() {
+        assertThat(IdleLeader.in(List.of(SENT_ACK, entryTo("n3"), HEARTBEAT), 10))
+                .isTrue();
+        assertThat(IdleLeader.in(List.of(SENT_ACK, entryTo("n2"), HEARTBEAT), 10))
+                .isFalse();
+    }
+
+    private static RaftEvent entryTo(String member) {
+        RaftMessage append = RaftMessage.of(MessageType.APPEND, "n1", member, 2).at(2, 4);
+        return new RaftEvent.Sent(10, append.withEntries(List.of(new RaftMessage.LogEntry(2, 5, 0, null))), 0);
+    }
+
+    @Test
     void doesNotMatchAFollowerThatNeverAcknowledges() {
         assertThat(IdleLeader.in(List.of(HEARTBEAT), 10)).isFalse();
     }
