@@ -227,9 +227,9 @@ final class ElectionRules {
         }
     }
 
-    /** Returns whether a candidate's log ends with an entry from an earlier campaign, which it has yet to acknowledge. */
+    /** Returns whether a candidate's log ends with an unacknowledged entry that it got during a campaign. */
     private boolean endsInDeferredAppend(RaftMessage campaign) {
-        return logs.terms.subMap(campaign.logTerm(), campaign.term()).values().stream()
+        return logs.terms.headMap(campaign.term()).values().stream()
                 .anyMatch(term -> campaign.index() <= term.offeredToCandidates.getOrDefault(campaign.from(), 0L)
                         && campaign.index() > Traced.lastIndex(term.acknowledged.get(campaign.from()))
                         && logs.termAt(term.number, campaign.index()) == campaign.logTerm());

@@ -172,14 +172,17 @@ public final class RuleTally {
 
     /** Ends the check, because Raft guarantees nothing once a deviation has decided an election. */
     void decidedElection(Deviation deviation, long time) {
-        harm(new Harm(deviation.name(), Optional.empty(), time, Long.MAX_VALUE));
-        suspend(time, deviation.name() + " decided an election");
+        endCheck(deviation, time, "decided an election");
     }
 
-    /** Ends the check like {@link #decidedElection}, because a member now has entries that no leader sent it. */
+    /** Ends the check like {@link #decidedElection}, because a member's log no longer matches that of its leader. */
     void corruptedLog(Deviation deviation, long time) {
+        endCheck(deviation, time, "corrupted a log");
+    }
+
+    private void endCheck(Deviation deviation, long time, String consequence) {
         harm(new Harm(deviation.name(), Optional.empty(), time, Long.MAX_VALUE));
-        suspend(time, deviation.name() + " corrupted a log");
+        suspend(time, deviation.name() + " " + consequence);
     }
 
     void harm(Harm harm) {

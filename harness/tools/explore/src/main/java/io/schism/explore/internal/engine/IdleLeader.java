@@ -12,7 +12,7 @@ import java.util.Set;
 final class IdleLeader {
     private IdleLeader() {}
 
-    /** Returns whether the trace ends in that state, and those members have been sent no entry since the given time. */
+    /** Returns whether the trace ends in that state, with no entry resent to the acknowledging members since a time. */
     static boolean in(List<RaftEvent> trace, long since) {
         List<RaftMessage> appends = trace.stream()
                 .filter(event -> event.time() >= since)
