@@ -34,7 +34,7 @@ public interface NodeRequirements {
 
     /**
      * Returns the beginning of every node's command if it can be started ahead of time, to shorten restarts; empty by
-     * default. The local environment then keeps a spare process for each node.
+     * default. The local environment then keeps two spare processes for each node.
      *
      * <p>A spare gets one more argument: a directory that it may create and use. It warms up without any output, reads
      * the rest of the node's command from standard input, one argument per line until the end, and becomes that node. It

@@ -24,6 +24,8 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.locks.Lock;
+import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Stream;
@@ -34,8 +36,11 @@ final class LocalProcesses implements ProcessControl {
     /** The file that collects a node's stdout and stderr across restarts. */
     static final String LOG = "output.log";
 
-    /** How long a node that has just started need not compete with its next spare for a processor. */
-    private static final Duration SPARE_DELAY = Duration.ofSeconds(1);
+    /** How long a node or spare that has just started need not compete with the next spare for a processor. */
+    private static final Duration SPARE_DELAY = Duration.ofMillis(1500);
+
+    /** Held during each {@link #SPARE_DELAY}. It is fair, so every node gets one spare before any gets another. */
+    private final Lock spareTurn = new ReentrantLock(true);
 
     private final List<NodeConfig> sites;
     private final LinkProxy proxy;
@@ -120,23 +125,30 @@ final class LocalProcesses implements ProcessControl {
             onStarted.accept(node);
             List<String> spare = NodeRequirements.of(current).spareCommand();
             if (Spare.suits(spare, launch)) {
-                var unused = DaemonThread.start("schism-spare", () -> prepareSpare(process, spare, launch));
+                var unused = DaemonThread.start("schism-spare", () -> prepareSpares(process, spare, launch));
             }
         }
     }
 
-    private void prepareSpare(NodeProcess process, List<String> command, LaunchSpec launch) {
-        if (!Polling.sleep(SPARE_DELAY)) {
-            return;
-        }
-        synchronized (process) {
-            try {
-                if (launcher != null) {
-                    process.prepareSpare(command, launch.environment());
+    private void prepareSpares(NodeProcess process, List<String> command, LaunchSpec launch) {
+        try {
+            boolean lacking = true;
+            while (lacking && awaitSpareTurn()) {
+                synchronized (process) {
+                    lacking = launcher != null && process.prepareSpare(command, launch.environment());
                 }
-            } catch (FaultException e) {
-                // The next start is a cold one, which reports the problem if it persists.
             }
+        } catch (FaultException e) {
+            // The next start is a cold one, which reports the problem if it persists.
+        }
+    }
+
+    private boolean awaitSpareTurn() {
+        spareTurn.lock();
+        try {
+            return Polling.sleep(SPARE_DELAY);
+        } finally {
+            spareTurn.unlock();
         }
     }
 

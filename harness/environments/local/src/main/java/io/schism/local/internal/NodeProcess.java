@@ -20,8 +20,10 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.Deque;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -49,6 +51,9 @@ final class NodeProcess {
     /** The time that a {@link LaunchSpec#stdioHandler} gets to copy the last output of a process to the log. */
     private static final Duration LOG_COPY_TIME = Duration.ofMillis(500);
 
+    /** Two, because scenarios crash a node again as soon as it has recovered, long before a new spare is warm. */
+    private static final int MAX_SPARES = 2;
+
     private final Node node;
     private final Shell shell;
     private final Reaper reaper;
@@ -60,8 +65,10 @@ final class NodeProcess {
 
     private volatile boolean throttled;
 
-    private @Nullable Spare spare;
-    private int spares;
+    /** The waiting spares, warmest first. */
+    private final Deque<Spare> spares = new ArrayDeque<>();
+
+    private int sparesStarted;
 
     // Facts about the latest start, for termination().
     private long logOffset;
@@ -110,8 +117,7 @@ final class NodeProcess {
         logOffset = log.toFile().length();
         oomKillsAtStart = oomKills();
         logIsCopied = launch.stdioHandler().isPresent();
-        Spare waiting = spare;
-        spare = null;
+        Spare waiting = spares.poll();
         Process started;
         if (waiting != null && waiting.become(launch)) {
             started = waiting.process();
@@ -162,20 +168,20 @@ final class NodeProcess {
         }
     }
 
-    /** Starts a spare for the next {@link #start}, unless there is one. */
-    synchronized void prepareSpare(List<String> command, Map<String, String> environment) {
-        if (spare == null) {
+    /** Starts a spare for a later {@link #start}, unless there are enough. Returns whether there is room for another. */
+    synchronized boolean prepareSpare(List<String> command, Map<String, String> environment) {
+        if (spares.size() < MAX_SPARES) {
             List<String> arguments = new ArrayList<>(command);
-            arguments.add(scratch().resolve(String.valueOf(++spares)).toString());
-            spare = new Spare(spawn(new LaunchSpec(arguments, environment), true), command, environment);
+            arguments.add(scratch().resolve(String.valueOf(++sparesStarted)).toString());
+            spares.add(new Spare(spawn(new LaunchSpec(arguments, environment), true), command, environment));
         }
+        return spares.size() < MAX_SPARES;
     }
 
-    /** Kills the spare, and deletes the files of all spares. */
+    /** Kills the spares, and deletes their files. */
     synchronized void discardSpares() throws IOException {
-        if (spare != null) {
-            Process waiting = spare.process();
-            spare = null;
+        while (!spares.isEmpty()) {
+            Process waiting = spares.remove().process();
             Subprocess.kill(waiting);
             await(10 * SECOND, () -> !waiting.isAlive());
         }

@@ -26,6 +26,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Assumptions;
@@ -77,7 +78,7 @@ final class LocalEnvironmentIT {
     }
 
     @Test
-    void restartsANodeInItsSpareAndLeavesNoSpareBehind() {
+    void restartsANodeTwiceInItsSparesAndLeavesNoneBehind() {
         class WithSpares implements Launcher, NodeRequirements {
             @Override
             public List<String> spareCommand() {
@@ -99,23 +100,35 @@ final class LocalEnvironmentIT {
         environment = LocalEnvironment.create(LocalNodes.layout(2, run), Optional.empty(), Optional.empty());
         environment.start(new WithSpares());
         ProcessControl processes = environment.processes();
-        long spare = awaitSpare(N1);
-        long unused = awaitSpare(N2);
+        List<Long> spares = awaitSpares(N1);
+        List<Long> unused = awaitSpares(N2);
 
-        processes.kill(N1);
-        processes.start(N1);
+        for (long spare : spares) {
+            processes.kill(N1);
+            processes.start(N1);
 
-        assertThat(processes.pid(N1)).contains(spare);
-        Await.until("n1 runs", () -> environment.logTail(N1, 9).contains("n1 runs in " + spare));
+            assertThat(processes.pid(N1)).contains(spare);
+            Await.until("n1 runs", () -> environment.logTail(N1, 9).contains("n1 runs in " + spare));
+        }
         Path logs = environment.liveLog(N2).orElseThrow().getParent();
         environment.close();
-        assertThat(ProcessHandle.of(unused).filter(ProcessHandle::isAlive)).isEmpty();
+        assertThat(unused)
+                .noneMatch(pid ->
+                        ProcessHandle.of(pid).filter(ProcessHandle::isAlive).isPresent());
         assertThat(logs).isDirectoryNotContaining("glob:**spares");
     }
 
-    private long awaitSpare(Node node) {
-        Await.until(node + " has a spare", () -> environment.logTail(node, 9).contains("waits"));
-        return Long.parseLong(environment.logTail(node, 9).replaceFirst("(?s).*spare (\\d+) waits.*", "$1"));
+    private List<Long> awaitSpares(Node node) {
+        Await.until(node + " has two spares", () -> spares(node).size() == 2);
+        return spares(node);
+    }
+
+    private List<Long> spares(Node node) {
+        return Pattern.compile("spare (\\d+) waits")
+                .matcher(environment.logTail(node, 9))
+                .results()
+                .map(match -> Long.valueOf(match.group(1)))
+                .toList();
     }
 
     @Test

@@ -50,9 +50,7 @@ final class RatisSettings {
             "With `guarded`, the state machine works around known bugs by which installing a snapshot or recovering"
                     + " the log can disable a server. With `plain`, it leaves both to Ratis.");
     static final Parameter<Boolean> SPARES = Parameter.onOff(
-            "spares",
-            false,
-            "Whether each local node has a second, warmed-up JVM that takes over at its next restart.");
+            "spares", false, "Whether each local node has two warmed-up JVMs that take over at its next restarts.");
     static final Parameter<Boolean> PRE_VOTE = Parameter.onOff(
             "pre-vote", true, "Whether a node starts an election only if a majority would vote for it.");
     static final Parameter<Duration> STEP_DOWN_WAIT = Parameter.duration(
