@@ -29,10 +29,10 @@ public record EngineOptions(int concurrency, long seed, Duration callLimit, Dura
         }
     }
 
-    /** Returns options with a call timeout of 10 s, a drain timeout of 2 s and a backoff of 200 ms. */
+    /** Returns options with a call timeout of 10 s, a drain timeout of 500 ms and a backoff of 200 ms. */
     public static EngineOptions of(int concurrency, long seed) {
         return new EngineOptions(
-                concurrency, seed, Duration.ofSeconds(10), Duration.ofSeconds(2), Duration.ofMillis(200));
+                concurrency, seed, Duration.ofSeconds(10), Duration.ofMillis(500), Duration.ofMillis(200));
     }
 
     /** Returns a copy with the given call timeout. */
