@@ -270,7 +270,9 @@ final class RecordedIncident {
                                 hold.apply(fault).toNanos()))
                 .reduce(start, Math::max);
         long tail = Math.max(0, Math.min(violation - healed, selection.excerpt() ? MAX_TAIL : timeLimit));
-        long round = end + tail + SECOND - skipped;
+        long first = end + tail + SECOND - skipped;
+        // The time in which a round waits for the violation is also the lead-in of the next.
+        long round = first - Math.min(start - skipped, tail + SECOND);
         int lastId =
                 faults.stream().mapToInt(fault -> fault.planned().id()).max().orElse(0);
         List<RunReproducer.Step> steps = new ArrayList<>();
@@ -278,7 +280,11 @@ final class RecordedIncident {
             long shift = i * round - skipped;
             steps.addAll(steps(kept, compress.andThen(time -> time + shift), i * lastId, hold, i == 0));
         }
-        return reproducer(steps, selection.rounds() * round, selection.options(), expected.measured(0, 0, List.of()));
+        return reproducer(
+                steps,
+                first + (selection.rounds() - 1) * round,
+                selection.options(),
+                expected.measured(0, 0, List.of()));
     }
 
     /** Ends a fault a second after the violation at the latest. One of less than a second is not shortened. */

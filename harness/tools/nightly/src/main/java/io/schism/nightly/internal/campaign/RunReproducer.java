@@ -23,6 +23,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
@@ -240,10 +241,17 @@ record RunReproducer(
 
     /** Describes the run in one line, such as {@code kill@one for 2s; 12 clients of watch on 3 nodes for 6s}. */
     String describe() {
-        String injected = faults.isEmpty() || faults.size() > MAX_DESCRIBED_FAULTS
-                ? Formats.count(faults.size(), "fault")
-                : faults.stream().map(Step::describe).collect(Collectors.joining(", "));
-        return injected + "; " + options.get(CONCURRENCY) + " clients of " + options.get(WORKLOAD) + " on "
-                + options.get(NODES) + " nodes for " + options.get(TIME_LIMIT);
+        List<String> all = faults.stream().map(Step::describe).toList();
+        int round = IntStream.range(1, all.size())
+                .filter(size -> all.size() % size == 0
+                        && all.subList(size, all.size()).equals(all.subList(0, all.size() - size)))
+                .findFirst()
+                .orElse(all.size());
+        String injected = round == 0 || round > MAX_DESCRIBED_FAULTS
+                ? Formats.count(round, "fault")
+                : String.join(", ", all.subList(0, round));
+        return (round < all.size() ? all.size() / round + " rounds of " : "") + injected + "; "
+                + options.get(CONCURRENCY) + " clients of " + options.get(WORKLOAD) + " on " + options.get(NODES)
+                + " nodes for " + options.get(TIME_LIMIT);
     }
 }

@@ -20,8 +20,10 @@ import io.schism.workloads.Workload;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.Deque;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -29,27 +31,28 @@ import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Searches for a short run that reliably violates the same guarantee as a failing one. It starts from the smallest run
- * that the evidence suggests, and grows it until it fails. It then removes what is not needed, and repeats the faults if
- * they fail too rarely. All trials have the original seed. A new search of the same run resumes from the logged trials.
+ * that the evidence suggests, and grows it until it fails. It then removes what is not needed, and repeats the
+ * faults, because one round of them rarely fails every time. All trials have the original seed. A new search of the same run resumes from the logged trials.
  *
  * <p>Call {@link #run} once. {@link #stop} is thread-safe.
  */
 public final class Shrink {
-    /** The trials in which a guess must fail once. The whole run gets twice as many. */
-    private static final int GUESS_TRIALS = 2;
-
-    /** The trials in a row in which a reduction must fail. */
-    private static final int CONFIRMATIONS = 3;
+    /** The trials in which the whole run must fail once, if no part of it has. */
+    private static final int WHOLE_RUN_TRIALS = 4;
 
     /** The trials from which the failure rate of the result is reported. */
     private static final int MEASUREMENTS = 6;
 
-    /** How often faults are repeated if they fail only sometimes. Only a trial that passes takes longer for it. */
+    /** How often the result repeats its faults. A trial stops at the violation, so only one that passes is longer. */
     private static final int ROUNDS = 4;
+
+    /** The length beyond which faults are repeated less often. */
+    private static final Duration MAX_REPEATED_TIME = Duration.ofMinutes(1);
 
     private static final int MAX_INCONCLUSIVE = 3;
     private static final int RECENT_FAULTS = 4;
@@ -68,10 +71,13 @@ public final class Shrink {
     private final Consumer<String> progress;
     private final List<LoggedTrial> trials;
     private final List<Selection> tooSmall = new ArrayList<>();
+
+    /** The selections that have failed, smallest first. */
+    private final Deque<Selection> failing = new ArrayDeque<>();
+
     private final long startNanos = System.nanoTime();
     private volatile boolean stopped;
     private volatile Optional<RunReplay> playing = Optional.empty();
-    private Optional<Selection> best = Optional.empty();
     private Optional<RunReproducer> announced = Optional.empty();
 
     /** A line of the log. {@code key} identifies the reproducer and the binary. */
@@ -156,25 +162,24 @@ public final class Shrink {
         boolean finished = true;
         try {
             guess();
-            if (best.isPresent()) {
-                reduce();
-                strengthen();
-                if (best().rounds() > 1 && best().faults().size() > FEW_FAULTS) {
-                    reduce(); // it was too unreliable to confirm a reduction
-                    strengthen();
+            if (!failing.isEmpty()) {
+                reduce(best());
+                if (best().faults().size() > FEW_FAULTS) {
+                    reduce(repeated(best())); // one round may have passed by chance
                 }
+                measure();
             }
         } catch (BudgetExhaustedException e) {
             finished = false;
         }
         String resume =
                 "The search " + (stopped ? "was stopped" : "ran out of time") + "; run schism shrink to resume it.";
-        if (best.isEmpty()) {
+        if (failing.isEmpty()) {
             return new Result(
                     Optional.empty(),
                     List.of("The failure was not reproduced. " + (finished ? "Try another run that has it." : resume)));
         }
-        RunReproducer reproducer = write(best.get());
+        RunReproducer reproducer = write(best());
         List<String> lines = new ArrayList<>(List.of(
                 "shrunk  " + reproducer.describe(),
                 "rate    failed in " + reproducer.expected().failed() + " of "
@@ -224,40 +229,54 @@ public final class Shrink {
         List<Selection> guesses = List.of(
                 light.withFaults(ofFailingNode).withOptions(narrowerWorkload(whole)),
                 light.withFaults(overlapping),
-                whole.withFaults(main.subList(Math.max(0, main.size() - RECENT_FAULTS), main.size())),
-                whole);
-        for (Selection guess : guesses) {
-            int limit = guess.equals(whole) ? 2 * GUESS_TRIALS : GUESS_TRIALS;
-            if (playUntil(guess, tally -> tally.failed > 0 || tally.runs >= limit).failed > 0) {
-                adopt(guess);
+                whole.withFaults(main.subList(Math.max(0, main.size() - RECENT_FAULTS), main.size())));
+        for (Selection guess : Stream.concat(guesses.stream(), guesses.stream().map(this::repeated))
+                .toList()) {
+            if (adoptIfFailing(guess)) {
                 return;
             }
-            tooSmall.add(guess);
+        }
+        if (playUntil(whole, tally -> tally.failed > 0 || tally.runs >= WHOLE_RUN_TRIALS).failed > 0) {
+            adopt(whole);
         }
     }
 
-    /** Measures the best selection, and repeats its faults unless it fails in every trial. */
-    private void strengthen() {
-        Predicate<Tally> measured = tally -> tally.runs >= MEASUREMENTS;
-        if (best().rounds() < ROUNDS) {
-            Tally once = playUntil(best(), measured.or(tally -> tally.failed < tally.runs));
-            Selection repeated = best().withRounds(ROUNDS);
-            if (once.rate() < 1 && playUntil(repeated, measured).rate() > once.rate()) {
-                adopt(repeated);
-            }
-        }
-        var unused = playUntil(best(), measured);
-    }
-
-    /** Removes faults, requests, clients, nodes and time, for as long as every trial fails. */
-    private void reduce() {
-        Selection start = best();
+    /** Removes faults, requests, clients, nodes and time, for as long as a trial fails. */
+    private void reduce(Selection start) {
         var unused = DeltaDebugging.of(start.faults(), subset -> adoptIfFailing(start.withFaults(subset)));
         adoptIfFailing(best().withFaults(best().faults()));
         adoptIfFailing(best().withOptions(narrowerWorkload(best())));
         adoptIfFailing(best().withOptions(fewClients(best())));
         adoptIfFailing(best().withOptions(fewerNodes(best())));
         adoptIfFailing(best().withHalvedHolds());
+    }
+
+    /**
+     * Settles on the smallest selection that, when repeated, fails in every trial. A reduction may have failed by luck,
+     * so a pass undoes it. If none is that reliable, takes the one with the highest failure rate.
+     */
+    private void measure() {
+        Predicate<Tally> measured = tally -> tally.runs >= MEASUREMENTS;
+        double highest = 0;
+        for (Selection selection : List.copyOf(failing)) {
+            Selection repeated = repeated(selection);
+            double rate = playUntil(repeated, measured.or(tally -> tally.failed < tally.runs))
+                    .rate();
+            if (rate > highest) {
+                highest = rate;
+                adopt(repeated);
+            }
+            if (rate == 1) {
+                break;
+            }
+        }
+        var unused = playUntil(best(), measured);
+    }
+
+    private Selection repeated(Selection selection) {
+        Duration once =
+                RunReproducer.timeLimit(incident.part(selection.withRounds(1)).options());
+        return selection.withRounds((int) Math.max(1, Math.min(ROUNDS, MAX_REPEATED_TIME.dividedBy(once))));
     }
 
     private Map<String, String> narrowerWorkload(Selection selection) {
@@ -306,23 +325,24 @@ public final class Shrink {
     }
 
     private Selection best() {
-        return best.orElseThrow();
+        return failing.getFirst();
     }
 
     private boolean adoptIfFailing(Selection smaller) {
         if (tooSmall.stream().anyMatch(guess -> guess.includes(smaller))) {
             return false;
         }
-        Tally tally = playUntil(smaller, sofar -> sofar.failed < sofar.runs || sofar.runs >= CONFIRMATIONS);
-        boolean fails = tally.failed >= CONFIRMATIONS && tally.failed == tally.runs;
-        if (fails) {
+        Tally tally = playUntil(smaller, sofar -> sofar.runs > 0);
+        if (tally.failed > 0) {
             adopt(smaller);
+        } else if (tally.runs > 0) {
+            tooSmall.add(smaller);
         }
-        return fails;
+        return tally.failed > 0;
     }
 
     private void adopt(Selection selection) {
-        best = Optional.of(selection);
+        failing.addFirst(selection);
         var unused = write(selection); // in case this process is killed
     }
 
@@ -395,12 +415,12 @@ public final class Shrink {
     /** Writes the file, with the failure rate and the conditions that every failing trial has met. */
     private RunReproducer write(Selection selection) {
         RunReproducer reproducer = incident.part(selection);
-        List<LoggedTrial> failing = trials(reproducer, Finding.FAILED);
-        List<String> conditions = failing.get(0).conditions.stream()
-                .filter(condition -> failing.stream().allMatch(trial -> trial.conditions.contains(condition)))
+        List<LoggedTrial> failed = trials(reproducer, Finding.FAILED);
+        List<String> conditions = failed.get(0).conditions.stream()
+                .filter(condition -> failed.stream().allMatch(trial -> trial.conditions.contains(condition)))
                 .toList();
-        RunReproducer measured = reproducer.expecting(
-                reproducer.expected().measured(failing.size(), tally(reproducer).runs, conditions));
+        RunReproducer measured =
+                reproducer.expecting(reproducer.expected().measured(failed.size(), tally(reproducer).runs, conditions));
         AtomicFile.write(file, Json.indented(measured) + "\n");
         return measured;
     }

@@ -39,7 +39,9 @@ class ShrinkTest {
 
         assertThat(lines.get(1))
                 .isEqualTo("trying partition@one (leader) for 4.00 s; 48 clients of store on 3 nodes for 7s");
-        assertThat(shrunk.faults()).singleElement().satisfies(step -> {
+        assertThat(shrunk.describe())
+                .isEqualTo("4 rounds of partition@one (leader) for 2.00 s; 48 clients of store on 3 nodes for 17s");
+        assertThat(shrunk.faults()).allSatisfy(step -> {
             assertThat(step.fault().parameters())
                     .containsEntry("nodes", "n2,n3,n1")
                     .containsEntry("leader", "n2");
@@ -49,11 +51,11 @@ class ShrinkTest {
                 .containsExactly(6, 6);
         assertThat(Json.line(shrunk)).doesNotContain("/builds/1/etcd");
         assertThat(scripted.calls())
-                .hasSize(10)
+                .hasSize(9)
                 .allMatch(call -> call.contains("--seed 7 ") && call.contains("--binary /builds/1/etcd "));
         assertThat(lines)
                 .filteredOn(line -> line.matches(" +\\d+ s  (failed|passed).*"))
-                .hasSize(10);
+                .hasSize(9);
     }
 
     @Test
@@ -64,7 +66,7 @@ class ShrinkTest {
         Files.delete(scripted.run.resolve("shrunk/trials.jsonl"));
 
         assertThat(shrink("[ $partitions = 0 ] || anomaly=write-out-of-order").faults())
-                .hasSize(1);
+                .hasSize(4);
     }
 
     @Test
@@ -72,7 +74,7 @@ class ShrinkTest {
         RunReproducer shrunk =
                 shrink("if [ $((call % 2)) = 1 ]; then verdict=unknown; else " + FAILS_WITH_PARTITION + "; fi");
 
-        assertThat(shrunk.faults()).hasSize(1);
+        assertThat(shrunk.faults()).hasSize(4);
         assertThat(List.of(shrunk.expected().failed(), shrunk.expected().runs()))
                 .containsExactly(6, 6);
     }
@@ -86,11 +88,21 @@ class ShrinkTest {
     }
 
     @Test
+    void undoesAReductionThatFailedByLuck() throws IOException {
+        RunReproducer shrunk = shrink("[ $partitions = 0 -a $call != 2 ] || anomaly=stale-read");
+
+        assertThat(lines.get(3)).startsWith("trying 0 faults");
+        assertThat(lines.get(4)).contains("failed");
+        assertThat(shrunk.faults()).map(step -> step.fault().label()).containsOnly("partition@one");
+        assertThat(shrunk.expected().failed()).isEqualTo(shrunk.expected().runs());
+    }
+
+    @Test
     void growsTheGuessUntilItFailsAndThenRemovesFaults() throws IOException {
         RunReproducer shrunk =
                 shrink("grep -q '\"id\":1,' \"$plan\" && " + "[ $partitions != 0 ] && anomaly=stale-read");
 
-        assertThat(shrunk.faults()).map(step -> step.fault().id()).containsExactly(1, 5);
+        assertThat(shrunk.faults()).map(step -> step.fault().id()).containsExactly(1, 5, 7, 11, 13, 17, 19, 23);
     }
 
     @Test
