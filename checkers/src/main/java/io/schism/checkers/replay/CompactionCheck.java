@@ -131,7 +131,7 @@ final class CompactionCheck {
         String message = "Compacted revision served: " + read + " succeeded" + Witnesses.time(read.completion())
                 + ", but " + compaction + " had succeeded" + Witnesses.time(compaction.completion())
                 + ", before the request was sent";
-        violations.add(PendingViolation.of("wrong-response", read, message, null, read.revision())
+        violations.add(PendingViolation.of("compacted-revision-served", read, message, null, read.revision())
                 .withCall(compaction));
     }
 

@@ -28,7 +28,7 @@ import java.time.Duration;
  *       ({@code stale-read}, {@code write-out-of-order}). Serializable reads are exempt, and so are transactions
  *       that consist of them.
  *   <li>Compactions: exactly the revisions before the compaction revision are rejected ({@code wrong-response},
- *       {@code watch-cancelled-wrongly}, {@code latest-revision-rejected}).
+ *       {@code compacted-revision-served}, {@code watch-cancelled-wrongly}, {@code latest-revision-rejected}).
  *   <li>Leases: keys live exactly as long as their lease ({@code lease-expired-early}, {@code lease-never-expired},
  *       {@code key-survived-revocation}, {@code revoked-lease-accepted}, {@code renewed-after-revocation},
  *       {@code lease-granted-twice}).

@@ -25,13 +25,18 @@ public final class Fingerprint {
     private static final int BYTES = 4;
 
     private static final String DIVERGENCE = "replica-agreement";
+    private static final String STALE_READ = "stale-read";
+
+    /** The anomalies by which the checkers of other workloads report a {@value #STALE_READ}. */
+    private static final Set<String> STALE_READS =
+            Set.of("stale", "nonlinearizable/stale-leader", "nonlinearizable/local-read");
 
     /** The anomalies by guarantee. Any other anomaly stands for itself. */
     private static final Map<String, Set<String>> GUARANTEES = Map.of(
             DIVERGENCE,
             Set.of("replicas-diverged", "watches-diverged"),
             "linearizability",
-            Set.of("nonlinearizable", "stale-read", "write-out-of-order"),
+            Set.of("nonlinearizable", STALE_READ, "write-out-of-order"),
             "durability",
             Set.of("lost-write", "revision-used-twice", "lost"),
             "responses-match-state",
@@ -41,28 +46,35 @@ public final class Fingerprint {
 
     /** The anomalies that are also a cause, because other bugs produce them than the rest of their guarantee. */
     private static final Set<String> CAUSES =
-            Set.of("stale-read", "write-out-of-order", "wrong-list", "events-out-of-order", "wrong-event");
+            Set.of(STALE_READ, "write-out-of-order", "wrong-list", "events-out-of-order", "wrong-event");
 
     /** The other anomalies that clients and operators observe once replicas have diverged. */
-    private static final Set<String> AFTER_DIVERGENCE =
-            Set.of("write-applied-twice", "failed-write-applied", "unexpected-write", "torn-write", "corruption-alarm");
+    private static final Set<String> AFTER_DIVERGENCE = Set.of(
+            "write-applied-twice",
+            "failed-write-applied",
+            "unexpected-write",
+            "torn-write",
+            "corruption-alarm",
+            "compacted-revision-served");
 
-    private static final String EARLY_EXPIRY = "lease-expired-early";
-
-    /** The anomalies that clients observe once a lease has expired early. */
-    private static final Set<String> AFTER_EARLY_EXPIRY = Set.of("lease-granted-twice", "lock-held-twice");
+    /** Maps an anomaly to those that the same misbehavior can then show. */
+    private static final Map<String, Set<String>> CONSEQUENCES = Map.of(
+            "lease-expired-early",
+            Set.of("lease-granted-twice", "lock-held-twice"),
+            STALE_READ,
+            Set.of("compacted-revision-served"));
 
     /** Matches Adya's phenomena, such as {@code G1c} and {@code G-single-realtime}. */
     private static final Pattern ISOLATION = Pattern.compile("G[-\\d].*");
 
-    /** Splits an anomaly such as {@code nonlinearizable/stale-leader}, but not the signature of a crash. */
+    /** Splits an anomaly such as {@code nonlinearizable/power-loss}, but not the signature of a crash. */
     private static final Pattern WITH_CAUSE = Pattern.compile("([\\w-]+)/([\\w-]+)");
 
     private Fingerprint() {}
 
     /**
-     * Groups the failures of one run by id, in order of first occurrence. If replicas have diverged or a lease has expired
-     * early, the anomalies that clients must then observe have the id of that failure, and follow it in its list.
+     * Groups the failures of one run by id, in order of first occurrence. The anomalies that follow from another,
+     * such as diverged replicas or a lease that has expired early, have the id of that failure and follow it in its list.
      *
      * @param failures the failures in {@linkplain Failure#chronological chronological} order
      */
@@ -92,7 +104,7 @@ public final class Fingerprint {
                 && later.bug().isEmpty()
                 && cause.checker().equals(later.checker())
                 && (guarantee(cause).equals(DIVERGENCE)
-                        || (cause.anomaly().equals(EARLY_EXPIRY) && AFTER_EARLY_EXPIRY.contains(later.anomaly())));
+                        || CONSEQUENCES.getOrDefault(cause.anomaly(), Set.of()).contains(later.anomaly()));
     }
 
     private static boolean followsFromDivergence(Failure failure) {
@@ -102,8 +114,8 @@ public final class Fingerprint {
 
     /** Returns the guarantee that a failure violates, such as {@code durability}, or else its checker and anomaly. */
     public static String guarantee(Failure failure) {
-        Matcher parts = WITH_CAUSE.matcher(failure.anomaly());
-        String anomaly = parts.matches() ? parts.group(1) : failure.anomaly();
+        Matcher parts = WITH_CAUSE.matcher(anomaly(failure));
+        String anomaly = parts.matches() ? parts.group(1) : anomaly(failure);
         if (ISOLATION.matcher(anomaly).matches()) {
             return "isolation";
         }
@@ -116,12 +128,16 @@ public final class Fingerprint {
 
     /** Returns what tells bugs with the same guarantee apart, in parentheses; empty if nothing does. */
     private static String cause(Failure failure) {
-        if (CAUSES.contains(failure.anomaly())
-                || ISOLATION.matcher(failure.anomaly()).matches()) {
-            return " (" + failure.anomaly() + ")";
+        String anomaly = anomaly(failure);
+        if (CAUSES.contains(anomaly) || ISOLATION.matcher(anomaly).matches()) {
+            return " (" + anomaly + ")";
         }
-        Matcher parts = WITH_CAUSE.matcher(failure.anomaly());
+        Matcher parts = WITH_CAUSE.matcher(anomaly);
         return parts.matches() ? " (" + parts.group(2) + ")" : "";
+    }
+
+    private static String anomaly(Failure failure) {
+        return STALE_READS.contains(failure.anomaly()) ? STALE_READ : failure.anomaly();
     }
 
     /**

@@ -25,7 +25,7 @@ class FingerprintTest {
         assertThat(List.of(
                         Fingerprint.of(ETCD, LOST),
                         Fingerprint.of("etcd 3.7.5, docker", LOST),
-                        Fingerprint.of(ETCD, failure("nonlinearizable/stale-leader")),
+                        Fingerprint.of(ETCD, failure("nonlinearizable/power-loss")),
                         Fingerprint.of(ETCD, failure("crash (a/b)")),
                         Fingerprint.of(ETCD, failure("crash (a/c)")),
                         Fingerprint.of(ETCD, new Failure("replay", "stale-read", "", 1, ""))))
@@ -39,6 +39,20 @@ class FingerprintTest {
                         .values())
                 .containsExactly(List.of(failure("missed-events"), failure("missing-event")), List.of(LOST));
         assertThat(Fingerprint.of(ETCD + ", 5 nodes", LOST)).isEqualTo(Fingerprint.of(ETCD, LOST));
+    }
+
+    @Test
+    void givesAStaleReadTheSameIdInEveryWorkload() {
+        Failure stale = failure("stale-read");
+        Failure served = failure("compacted-revision-served");
+
+        assertThat(List.of(
+                        new Failure("set-full", "stale", "", 1, ""),
+                        new Failure("linearizable", "nonlinearizable/stale-leader", "", 1, "")))
+                .map(failure -> Fingerprint.of(ETCD, failure))
+                .containsOnly(Fingerprint.of(ETCD, stale));
+        assertThat(Fingerprint.group(ETCD, List.of(stale, served))).hasSize(1);
+        assertThat(Fingerprint.of(ETCD, served)).isNotEqualTo(Fingerprint.of(ETCD, stale));
     }
 
     @Test
