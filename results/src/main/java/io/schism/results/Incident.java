@@ -70,7 +70,7 @@ public sealed interface Incident {
      * What is known about a failed node; null if unknown.
      *
      * @param appliedIndex the highest log index that a stuck node reported as applied
-     * @param lastSnapshot the log line in which a stuck node last reported that it installed a snapshot
+     * @param lastSnapshot the log line, or in lock-step the message, in which a stuck node last reported that it installed a snapshot
      */
     @JsonInclude(JsonInclude.Include.NON_NULL)
     record NodeFacts(

@@ -363,6 +363,7 @@ class RecognitionTest extends RecognitionFixture {
                 .containsExactlyInAnyOrder(
                         "ratis-linearizable-reads",
                         "ratis-unsynced-snapshot",
+                        "ratis-closed-after-snapshot",
                         "ratis-idle-leader",
                         "ratis-failed-takeover",
                         "ratis-refused-votes",

@@ -128,6 +128,10 @@ final class BugPage {
                 Apache Ratis 3.3.0. A follower installs a snapshot and never applies another entry. [The report](../found/ratis-snapshot-while-writing.md) withholds the reproduction.
                 The nodes work around it, so a stuck server counts as this bug only with `--set snapshot-install=plain`.
 
+                ## ratis-closed-after-snapshot
+
+                Apache Ratis 3.3.0. A follower closes its division despite that workaround. Only `explore` recognizes it. See [the report](../found/ratis-snapshot-while-writing.md).
+
                 ## ratis-idle-leader
 
                 Apache Ratis 3.3.0. A new leader never accepts a write. Only `explore` recognizes it. [The report](../found/ratis-idle-leader.md) withholds the reproduction.

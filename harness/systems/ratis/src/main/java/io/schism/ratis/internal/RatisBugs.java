@@ -134,6 +134,10 @@ final class RatisBugs {
                             .seenIn("3.3.0"),
                     "give raft.server.log.purge.upto.snapshot.index its default value, false"),
             new KnownBugs.Recognizable(
+                    "ratis-closed-after-snapshot",
+                    Signature.of(StuckServer.CLOSED_AFTER_SNAPSHOT, Map.of()).seenIn("3.3.0"),
+                    "give raft.server.log.purge.upto.snapshot.index its default value, false"),
+            new KnownBugs.Recognizable(
                     "ratis-idle-leader",
                     Signature.of(StuckServer.IDLE_LEADER, Map.of()).seenIn("3.3.0"),
                     "give the group another leader"),

@@ -21,6 +21,8 @@ enum StuckServer implements Symptom {
     LOST_SNAPSHOT,
     /** The server installed a snapshot, kept it, and applied nothing after it. */
     AFTER_SNAPSHOT,
+    /** In lock-step, a server closed itself, because a snapshot had moved the end of its log back to the snapshot. */
+    CLOSED_AFTER_SNAPSHOT,
     /** The group's first leader applied no more than the first entry. */
     FIRST_LEADER,
     /** In lock-step, the leader sent only heartbeats, although its last entry was not committed. */
@@ -37,8 +39,9 @@ enum StuckServer implements Symptom {
             Pattern.compile("the heal: IllegalStateException: Found duplicated element ");
     private static final Pattern STILL_STARTING = Pattern.compile(
             "during the heal: ServerNotReadyException: .* is not in \\[RUNNING]: current state is STARTING");
-    private static final Pattern MISPLACED_ENTRY =
-            Pattern.compile("the heal: IllegalStateException: lastWrittenIndex == \\d+, entry == term: (\\d{1,18})");
+    private static final Pattern MISPLACED_ENTRY = Pattern.compile(
+            "the heal: IllegalStateException: lastWrittenIndex == (\\d{1,18}), entry == term: (\\d{1,18})");
+    private static final Pattern ACKNOWLEDGED_SNAPSHOT = Pattern.compile("snapshot at index (\\d{1,18})");
     private static final Pattern SNAPSHOT_INDEX = Pattern.compile("entire snapshot-(\\d{1,18})");
     private static final Pattern SNAPSHOT_FILE = Pattern.compile("[^/]+/sm/snapshot\\.\\d+_(\\d{1,18})");
 
@@ -64,6 +67,7 @@ enum StuckServer implements Symptom {
                 installed >= 0
                         && stalledAt.filter(applied -> applied <= installed).isPresent()
                         && !lostSnapshot(violation, details, installed);
+            case CLOSED_AFTER_SNAPSHOT -> wroteBehindSnapshot(violation, details);
             case IDLE_LEADER -> violation.evidence().anomaly().equals("no-progress (idle leader)");
             case FAILED_TAKEOVER -> isLeaderless(violation, DUPLICATE_APPENDER);
             case REFUSED_VOTES -> isLeaderless(violation, STILL_STARTING);
@@ -83,12 +87,22 @@ enum StuckServer implements Symptom {
                 && logged.matcher(violation.evidence().explanation()).find();
     }
 
+    /** Ratis counts entries from 0, and messages count them from 1. */
+    private static boolean wroteBehindSnapshot(Violation violation, Incident.Details details) {
+        Matcher entry = MISPLACED_ENTRY.matcher(violation.evidence().explanation());
+        Matcher snapshot = ACKNOWLEDGED_SNAPSHOT.matcher(details.lastSnapshot().orElse(""));
+        return violation.evidence().anomaly().equals("no-progress (member)")
+                && entry.find()
+                && snapshot.find()
+                && Long.parseLong(entry.group(1)) + 1 == Long.parseLong(snapshot.group(1));
+    }
+
     private static boolean wroteDeferredEntry(Violation violation, List<String> stalled) {
         Matcher entry = MISPLACED_ENTRY.matcher(violation.evidence().explanation());
         if (!violation.evidence().anomaly().equals("no-progress (member)") || stalled.size() != 1 || !entry.find()) {
             return false;
         }
-        long term = Long.parseLong(entry.group(1));
+        long term = Long.parseLong(entry.group(2));
         List<RoleChange> roles = violation.run().roles();
         return roles.stream().anyMatch(change -> change.role() == RoleChange.Role.LEADER && change.term() > term)
                 && roles.stream()

@@ -119,6 +119,23 @@ class StuckServerTest {
                 .isEqualTo(expected);
     }
 
+    @ParameterizedTest
+    @CsvSource({"member, 11, true", "member, 7, false", "cluster, 11, false"})
+    void blamesASnapshotOnlyIfTheLogOfAClosedMemberEndsWithIt(String signature, int snapshot, boolean expected) {
+        Evidence stall = new Incident.Failed(
+                        9,
+                        SystemFailure.NO_PROGRESS,
+                        signature,
+                        List.of("n2"),
+                        "",
+                        new Incident.NodeFacts(null, null, "acknowledged the snapshot at index " + snapshot),
+                        List.of("before the heal: IllegalStateException: lastWrittenIndex == 10, entry == term: 3"))
+                .evidence();
+
+        assertThat(StuckServer.CLOSED_AFTER_SNAPSHOT.resembles(violation(stall, List.of())))
+                .isEqualTo(expected);
+    }
+
     private static boolean blamesLostSnapshot(String error, String method, FaultPeriod... faults) {
         Evidence exit = new Incident.Failed(
                         9,

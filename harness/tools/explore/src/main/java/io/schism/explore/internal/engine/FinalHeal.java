@@ -2,6 +2,8 @@ package io.schism.explore.internal.engine;
 
 import io.schism.api.system.LockStep.Request;
 import io.schism.checkers.SystemFailure;
+import io.schism.checkers.raft.RaftEvent;
+import io.schism.checkers.raft.RaftMessage.MessageType;
 import io.schism.checkers.spi.Formats;
 import io.schism.explore.internal.engine.SteppedClients.Invocation;
 import io.schism.explore.internal.schedule.ScheduleStep;
@@ -182,8 +184,22 @@ final class FinalHeal {
                 signature,
                 names,
                 stall + " in " + Formats.count(rounds, "heartbeat interval") + ", although every message was delivered",
-                Incident.NodeFacts.NONE,
+                names.size() == 1 ? facts(names.get(0)) : Incident.NodeFacts.NONE,
                 exceptionsOf(nodes)));
+    }
+
+    private Incident.NodeFacts facts(String node) {
+        String snapshot = null;
+        for (RaftEvent event : cluster.log.trace) {
+            if (event instanceof RaftEvent.Sent sent
+                    && sent.message().from().equals(node)
+                    && sent.message().type() == MessageType.SNAPSHOT_RESPONSE
+                    && !sent.message().rejected()) {
+                snapshot =
+                        "acknowledged the snapshot at index " + sent.message().index();
+            }
+        }
+        return new Incident.NodeFacts(null, null, snapshot);
     }
 
     /** The report supplies the heading of the first node. */
