@@ -50,6 +50,7 @@ final class ReplicatedStore extends BaseStateMachine {
 
     private final boolean commonBootstrap;
     private final boolean guardedInstall;
+    private final SnapshotGuard guard = new SnapshotGuard();
     private final Path restoreFile;
     private final RetryHorizon retryHorizon = new RetryHorizon();
     private final ClientId localClient = ClientId.randomId();
@@ -133,7 +134,7 @@ final class ReplicatedStore extends BaseStateMachine {
     public synchronized void pause() {
         if (guardedInstall) {
             try {
-                SnapshotGuard.beforeInstall(
+                guard.beforeInstall(
                         division().getRaftStorage().getStorageDir(), division().getRaftLog());
             } catch (IOException e) {
                 throw new UncheckedIOException("cannot sync the received snapshot", e);

@@ -9,22 +9,29 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Stream;
+import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.server.raftlog.RaftLog;
 import org.apache.ratis.server.storage.RaftStorageDirectory;
 import org.apache.ratis.util.FileUtils;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Makes the installation of a snapshot durable and atomic, and a recovered log durable. Without this, Ratis 3.3.0 can lose a server
  * ({@code ratis-unsynced-snapshot}, {@code ratis-stuck-after-snapshot}), and a run would find nothing else after that.
+ * Not thread-safe.
  */
 final class SnapshotGuard {
     private static final Duration FLUSH_TIMEOUT = Duration.ofSeconds(10);
     private static final Duration POLL_INTERVAL = Duration.ofMillis(2);
 
-    private SnapshotGuard() {}
+    /**
+     * The last entry when the log last finished its writes. An installation moves the flush index back to the snapshot,
+     * so it may never reach this entry again.
+     */
+    private @Nullable TermIndex flushed;
 
     /** Syncs the received files, and lets the log finish its writes. */
-    static void beforeInstall(RaftStorageDirectory directory, RaftLog log) throws IOException {
+    void beforeInstall(RaftStorageDirectory directory, RaftLog log) throws IOException {
         if (Files.isDirectory(directory.getTmpDir().toPath())) {
             try (Stream<Path> files = Files.walk(directory.getTmpDir().toPath())) {
                 for (Path file : files.toList()) {
@@ -32,6 +39,11 @@ final class SnapshotGuard {
                 }
             }
         }
+        TermIndex last = log.getLastEntryTermIndex();
+        if (last != null && last.equals(flushed)) {
+            return;
+        }
+        flushed = last;
         long deadline = System.nanoTime() + FLUSH_TIMEOUT.toNanos();
         while (log.getFlushIndex() < log.getNextIndex() - 1 && System.nanoTime() - deadline < 0) {
             LockSupport.parkNanos(POLL_INTERVAL.toNanos());

@@ -7,12 +7,16 @@ import java.lang.reflect.Proxy;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Deque;
 import java.util.List;
 import java.util.Map;
 import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.protocol.TermIndex;
+import org.apache.ratis.server.raftlog.RaftLog;
 import org.apache.ratis.server.storage.RaftStorage;
 import org.apache.ratis.util.SizeInBytes;
 import org.junit.jupiter.api.Test;
@@ -61,6 +65,32 @@ class ReplicatedStoreTest {
 
         assertThat(directory.resolve("sm/snapshot.1_5")).hasContent("old");
         assertThat(directory).isDirectoryNotContaining("glob:**sm.tmp*");
+    }
+
+    @Test
+    void doesNotWaitAgainForEntriesBehindWhichASnapshotMovedTheFlushIndex(@TempDir Path directory) throws IOException {
+        Deque<Long> flushIndexes = new ArrayDeque<>(List.of(22L, 23L));
+        RaftLog log = (RaftLog) Proxy.newProxyInstance(
+                RaftLog.class.getClassLoader(),
+                new Class<?>[] {RaftLog.class},
+                (proxy, method, arguments) -> switch (method.getName()) {
+                    case "getFlushIndex" -> flushIndexes.remove();
+                    case "getNextIndex" -> 24L;
+                    default -> TermIndex.valueOf(1, 23);
+                });
+        try (RaftStorage storage = RaftStorage.newBuilder()
+                .setDirectory(directory.toFile())
+                .setOption(RaftStorage.StartupOption.FORMAT)
+                .setStorageFreeSpaceMin(SizeInBytes.ZERO)
+                .build()) {
+            SnapshotGuard guard = new SnapshotGuard();
+            guard.beforeInstall(storage.getStorageDir(), log);
+            assertThat(flushIndexes).isEmpty();
+
+            flushIndexes.add(20L);
+            guard.beforeInstall(storage.getStorageDir(), log);
+            assertThat(flushIndexes).containsExactly(20L);
+        }
     }
 
     @Test
