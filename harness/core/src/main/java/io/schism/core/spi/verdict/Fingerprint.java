@@ -38,7 +38,7 @@ public final class Fingerprint {
             "linearizability",
             Set.of("nonlinearizable", STALE_READ, "write-out-of-order"),
             "durability",
-            Set.of("lost-write", "revision-used-twice", "lost"),
+            Set.of("lost-write", "revision-used-twice", "revision-reused", "lost"),
             "responses-match-state",
             Set.of("wrong-response", "wrong-list"),
             "watch-events",

@@ -38,6 +38,7 @@ class FingerprintTest {
         assertThat(Fingerprint.group(ETCD, List.of(failure("missed-events"), failure("missing-event"), LOST))
                         .values())
                 .containsExactly(List.of(failure("missed-events"), failure("missing-event")), List.of(LOST));
+        assertThat(Fingerprint.of(ETCD, failure("revision-reused"))).isEqualTo(Fingerprint.of(ETCD, LOST));
         assertThat(Fingerprint.of(ETCD + ", 5 nodes", LOST)).isEqualTo(Fingerprint.of(ETCD, LOST));
     }
 
