@@ -37,6 +37,7 @@ public record FailureStory(String violation, Optional<String> rule, List<String>
         int last = episode.stepOf(failure);
         List<Episode.Milestone> before = episode.milestones().stream()
                 .filter(milestone -> milestone.step() <= last)
+                .distinct()
                 .toList();
         if (before.size() > MAX_EVENTS) {
             events.add("(" + Formats.count(before.size() - MAX_EVENTS, "earlier event") + " omitted.)");
