@@ -31,6 +31,7 @@ abstract sealed class Policy permits SingleSteps, Rounds {
     private final StepWeights weights;
     private final double crashesOnChange;
     private final double requestsOnElection;
+    private final double readsOnCommit;
     private final double staleResponses;
     private final double impatience;
     private final Set<Node> learners = new HashSet<>();
@@ -43,6 +44,7 @@ abstract sealed class Policy permits SingleSteps, Rounds {
         weights = new StepWeights(random);
         crashesOnChange = weights.includes(StepKind.CRASH) ? oneOf(0.01, 0.03, 0.1) : 0;
         requestsOnElection = oneOf(0.1, 0.5);
+        readsOnCommit = oneOf(0, 0, 0.5);
         impatience = oneOf(0.1, 0.4, 0.7);
         staleResponses = oneOf(0.1, 0.5, 0.9);
         if (cluster.shape().learners() > 0) {
@@ -82,11 +84,12 @@ abstract sealed class Policy permits SingleSteps, Rounds {
         return anyOf(!matching.isEmpty() && chance(probability) ? matching : running);
     }
 
-    /** Replaces the partition: with none, with random links, or with a minority. */
+    /** Replaces the partition: with none, with random links, with a follower that lags, or with a minority. */
     final void repartition() {
-        switch (random.nextInt(6)) {
+        switch (random.nextInt(7)) {
             case 0 -> network.block((from, to) -> false);
             case 1 -> network.block((from, to) -> chance(0.33));
+            case 2 -> network.blockAppendsTo(anyNode(1, node -> !node.leads()).name());
             default -> isolateWithAllies(anyNode(0.6, SteppedNode::leads).name());
         }
     }
@@ -160,7 +163,8 @@ abstract sealed class Policy permits SingleSteps, Rounds {
 
     /**
      * Delivers a message, and returns whether it changed the role, term or commit index of its receiver. Such a moment
-     * is a likely one for the receiver to crash, and for a new leader to get a request before it has committed anything.
+     * is a likely one for the receiver to crash, for a new leader to get a request before it has committed anything,
+     * and for a follower to get a read before it has heard of a commit.
      */
     final boolean deliver(Held held) throws IOException {
         Node name = held.message().to();
@@ -178,6 +182,8 @@ abstract sealed class Policy permits SingleSteps, Rounds {
             if (kind.isRequest()) {
                 act(kind, name);
             }
+        } else if (changed && led && chance(readsOnCommit)) {
+            act(StepKind.READ, anyNode(1, peer -> !peer.name().equals(name)).name());
         }
         return changed;
     }

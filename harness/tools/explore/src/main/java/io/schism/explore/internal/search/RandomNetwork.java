@@ -64,6 +64,12 @@ final class RandomNetwork {
         }
     }
 
+    /** Replaces the partition with one in which a node gets no entries, but all other messages. */
+    void blockAppendsTo(Node node) {
+        blocked.clear();
+        NODES.forEach(from -> blocked.add(new Channel(from, node, true)));
+    }
+
     boolean connects(Node one, Node other) {
         return !blocked.contains(new Channel(one, other, false)) && !blocked.contains(new Channel(other, one, false));
     }
