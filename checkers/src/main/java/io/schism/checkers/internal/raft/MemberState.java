@@ -37,7 +37,7 @@ final class MemberState {
     /** Whether the member has sent a message. */
     boolean active;
 
-    /** The last snapshot that was delivered to the member. */
+    /** The last snapshot that was delivered to the member, or that it sent as the leader. */
     @Nullable Traced snapshot;
 
     /** Whether the member has asked for votes, and has accepted no leader since. */

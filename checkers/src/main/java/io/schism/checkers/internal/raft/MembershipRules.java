@@ -53,6 +53,8 @@ final class MembershipRules {
         for (LogEntry entry : sent.message().entries()) {
             logs.add(entry);
             if (entry.change() != null && entry.index() > logs.bootstrapIndex) {
+                MemberState leader = logs.member(term.leader);
+                leader.offeredChange = Math.max(leader.offeredChange, entry.index());
                 everVoters.addAll(entry.change().add());
                 everVoters.addAll(entry.change().voters());
                 TermState author = logs.terms.get(entry.term());

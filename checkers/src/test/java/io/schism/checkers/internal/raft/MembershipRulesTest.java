@@ -80,6 +80,17 @@ final class MembershipRulesTest {
     }
 
     @Test
+    void recognizesALeaderThatRevertsItsOwnChangeOnlyAfterALateMessage() {
+        assertThat(changedWithoutA(ABCD, false)
+                        .pass(append("a", "b", 1, entry(1, 1)))
+                        .reports("b", 4, "a", "b", "c")
+                        .broken())
+                .containsExactly("reverted");
+        assertThat(changedWithoutA(ABCD, false).reports("b", 4, "a", "b", "c").broken())
+                .containsExactly("configuration-matches");
+    }
+
+    @Test
     void recognizesAChangeThatIsIgnoredAfterATruncation() {
         assertThat(changedWithoutA(ABCD, true).reports("a", 4, "a", "b", "c").broken())
                 .containsExactly("ignored");
