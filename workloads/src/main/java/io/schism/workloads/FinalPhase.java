@@ -16,6 +16,14 @@ public interface FinalPhase {
     /** Returns the generator of the final phase. Call once, after the last operation of the main phase. */
     Generator generator();
 
+    /**
+     * Returns only the part of the final phase that reads the outcome of the main phase, without further experiments.
+     * Called instead of {@link #generator} if a violation has ended the run early.
+     */
+    default Generator finalReads() {
+        return generator();
+    }
+
     /** Returns a final phase that does not depend on the main phase. */
     static FinalPhase of(Generator generator) {
         return () -> generator;

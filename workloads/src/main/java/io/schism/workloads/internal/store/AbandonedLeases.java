@@ -108,6 +108,11 @@ final class AbandonedLeases implements FinalPhase {
                 EXPIRY_TIMEOUT, Generators.until(this::allExpired, Generators.delay(POLL_INTERVAL, polling)));
     }
 
+    @Override
+    public Generator finalReads() {
+        return Generators.nothing();
+    }
+
     private boolean awaited(long lease) {
         Granted grant = recent.get(lease);
         return grant == null || (grant.shortTtl() && grant.position() < operations * share);

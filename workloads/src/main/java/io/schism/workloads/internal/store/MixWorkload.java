@@ -191,8 +191,17 @@ public final class MixWorkload implements SessionWorkload {
 
             @Override
             public Generator generator() {
+                return watchAfter(first.generator());
+            }
+
+            @Override
+            public Generator finalReads() {
+                return watchAfter(first.finalReads());
+            }
+
+            private Generator watchAfter(Generator earlier) {
                 return new FinalWatchGenerator.After(
-                        first.generator(), delivered, options.nodes(), StoreCapabilities.of(options, mix));
+                        earlier, delivered, options.nodes(), StoreCapabilities.of(options, mix));
             }
         };
     }

@@ -160,6 +160,11 @@ public final class StoreWorkload implements SessionWorkload {
                 Generator earlier = Generators.phases(leases.generator(), situations.generator());
                 return new FinalWatchGenerator.After(earlier, delivered, options.nodes(), store);
             }
+
+            @Override
+            public Generator finalReads() {
+                return new FinalWatchGenerator.After(Generators.nothing(), delivered, options.nodes(), store);
+            }
         };
     }
 

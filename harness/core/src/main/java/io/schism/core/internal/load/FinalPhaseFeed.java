@@ -2,7 +2,6 @@ package io.schism.core.internal.load;
 
 import io.schism.checkers.history.Operation;
 import io.schism.workloads.FinalPhase;
-import io.schism.workloads.generate.Generator;
 import org.jspecify.annotations.Nullable;
 
 /** Passes the operations of the main phase to a workload's {@link FinalPhase} as they are checked. Thread-safe. */
@@ -25,12 +24,12 @@ public final class FinalPhaseFeed {
         }
     }
 
-    /** Ends the main phase and returns the generator of the final one. Rethrows any exception of the workload. */
-    public synchronized Generator generator() {
+    /** Ends the main phase and returns the final one. Rethrows any exception of the workload. */
+    public synchronized FinalPhase end() {
         ended = true;
         if (failure != null) {
             throw failure;
         }
-        return phase.generator();
+        return phase;
     }
 }

@@ -18,6 +18,7 @@ import io.schism.core.internal.recording.OnlineChecking;
 import io.schism.core.internal.recording.RunRecording;
 import io.schism.core.spi.options.RunConfiguration;
 import io.schism.core.spi.run.RunProgress.Phase;
+import io.schism.workloads.FinalPhase;
 import io.schism.workloads.Workload;
 import io.schism.workloads.WorkloadOptions;
 import io.schism.workloads.client.SessionFactory;
@@ -114,10 +115,12 @@ public final class ClientLoad {
         ended(clients.run(workload.pacedGenerator(options), run.events()::behind, done));
     }
 
-    public void runFinalReads(Engine clients) {
+    /** Runs the final phase or, after a violation, only its {@linkplain FinalPhase#finalReads reads}. */
+    public void runFinalReads(Engine clients, boolean failedFast) {
         run.progress().enter(Phase.FINAL_READS);
         run.events().catchUp();
-        Generator finalReads = finalPhase.generator();
+        FinalPhase phase = finalPhase.end();
+        Generator finalReads = failedFast ? phase.finalReads() : phase.generator();
         Duration timeout = workload.finalPhaseTimeout();
         long startNanos = System.nanoTime();
         ended(clients.run(Generators.timeLimit(timeout, finalReads)));

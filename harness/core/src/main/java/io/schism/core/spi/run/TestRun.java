@@ -169,7 +169,7 @@ public final class TestRun {
                 return;
             }
 
-            load.runFinalReads(clients);
+            load.runFinalReads(clients, failedFast());
             if (replicas != null) {
                 recovery.awaitReplicas(replicas);
                 conclusion.compareReplicas();
