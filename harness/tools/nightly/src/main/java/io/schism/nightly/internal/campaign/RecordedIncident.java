@@ -4,6 +4,7 @@ import io.schism.api.environment.provider.Placement;
 import io.schism.api.system.TestDefaults;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Evidence;
+import io.schism.checkers.history.FaultPeriod.Family;
 import io.schism.checkers.history.Operation;
 import io.schism.core.spi.plugin.Plugins;
 import io.schism.core.spi.verdict.Fingerprint;
@@ -193,6 +194,16 @@ final class RecordedIncident {
         return faults.stream()
                 .filter(fault -> fault.period().from() <= violation)
                 .toList();
+    }
+
+    /** Returns the last crash from which a node came back shortly before the violation. */
+    Optional<InjectedFault> recentCrash() {
+        return faults.stream()
+                .filter(fault ->
+                        fault.period().is(Family.KILL) || fault.period().is(Family.POWER))
+                .filter(fault -> fault.period().to() <= violation
+                        && violation - fault.period().to() <= MAX_TAIL)
+                .max(Comparator.comparingLong(fault -> fault.period().to()));
     }
 
     /** Returns the node whose response completed the violation, or else the nodes that its description names. */

@@ -226,10 +226,13 @@ public final class Shrink {
                 .toList();
         Selection whole = new Selection(all, false, 1, 1, Map.of());
         Selection light = whole.withOptions(fewClients(whole));
-        List<Selection> guesses = List.of(
-                light.withFaults(ofFailingNode).withOptions(narrowerWorkload(whole)),
+        Selection narrow = light.withOptions(narrowerWorkload(whole));
+        List<Selection> guesses = new ArrayList<>(List.of(
+                narrow.withFaults(ofFailingNode),
                 light.withFaults(overlapping),
-                whole.withFaults(main.subList(Math.max(0, main.size() - RECENT_FAULTS), main.size())));
+                whole.withFaults(main.subList(Math.max(0, main.size() - RECENT_FAULTS), main.size()))));
+        // The damage of a crash shows only after the restart, when other faults may have followed it.
+        incident.recentCrash().ifPresent(crash -> guesses.add(1, narrow.withFaults(List.of(crash))));
         for (Selection guess : Stream.concat(guesses.stream(), guesses.stream().map(this::repeated))
                 .toList()) {
             if (adoptIfFailing(guess)) {

@@ -98,6 +98,15 @@ class ShrinkTest {
     }
 
     @Test
+    void triesARecentCrashOnItsOwn() throws IOException {
+        RunReproducer shrunk = shrink("grep -q '\"id\":4,' \"$plan\" && anomaly=stale-read");
+
+        assertThat(lines.get(3)).startsWith("trying kill@one (follower) for");
+        assertThat(lines.get(4)).contains("failed");
+        assertThat(shrunk.faults()).map(step -> step.fault().label()).containsOnly("kill@one");
+    }
+
+    @Test
     void growsTheGuessUntilItFailsAndThenRemovesFaults() throws IOException {
         RunReproducer shrunk =
                 shrink("grep -q '\"id\":1,' \"$plan\" && " + "[ $partitions != 0 ] && anomaly=stale-read");
