@@ -91,6 +91,11 @@ public interface FaultSource {
         /** Returns whether a write that was invoked at or after the given time has succeeded. */
         boolean wroteSince(Duration time);
 
+        /** Returns for how long clients have kept invoking writes since the last one that succeeded; zero if none has. */
+        default Duration writeOutage() {
+            return Duration.ZERO;
+        }
+
         /** Returns the number of requests that have succeeded. */
         long successes();
     }

@@ -25,6 +25,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 
 /**
  * Injects the faults of a run alongside its workload. Each fault runs on its own thread, so faults can overlap and a slow one
@@ -83,11 +84,20 @@ public final class Nemesis implements AutoCloseable {
      * @throws IllegalArgumentException if the plan has an unknown or unsupported fault; nothing is injected in that
      *     case
      */
-    public synchronized void start(Plan plan) {
+    public void start(Plan plan) {
+        start(plan, Optional::empty);
+    }
+
+    /**
+     * Like {@link #start(Plan)}, but may skip faults.
+     *
+     * @param obstacle called when a fault is due; returns the reason to skip it, if any
+     */
+    public synchronized void start(Plan plan, Supplier<Optional<String>> obstacle) {
         catalog.check(plan, controls);
         lastId = plan.faults().stream().mapToInt(PlannedFault::id).max().orElse(lastId);
         announce(plan);
-        launch("nemesis", () -> plan.faults().forEach(fault -> dispatch(fault, options)));
+        launch("nemesis", () -> plan.faults().forEach(fault -> dispatch(fault, options, obstacle)));
     }
 
     /**
@@ -188,7 +198,7 @@ public final class Nemesis implements AutoCloseable {
      */
     public Optional<FaultRun> execute(PlannedFault fault, Duration gracePeriod) {
         announce(new Plan(List.of(fault)));
-        return dispatch(fault, options.withVerifyGracePeriod(gracePeriod));
+        return dispatch(fault, options.withVerifyGracePeriod(gracePeriod), Optional::empty);
     }
 
     /** Returns whether an active fault targets a node, takes it down or cuts one of its links. Thread-safe. */
@@ -257,10 +267,12 @@ public final class Nemesis implements AutoCloseable {
         return events.summary();
     }
 
-    /** Starts a fault's thread at its planned time. Returns empty if the run ended first. */
-    private Optional<FaultRun> dispatch(PlannedFault fault, NemesisOptions timeouts) {
-        if (stoppedBefore(fault.at())) {
-            events.skipped(fault, fault.label(), List.of(), ENDED_FIRST);
+    /** Starts a fault's thread at its planned time. Returns empty if it was skipped. */
+    private Optional<FaultRun> dispatch(
+            PlannedFault fault, NemesisOptions timeouts, Supplier<Optional<String>> obstacle) {
+        Optional<String> skipped = stoppedBefore(fault.at()) ? Optional.of(ENDED_FIRST) : obstacle.get();
+        if (skipped.isPresent()) {
+            events.skipped(fault, fault.label(), List.of(), skipped.get());
             return Optional.empty();
         }
         FaultRun run = new FaultRun(fault, catalog, controls, timeouts, activeFaults, events, stopping);

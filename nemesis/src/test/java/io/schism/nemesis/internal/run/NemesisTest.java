@@ -25,6 +25,7 @@ import io.schism.nemesis.spi.run.Nemesis;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -60,6 +61,22 @@ class NemesisTest {
                     .startsWith("1 fault: 1 injected, 1 verified, 1 healed, 0 skipped; median injection latency: ")
                     .matches(".* \\d+ ms \\(max \\d+ ms\\)");
             assertThat(nemesis.summary().latencies()).containsKey("scripted");
+        }
+    }
+
+    @Test
+    void skipsOnlyTheFaultsThatAreDueDuringAnObstacle() {
+        AtomicInteger due = new AtomicInteger();
+        try (Nemesis nemesis = nemesis(catalog())) {
+            nemesis.start(
+                    plan(planned(1, "scripted", SHORT), planned(2, "other", SHORT)),
+                    () -> due.incrementAndGet() == 1 ? Optional.of("an outage") : Optional.empty());
+            assertThat(nemesis.await(LONG)).isTrue();
+
+            assertThat(nemesis.summary().missedReason(missed -> missed.id() == 1))
+                    .contains("an outage");
+            assertThat(kinds(1)).doesNotContain(Begun.class);
+            assertThat(kinds(2)).contains(Begun.class, Healed.class);
         }
     }
 

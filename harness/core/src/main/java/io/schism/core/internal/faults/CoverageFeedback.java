@@ -24,6 +24,8 @@ public final class CoverageFeedback implements FaultSource.Feedback {
     private final Map<Integer, Long> pendingWrites = new ConcurrentHashMap<>();
     /** The latest time at which a write was invoked that has succeeded. */
     private final AtomicLong latestWrite = new AtomicLong(-1);
+    /** The latest time at which any write was invoked. */
+    private volatile long latestAttempt;
 
     public CoverageFeedback(EventStream events, CoverageCheck coverage, NodeFiles nodes, Engine clients) {
         this.coverage = coverage;
@@ -40,7 +42,14 @@ public final class CoverageFeedback implements FaultSource.Feedback {
             }
         } else if (operation.ofClient() && OperationKind.of(operation) == OperationKind.WRITE) {
             pendingWrites.put(operation.process(), operation.time());
+            latestAttempt = operation.time();
         }
+    }
+
+    @Override
+    public Duration writeOutage() {
+        long succeeded = latestWrite.get();
+        return succeeded < 0 ? Duration.ZERO : Duration.ofNanos(latestAttempt - succeeded);
     }
 
     @Override

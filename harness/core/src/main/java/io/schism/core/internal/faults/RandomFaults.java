@@ -30,6 +30,12 @@ import java.util.stream.Stream;
 final class RandomFaults implements FaultSource {
     private static final Duration SHORTEST_RUN_WITH_SKEW = Duration.ofSeconds(20);
 
+    /**
+     * The outage after which optional faults pause. If each strikes before the cluster has recovered from the last, the
+     * rest of the run tests nothing.
+     */
+    private static final Duration MAX_OUTAGE = Duration.ofSeconds(10);
+
     private static final int MAX_REDRAWS = 100;
 
     private final RunConfiguration configuration;
@@ -156,7 +162,11 @@ final class RandomFaults implements FaultSource {
 
     @Override
     public void start(Nemesis nemesis, Feedback feedback) {
-        nemesis.start(plan);
+        nemesis.start(
+                plan,
+                () -> faultsOptional() && feedback.writeOutage().compareTo(MAX_OUTAGE) > 0
+                        ? Optional.of("no write had succeeded for " + MAX_OUTAGE.toSeconds() + " s")
+                        : Optional.empty());
     }
 
     /** Each item of the selection must be exercised. If faults are optional, any one of them suffices. */
