@@ -125,7 +125,12 @@ public final class Campaign {
         this.resumed = CampaignShard.read(this.campaignDirectory.path())
                 .filter(CampaignShard::resumable)
                 .isPresent();
-        this.time = new TimeBudget(this.campaignDirectory, budget, clock, startNanos);
+        this.time = new TimeBudget(
+                this.campaignDirectory,
+                budget,
+                targets.stream().filter(CampaignTarget::usable).count(),
+                clock,
+                startNanos);
         this.disk = new DiskBudget(this.campaignDirectory, keep, progress);
         this.progress = progress;
         this.process = new RunProcess(schism, this.campaignDirectory.path());

@@ -44,7 +44,7 @@ record PlannedRun(String target, String workload, List<String> faults, List<Stri
     /** The time limit at which setup, the final phase and checking, about 30 s, take a fifth of a run. */
     private static final Duration LONG_TIME_LIMIT = Duration.ofMinutes(2);
 
-    /** The smallest budget that still tests several combinations with {@link #LONG_TIME_LIMIT}. */
+    /** The smallest budget per target that still tests several combinations with {@link #LONG_TIME_LIMIT}. */
     private static final Duration BUDGET_FOR_LONG_RUNS = Duration.ofMinutes(20);
 
     private static final String RATE = "--rate";
@@ -123,7 +123,7 @@ record PlannedRun(String target, String workload, List<String> faults, List<Stri
         return budget.compareTo(BUDGET_FOR_LONG_RUNS) < 0 ? Duration.ofSeconds(45) : LONG_TIME_LIMIT.plusSeconds(30);
     }
 
-    /** Returns this run with a longer time limit if the campaign's budget allows it. The canary is unchanged. */
+    /** Returns this run with a longer time limit if the budget of its target allows it. The canary is unchanged. */
     PlannedRun lengthenedFor(Duration budget) {
         int option = arguments.lastIndexOf("--" + RunReproducer.TIME_LIMIT);
         // A target's options come first.

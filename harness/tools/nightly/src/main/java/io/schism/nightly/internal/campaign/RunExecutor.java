@@ -130,7 +130,7 @@ final class RunExecutor {
         Instant started = Instant.now();
         CampaignRun run = execute(
                 number,
-                planned.lengthenedFor(time.total()).withAdaptedRate(matrix.plugins(), campaignDirectory.runs()),
+                planned.lengthenedFor(time.perTarget()).withAdaptedRate(matrix.plugins(), campaignDirectory.runs()),
                 started,
                 gate);
         if (planned.exploration() && process.rejectedArguments()) {

@@ -22,6 +22,7 @@ final class TimeBudget {
 
     private final CampaignDirectory campaignDirectory;
     private final Duration budget;
+    private final long targets;
     private final LongSupplier clock;
     private final long startNanos;
     private final Duration spentBefore;
@@ -30,11 +31,14 @@ final class TimeBudget {
     /**
      * Creates the budget of the campaign in a directory.
      *
+     * @param targets the number of targets that share it
      * @param startNanos the reading of {@code clock} when this process began to work on the campaign
      */
-    TimeBudget(CampaignDirectory campaignDirectory, Duration budget, LongSupplier clock, long startNanos) {
+    TimeBudget(
+            CampaignDirectory campaignDirectory, Duration budget, long targets, LongSupplier clock, long startNanos) {
         this.campaignDirectory = campaignDirectory;
         this.budget = budget;
+        this.targets = Math.max(1, targets);
         this.clock = clock;
         this.startNanos = startNanos;
         Duration recorded =
@@ -58,6 +62,10 @@ final class TimeBudget {
 
     Duration total() {
         return budget;
+    }
+
+    Duration perTarget() {
+        return budget.dividedBy(targets);
     }
 
     String describeElapsed() {
@@ -101,7 +109,7 @@ final class TimeBudget {
     Duration averageRunDuration() {
         List<CampaignRun> runs = campaignDirectory.runs();
         return runs.isEmpty()
-                ? PlannedRun.expectedDuration(budget)
+                ? PlannedRun.expectedDuration(perTarget())
                 : runs.stream()
                         .map(CampaignRun::duration)
                         .reduce(Duration.ZERO, Duration::plus)
