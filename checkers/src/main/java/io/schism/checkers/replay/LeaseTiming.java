@@ -45,6 +45,8 @@ final class LeaseTiming {
             new ExemptionRule("ttl-restarted", "a new leader restarted the TTL");
     private static final ExemptionRule FAULT =
             new ExemptionRule("expiry-delayed", "a fault may have kept the leader from revoking the lease");
+    private static final ExemptionRule OVERLOAD =
+            new ExemptionRule("slow-commits", "writes took over a second, so the revocation may have been queued");
 
     /** The time after healing in which a fault can still cause an election, when a node rejoins with a higher term. */
     private static final long RECOVERY = Duration.ofSeconds(10).toNanos();
@@ -54,6 +56,9 @@ final class LeaseTiming {
 
     /** The highest commit latency at which a leader revokes hundreds of leases within seconds. */
     private static final long PROMPT_LATENCY = Duration.ofMillis(100).toNanos();
+
+    /** The commit latency that shows a backlog, behind which a leader applies its own revocations too. */
+    private static final long SLOW_LATENCY = Duration.ofSeconds(1).toNanos();
 
     /** The longest time between two prompt commits in which the leader counts as working. */
     private static final long PROMPT_INTERVAL = Duration.ofMillis(1_500).toNanos();
@@ -65,6 +70,9 @@ final class LeaseTiming {
 
     /** Maps the end of each period of prompt commits to its start. */
     private final NavigableMap<Long, Long> promptPeriods = new TreeMap<>();
+
+    /** Maps the end of each period in which a slow commit was pending to its start. */
+    private final NavigableMap<Long, Long> slowPeriods = new TreeMap<>();
 
     /**
      * A term of a leader.
@@ -95,6 +103,11 @@ final class LeaseTiming {
             boolean continues = !promptPeriods.isEmpty() && received - promptPeriods.lastKey() <= PROMPT_INTERVAL;
             long start = continues ? promptPeriods.pollLastEntry().getValue() : sent;
             promptPeriods.put(received, start);
+        } else if (received - sent > SLOW_LATENCY) {
+            boolean continues = !slowPeriods.isEmpty() && sent <= slowPeriods.lastKey();
+            slowPeriods.put(
+                    received,
+                    continues ? Math.min(sent, slowPeriods.pollLastEntry().getValue()) : sent);
         }
     }
 
@@ -111,8 +124,8 @@ final class LeaseTiming {
     }
 
     /**
-     * Returns why a key may outlive its lease by more than the slack. Each fault or election that begins before the
-     * key is overdue postpones that deadline. Faults do not if one leader kept committing promptly in spite of them.
+     * Returns why a key may outlive its lease by more than the slack. Each fault, election or backlog that begins
+     * before the key is overdue postpones that deadline. None does if one leader kept committing promptly meanwhile.
      *
      * @param end when the TTL of the last grant or keep-alive ran out
      * @param observed a time at which the key still existed, later than {@code end + slack}
@@ -136,7 +149,7 @@ final class LeaseTiming {
         return Optional.empty();
     }
 
-    /** Returns the faults and elections near an interval, ordered by start and extended by a new TTL with slack. */
+    /** Returns the faults, elections and backlogs near an interval, ordered by start and extended by a new TTL with slack. */
     private List<Exemption> delays(long from, long extension, long to) {
         Duration recovery = Duration.ofNanos(Math.max(RECOVERY, extension));
         List<Exemption> delays = new ArrayList<>();
@@ -144,6 +157,7 @@ final class LeaseTiming {
                 .forEach(fault -> delays.add(fault.exemption(FAULT, recovery)));
         terms.subMap(from - extension, true, Objects.requireNonNullElse(terms.higherKey(to), to), true)
                 .forEach((seen, term) -> delays.add(NEW_LEADER.between(term.notBefore, seen + extension)));
+        slowPeriods.tailMap(from, true).forEach((end, start) -> delays.add(OVERLOAD.between(start, end + extension)));
         delays.sort(Comparator.comparingLong(Exemption::from));
         return delays;
     }

@@ -192,6 +192,22 @@ class LeaseCheckTest {
                 .isEqualTo(expected);
     }
 
+    @ParameterizedTest
+    @CsvSource({
+        "8000, 9500, 14000, excused by slow-commits",
+        "8000, 8900, 14000, lease-never-expired",
+        "8000, 9500, 30000, lease-never-expired",
+        "11000, 12500, 14000, lease-never-expired"
+    })
+    void backlogPostponesOnlyADeadlineThatHasNotPassed(long sent, long received, long observed, String expected) {
+        String slow = """
+                1 invoke grant {"seconds":2} @%d
+                1 ok grant {"at":2,"lease":8,"seconds":2,"leader":1} @%d
+                """.formatted(sent, received);
+
+        assertThat(outcomeWithShortSlack(slow + otherGrant(observed, 2, 1))).isEqualTo(expected);
+    }
+
     @Test
     void expiredKeyMustNotReturn() {
         String read = call(3_300, "get", "{'key':'a'}", "{'at':3,'count':1,'entries':[['a',2,'x',1,2,7]]}");
