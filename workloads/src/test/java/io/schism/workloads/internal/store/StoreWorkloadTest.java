@@ -9,11 +9,14 @@ import io.schism.checkers.Verdict;
 import io.schism.checkers.history.History;
 import io.schism.checkers.history.Operation;
 import io.schism.checkers.replay.Replay;
+import io.schism.workloads.FinalPhase;
 import io.schism.workloads.WorkloadOptions;
 import io.schism.workloads.client.FilteredWatchStore;
 import io.schism.workloads.client.RevisionedStore.Feature;
 import io.schism.workloads.client.RevisionedStore.LockStore;
 import io.schism.workloads.client.RevisionedStore.MultiVersionStore;
+import io.schism.workloads.generate.Context;
+import io.schism.workloads.generate.Generator;
 import io.schism.workloads.memory.Bug;
 import io.schism.workloads.memory.MemoryCluster;
 import io.schism.workloads.memory.SimulatedRun;
@@ -42,6 +45,24 @@ class StoreWorkloadTest {
                 .timeLimit(Duration.ofSeconds(20))
                 .build();
         return SimulatedRun.run(new StoreWorkload(), options, MemoryCluster.with(bug));
+    }
+
+    @Test
+    void goesStraightToTheFinalWatchAfterAViolation() {
+        WorkloadOptions options = WorkloadOptions.builder()
+                .nodes(1)
+                .concurrency(32)
+                .capabilities(EVERYTHING)
+                .build();
+        FinalPhase phase = new StoreWorkload().finalPhase(options);
+
+        assertThat(firstRequest(phase.finalReads())).contains("end");
+        assertThat(firstRequest(phase.generator())).contains("burst");
+    }
+
+    private static String firstRequest(Generator generator) {
+        return String.valueOf(
+                ((Generator.Emit) generator.next(Context.of(32, 0))).operation().value());
     }
 
     private static long count(History history, String f, String part) {
