@@ -37,13 +37,13 @@ final class MemberState {
     /** Whether the member has sent a message. */
     boolean active;
 
-    /** The last snapshot that was delivered to the member, or that it sent as the leader. */
+    /** The last snapshot that was delivered to the member. */
     @Nullable Traced snapshot;
 
     /** Whether the member has asked for votes, and has accepted no leader since. */
     boolean campaigning;
 
-    /** The highest index of a membership change that was delivered to the member. */
+    /** The highest index of a membership change that was delivered to the member, or that it sent as the leader. */
     long offeredChange;
 
     /** The last append or snapshot that was delivered after a change beyond its end. */

@@ -91,7 +91,7 @@ public interface FaultSource {
         /** Returns whether a write that was invoked at or after the given time has succeeded. */
         boolean wroteSince(Duration time);
 
-        /** Returns for how long clients have kept invoking writes since the last one that succeeded; zero if none has. */
+        /** Returns the time from the last successful write to the latest attempt; zero before the first success. */
         default Duration writeOutage() {
             return Duration.ZERO;
         }

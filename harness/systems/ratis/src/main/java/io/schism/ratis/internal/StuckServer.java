@@ -21,7 +21,7 @@ enum StuckServer implements Symptom {
     LOST_SNAPSHOT,
     /** The server installed a snapshot, kept it, and applied nothing after it. */
     AFTER_SNAPSHOT,
-    /** In lock-step, a server closed itself, because a snapshot had moved the end of its log back to the snapshot. */
+    /** In lock-step, a follower shut down on an append, because a snapshot had rewound its last written index. */
     CLOSED_AFTER_SNAPSHOT,
     /** The group's first leader applied no more than the first entry. */
     FIRST_LEADER,

@@ -37,7 +37,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Searches for a short run that reliably violates the same guarantee as a failing one. It starts from the smallest run
  * that the evidence suggests, and grows it until it fails. It then removes what is not needed, and repeats the
- * faults, because one round of them rarely fails every time. All trials have the original seed. A new search of the same run resumes from the logged trials.
+ * faults, because one round of them rarely fails every time. All trials have the original seed. A new search of the
+ * same run resumes from the logged trials.
  *
  * <p>Call {@link #run} once. {@link #stop} is thread-safe.
  */
@@ -48,7 +49,7 @@ public final class Shrink {
     /** The trials from which the failure rate of the result is reported. */
     private static final int MEASUREMENTS = 6;
 
-    /** How often the result repeats its faults. A trial stops at the violation, so only one that passes is longer. */
+    /** How often a reproducer repeats its faults. This prolongs only passing trials, because the others fail fast. */
     private static final int ROUNDS = 4;
 
     /** The length beyond which faults are repeated less often. */
