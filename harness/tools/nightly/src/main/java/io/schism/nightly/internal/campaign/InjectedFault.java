@@ -9,6 +9,7 @@ import io.schism.results.spi.cluster.Roles;
 import io.schism.results.spi.store.JsonLines;
 import io.schism.results.spi.store.RunDirectory;
 import java.nio.file.Files;
+import java.time.Duration;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -115,6 +116,24 @@ record InjectedFault(PlannedFault planned, FaultPeriod period, List<String> chos
         PlannedFault unnamed =
                 followsEvent() ? planned : planned.without(PlannedFault.NODES).without(PlannedFault.LEADER);
         return new InjectedFault(unnamed, period, List.of(), leader);
+    }
+
+    /** Returns a copy that no event ends before a minimum hold. An instantaneous fault stays so. */
+    InjectedFault heldForAtLeast(Duration minimum) {
+        if (planned.hold().isZero() || period.to() - period.start() >= minimum.toNanos()) {
+            return this;
+        }
+        PlannedFault longer = new PlannedFault(
+                planned.id(),
+                planned.at(),
+                minimum,
+                planned.fault(),
+                planned.variant(),
+                planned.seed(),
+                planned.parameters(),
+                planned.on(),
+                Optional.empty());
+        return new InjectedFault(longer, period, chosen, leader);
     }
 
     /** Returns when it was injected or, if it waited for an event, armed; in nanoseconds since the start of the run. */

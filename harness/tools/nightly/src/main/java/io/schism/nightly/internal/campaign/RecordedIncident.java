@@ -54,6 +54,9 @@ final class RecordedIncident {
     /** The load that precedes the first fault of an excerpt. */
     private static final long LEAD_IN = 2 * SECOND;
 
+    /** The hold below which a fault is not shortened, and to which it is stretched. */
+    private static final Duration BRIEF_HOLD = Duration.ofSeconds(3);
+
     /** The longest time for which an excerpt waits for the violation after its last fault. */
     private static final long MAX_TAIL = 4 * SECOND;
 
@@ -80,13 +83,24 @@ final class RecordedIncident {
      * @param faults its faults, in their original order
      * @param excerpt whether the time before them is left out
      * @param holdDivisor by how much they and the times between them are shortened
+     * @param stretched whether brief ones last for a few seconds instead, even if an event ended them
      * @param rounds how often they are injected
      * @param options the options that differ from the original ones
      */
     record Selection(
-            List<InjectedFault> faults, boolean excerpt, int holdDivisor, int rounds, Map<String, String> options) {
+            List<InjectedFault> faults,
+            boolean excerpt,
+            int holdDivisor,
+            boolean stretched,
+            int rounds,
+            Map<String, String> options) {
+        /** Returns all of a run, as it was recorded. */
+        static Selection of(List<InjectedFault> faults) {
+            return new Selection(faults, false, 1, false, 1, Map.of());
+        }
+
         Selection withFaults(List<InjectedFault> others) {
-            return new Selection(others, true, holdDivisor, rounds, options);
+            return new Selection(others, true, holdDivisor, stretched, rounds, options);
         }
 
         /** Returns whether this has all faults of another part, for as long and with the same options. */
@@ -94,21 +108,26 @@ final class RecordedIncident {
             return faults.containsAll(other.faults)
                     && rounds >= other.rounds
                     && holdDivisor <= other.holdDivisor
+                    && (stretched == other.stretched || other.faults.isEmpty())
                     && options.equals(other.options);
         }
 
+        Selection withStretchedHolds() {
+            return new Selection(faults, excerpt, holdDivisor, true, rounds, options);
+        }
+
         Selection withHalvedHolds() {
-            return new Selection(faults, excerpt, 2 * holdDivisor, rounds, options);
+            return new Selection(faults, excerpt, 2 * holdDivisor, stretched, rounds, options);
         }
 
         Selection withRounds(int times) {
-            return new Selection(faults, excerpt, holdDivisor, times, options);
+            return new Selection(faults, excerpt, holdDivisor, stretched, times, options);
         }
 
         Selection withOptions(Map<String, String> changes) {
             Map<String, String> all = new HashMap<>(options);
             all.putAll(changes);
-            return new Selection(faults, excerpt, holdDivisor, rounds, all);
+            return new Selection(faults, excerpt, holdDivisor, stretched, rounds, all);
         }
     }
 
@@ -265,9 +284,10 @@ final class RecordedIncident {
     /** Returns a part of the run, which ends soon after the time of the violation. Its failure rate is not known. */
     RunReproducer part(Selection selection) {
         // The recorded nodes do not all exist in a smaller cluster, so the seed chooses again.
-        List<InjectedFault> kept = selection.options().containsKey(RunReproducer.NODES)
-                ? selection.faults().stream().map(InjectedFault::withoutChoice).toList()
-                : selection.faults();
+        List<InjectedFault> kept = selection.faults().stream()
+                .map(fault -> selection.options().containsKey(RunReproducer.NODES) ? fault.withoutChoice() : fault)
+                .map(fault -> selection.stretched() ? fault.heldForAtLeast(BRIEF_HOLD) : fault)
+                .toList();
         Function<InjectedFault, Duration> hold = fault -> shortenedHold(fault, selection.holdDivisor());
         long start = kept.stream().mapToLong(InjectedFault::due).min().orElse(violation);
         long skipped = selection.excerpt() ? Math.max(0, start - LEAD_IN) : 0;
@@ -277,7 +297,9 @@ final class RecordedIncident {
         long end = kept.stream()
                 .mapToLong(fault -> compress.applyAsLong(fault.period().start())
                         + Math.min(
-                                fault.period().to() - fault.period().start(),
+                                selection.stretched()
+                                        ? Long.MAX_VALUE
+                                        : fault.period().to() - fault.period().start(),
                                 hold.apply(fault).toNanos()))
                 .reduce(start, Math::max);
         long tail = Math.max(0, Math.min(violation - healed, selection.excerpt() ? MAX_TAIL : timeLimit));
@@ -298,11 +320,11 @@ final class RecordedIncident {
                 expected.measured(0, 0, List.of()));
     }
 
-    /** Ends a fault a second after the violation at the latest. One of less than a second is not shortened. */
+    /** Ends a fault a second after the violation at the latest. A brief one is not shortened. */
     private Duration shortenedHold(InjectedFault fault, int divisor) {
         long planned = fault.planned().hold().toNanos();
         long needed = Math.min(planned, violation + SECOND - fault.period().from());
-        return Duration.ofNanos(Math.max(needed / divisor, Math.min(planned, SECOND)));
+        return Duration.ofNanos(Math.max(needed / divisor, Math.min(planned, BRIEF_HOLD.toNanos())));
     }
 
     private List<RunReproducer.Step> steps(

@@ -52,6 +52,7 @@ record RunReproducer(
     static final String WORKLOAD = "workload";
     static final String TIME_LIMIT = "time-limit";
     static final String CONCURRENCY = "concurrency";
+    static final String CALL_TIMEOUT = "call-timeout";
 
     /** The options whose value selects among what is installed. */
     static final List<String> CHOICES = List.of("env", WORKLOAD, "protocol");
@@ -64,7 +65,7 @@ record RunReproducer(
             CONCURRENCY,
             "ops-per-key",
             "seed",
-            "call-timeout",
+            CALL_TIMEOUT,
             "ready-timeout",
             "preload",
             "max-p99",
@@ -245,6 +246,8 @@ record RunReproducer(
         int round = IntStream.range(1, all.size())
                 .filter(size -> all.size() % size == 0
                         && all.subList(size, all.size()).equals(all.subList(0, all.size() - size)))
+                .limit(1)
+                .filter(size -> all.size() / size <= Shrink.ROUNDS)
                 .findFirst()
                 .orElse(all.size());
         String injected = round == 0 || round > MAX_DESCRIBED_FAULTS

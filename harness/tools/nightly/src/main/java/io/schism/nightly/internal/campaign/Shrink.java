@@ -6,6 +6,7 @@ import io.schism.core.spi.plugin.Plugins;
 import io.schism.core.spi.run.Replayer.Finding;
 import io.schism.core.spi.run.Replayer.Options;
 import io.schism.core.spi.run.Replayer.Trial;
+import io.schism.nemesis.schedule.Durations;
 import io.schism.nightly.internal.campaign.RecordedIncident.Selection;
 import io.schism.nightly.internal.report.CampaignRun;
 import io.schism.results.RunInfo;
@@ -24,6 +25,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.Deque;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -47,13 +49,16 @@ public final class Shrink {
     private static final int WHOLE_RUN_TRIALS = 4;
 
     /** The trials from which the failure rate of the result is reported. */
-    private static final int MEASUREMENTS = 6;
+    private static final int MEASUREMENTS = 5;
 
     /** How often a reproducer repeats its faults. This prolongs only passing trials, because the others fail fast. */
-    private static final int ROUNDS = 4;
+    static final int ROUNDS = 4;
 
     /** The length beyond which faults are repeated less often. */
     private static final Duration MAX_REPEATED_TIME = Duration.ofMinutes(1);
+
+    /** With a longer one, all of a few clients can be waiting for lost requests until a fault has ended. */
+    private static final Duration LIGHT_CALL_TIMEOUT = Duration.ofSeconds(1);
 
     private static final int MAX_INCONCLUSIVE = 3;
     private static final int RECENT_FAULTS = 4;
@@ -207,8 +212,10 @@ public final class Shrink {
     /** Tries ever larger parts of the run until one fails. */
     private void guess() {
         List<InjectedFault> all = incident.faultsBeforeViolation();
-        List<InjectedFault> main =
-                all.stream().filter(fault -> !fault.background()).toList();
+        boolean onlyBackground = all.stream().allMatch(InjectedFault::background);
+        List<InjectedFault> main = all.stream()
+                .filter(fault -> onlyBackground || !fault.background())
+                .toList();
         List<String> nodes = incident.failingNodes();
         // An instantaneous fault, such as a reset, rarely matters without one that lasts.
         Optional<InjectedFault> last = main.stream()
@@ -216,22 +223,26 @@ public final class Shrink {
                                 (InjectedFault fault) -> nodes.stream().anyMatch(fault.period()::affects))
                         .thenComparing(fault -> !fault.planned().hold().isZero())
                         .thenComparingLong(fault -> fault.period().from()));
-        List<InjectedFault> overlapping = last.stream()
-                .flatMap(one -> all.stream()
-                        .filter(other -> other.period()
-                                .overlaps(one.period().from(), one.period().to())))
+        // The failing node may only have observed what a change of leader did elsewhere.
+        List<InjectedFault> suspects = last.stream()
+                .flatMap(one -> main.stream()
+                        .filter(other -> other.equals(one)
+                                || (other.period()
+                                                .overlaps(
+                                                        one.period().from(),
+                                                        one.period().to())
+                                        && (other.deposesLeader()
+                                                || nodes.stream().anyMatch(other.period()::affects)))))
                 .toList();
-        List<InjectedFault> ofFailingNode = overlapping.stream()
-                .filter(fault -> last.equals(Optional.of(fault))
-                        || (!fault.background() && nodes.stream().anyMatch(fault.period()::affects)))
-                .toList();
-        Selection whole = new Selection(all, false, 1, 1, Map.of());
-        Selection light = whole.withOptions(fewClients(whole));
-        Selection narrow = light.withOptions(narrowerWorkload(whole));
+        List<InjectedFault> recent = main.subList(Math.max(0, main.size() - RECENT_FAULTS), main.size());
+        Selection whole = Selection.of(all);
+        Selection narrow = whole.withOptions(lighterLoad(whole));
         List<Selection> guesses = new ArrayList<>(List.of(
-                narrow.withFaults(ofFailingNode),
-                light.withFaults(overlapping),
-                whole.withFaults(main.subList(Math.max(0, main.size() - RECENT_FAULTS), main.size()))));
+                // A lighter load needs longer to do as much during a fault, such as outrunning a follower's log.
+                narrow.withFaults(suspects).withStretchedHolds(),
+                whole.withFaults(main.stream()
+                        .filter(fault -> suspects.contains(fault) || recent.contains(fault))
+                        .toList())));
         // The damage of a crash shows only after the restart, when other faults may have followed it.
         incident.recentCrash().ifPresent(crash -> guesses.add(1, narrow.withFaults(List.of(crash))));
         for (Selection guess : Stream.concat(guesses.stream(), guesses.stream().map(this::repeated))
@@ -247,10 +258,12 @@ public final class Shrink {
 
     /** Removes faults, requests, clients, nodes and time, for as long as a trial fails. */
     private void reduce(Selection start) {
-        var unused = DeltaDebugging.of(start.faults(), subset -> adoptIfFailing(start.withFaults(subset)));
+        // The run without faults comes last, when a subset that has passed may make it unnecessary.
+        var unused = DeltaDebugging.of(
+                start.faults(), subset -> !subset.isEmpty() && adoptIfFailing(start.withFaults(subset)));
+        adoptIfFailing(best().withFaults(List.of()));
         adoptIfFailing(best().withFaults(best().faults()));
-        adoptIfFailing(best().withOptions(narrowerWorkload(best())));
-        adoptIfFailing(best().withOptions(fewClients(best())));
+        adoptIfFailing(best().withOptions(lighterLoad(best())));
         adoptIfFailing(best().withOptions(fewerNodes(best())));
         adoptIfFailing(best().withHalvedHolds());
     }
@@ -281,6 +294,16 @@ public final class Shrink {
         Duration once =
                 RunReproducer.timeLimit(incident.part(selection.withRounds(1)).options());
         return selection.withRounds((int) Math.max(1, Math.min(ROUNDS, MAX_REPEATED_TIME.dividedBy(once))));
+    }
+
+    /** Returns the options for the requests of the counterexample alone or, failing that, for fewer clients. */
+    private Map<String, String> lighterLoad(Selection selection) {
+        Map<String, String> narrower = narrowerWorkload(selection);
+        Map<String, String> lighter = new HashMap<>(narrower.isEmpty() ? fewClients(selection) : narrower);
+        Durations.parse(incident.options().getOrDefault(RunReproducer.CALL_TIMEOUT, ""))
+                .filter(recorded -> !lighter.isEmpty() && recorded.compareTo(LIGHT_CALL_TIMEOUT) > 0)
+                .ifPresent(recorded -> lighter.put(RunReproducer.CALL_TIMEOUT, LIGHT_CALL_TIMEOUT.toSeconds() + "s"));
+        return lighter;
     }
 
     private Map<String, String> narrowerWorkload(Selection selection) {

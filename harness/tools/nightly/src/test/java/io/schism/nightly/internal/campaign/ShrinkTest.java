@@ -40,22 +40,72 @@ class ShrinkTest {
         assertThat(lines.get(1))
                 .isEqualTo("trying partition@one (leader) for 4.00 s; 48 clients of store on 3 nodes for 7s");
         assertThat(shrunk.describe())
-                .isEqualTo("4 rounds of partition@one (leader) for 2.00 s; 48 clients of store on 3 nodes for 17s");
+                .isEqualTo("4 rounds of partition@one (leader) for 3.00 s; 48 clients of store on 3 nodes for 21s");
         assertThat(shrunk.faults()).allSatisfy(step -> {
             assertThat(step.fault().parameters())
                     .containsEntry("nodes", "n2,n3,n1")
                     .containsEntry("leader", "n2");
-            assertThat(step.fault().hold()).hasSeconds(2);
+            assertThat(step.fault().hold()).hasSeconds(3);
         });
         assertThat(List.of(shrunk.expected().failed(), shrunk.expected().runs()))
-                .containsExactly(6, 6);
+                .containsExactly(5, 5);
         assertThat(Json.line(shrunk)).doesNotContain("/builds/1/etcd");
         assertThat(scripted.calls())
-                .hasSize(9)
+                .hasSize(8)
                 .allMatch(call -> call.contains("--seed 7 ") && call.contains("--binary /builds/1/etcd "));
         assertThat(lines)
                 .filteredOn(line -> line.matches(" +\\d+ s  (failed|passed).*"))
-                .hasSize(9);
+                .hasSize(8);
+    }
+
+    @Test
+    void givesALighterLoadALongerFaultAndAShorterCallTimeout() throws IOException {
+        edit("run.json", "\"seed\": 7,", "\"seed\": 7, \"call-timeout\": \"4s\",");
+        edit("faults.jsonl", "\"time\":19000000000", "\"time\":15500000000");
+        edit("faults.jsonl", "\"seed\":1,", "\"seed\":1,\"until\":{\"event\":\"role\",\"role\":\"leader\"},");
+
+        RunReproducer shrunk = shrink(FAILS_WITH_PARTITION);
+
+        assertThat(shrunk.options()).containsEntry(RunReproducer.CALL_TIMEOUT, "1s");
+        assertThat(shrunk.faults()).isNotEmpty().allSatisfy(step -> {
+            assertThat(step.fault().hold()).hasSeconds(3);
+            assertThat(step.fault().until()).isEmpty();
+        });
+    }
+
+    @Test
+    void keepsTheRecordedTimingIfTheFailureNeedsIt() throws IOException {
+        edit("faults.jsonl", "\"time\":19000000000", "\"time\":15500000000");
+        edit("faults.jsonl", "\"seed\":1,", "\"seed\":1,\"until\":{\"event\":\"role\",\"role\":\"leader\"},");
+
+        RunReproducer shrunk = shrink("grep partition \"$plan\" | grep -q until && anomaly=stale-read");
+
+        assertThat(shrunk.faults())
+                .hasSize(4)
+                .allMatch(step -> step.fault().until().isPresent());
+    }
+
+    @Test
+    void suspectsAFaultThatDeposedTheLeaderAlthoughItSparedTheFailingNode() throws IOException {
+        edit("verdict.json", "\"process\": 1", "\"process\": 2");
+
+        var unused = shrink(FAILS_WITH_PARTITION);
+
+        assertThat(lines.get(1)).contains("partition@one (leader)", "kill@one (follower)");
+    }
+
+    @Test
+    void startsWithTheLastLagIfTheRunHadNoOtherFault() throws IOException {
+        edit("faults.jsonl", "\"fault\":\"kill\",\"variant\":\"one\"", "\"fault\":\"lag\",\"variant\":\"follower\"");
+        edit(
+                "faults.jsonl",
+                "\"fault\":\"partition\",\"variant\":\"one\"",
+                "\"fault\":\"lag\",\"variant\":\"follower\"");
+
+        var unused = shrink("grep -q lag \"$plan\" && anomaly=stale-read");
+
+        assertThat(lines.get(1)).startsWith("trying lag@follower");
+        assertThat(lines.get(2)).contains("failed");
     }
 
     @Test
@@ -76,7 +126,7 @@ class ShrinkTest {
 
         assertThat(shrunk.faults()).hasSize(4);
         assertThat(List.of(shrunk.expected().failed(), shrunk.expected().runs()))
-                .containsExactly(6, 6);
+                .containsExactly(5, 5);
     }
 
     @Test
@@ -130,6 +180,12 @@ class ShrinkTest {
         assertThat(result.reproducer()).isEmpty();
         assertThat(result.lines()).singleElement().asString().contains("ran out of time");
         assertThat(scripted.calls()).isEmpty();
+    }
+
+    private void edit(String name, String text, String replacement) throws IOException {
+        Path file = scripted.run.resolve(name);
+        assertThat(file).content().contains(text);
+        Files.writeString(file, Files.readString(file).replace(text, replacement));
     }
 
     private RunReproducer shrink(String behavior) throws IOException {
