@@ -57,6 +57,7 @@ public sealed interface Incident {
                     Optional.ofNullable(facts.appliedIndex),
                     Optional.ofNullable(facts.exitStatus),
                     Optional.ofNullable(facts.lastSnapshot),
+                    Optional.ofNullable(facts.snapshotIndex),
                     nodes,
                     signature,
                     time);
@@ -70,15 +71,17 @@ public sealed interface Incident {
      * What is known about a failed node; null if unknown.
      *
      * @param appliedIndex the highest log index that a stuck node reported as applied
-     * @param lastSnapshot the log line, or in lock-step the message, in which a stuck node last reported that it installed a snapshot
+     * @param lastSnapshot the log line in which a stuck node last reported that it installed a snapshot
+     * @param snapshotIndex in lock-step, the index of the last snapshot that a stuck node acknowledged
      */
     @JsonInclude(JsonInclude.Include.NON_NULL)
     record NodeFacts(
             @Nullable Long exitStatus,
             @Nullable Long appliedIndex,
-            @JsonSetter(nulls = Nulls.SET) @Nullable String lastSnapshot) {
+            @JsonSetter(nulls = Nulls.SET) @Nullable String lastSnapshot,
+            @Nullable Long snapshotIndex) {
         /** No facts. */
-        public static final NodeFacts NONE = new NodeFacts(null, null, null);
+        public static final NodeFacts NONE = new NodeFacts(null, null, null, null);
     }
 
     /** The details of {@link Failed#evidence}. */
@@ -86,6 +89,7 @@ public sealed interface Incident {
             Optional<Long> appliedIndex,
             Optional<Long> exitStatus,
             Optional<String> lastSnapshot,
+            Optional<Long> snapshotIndex,
             List<String> nodes,
             String signature,
             long timeNanos) {}

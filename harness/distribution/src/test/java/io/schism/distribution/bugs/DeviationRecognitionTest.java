@@ -129,7 +129,7 @@ final class DeviationRecognitionTest extends RecognitionFixture {
                         "panic",
                         List.of(node),
                         "exited",
-                        new Incident.NodeFacts(2L, null, null),
+                        new Incident.NodeFacts(2L, null, null, null),
                         List.of())
                 .evidence();
         others = List.of(

@@ -566,7 +566,13 @@ class RecognitionTest extends RecognitionFixture {
         fault(family, "");
         staleRead("a", 2);
         Incident.Details details = new Incident.Details(
-                Optional.empty(), Optional.empty(), Optional.empty(), List.of(node), "panic", nanos(second));
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty(),
+                List.of(node),
+                "panic",
+                nanos(second));
         Violation exit = new Violation(
                 record("etcd", ETCD), new Evidence(anomaly, "", "", List.of(), details, null), Optional::empty);
 

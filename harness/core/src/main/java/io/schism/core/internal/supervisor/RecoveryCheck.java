@@ -259,7 +259,7 @@ public final class RecoveryCheck {
                     .map(CrashReport::printable)
                     .orElse(null);
         }
-        return new Incident.NodeFacts(null, run.appliedIndex(node).orElse(null), snapshot);
+        return new Incident.NodeFacts(null, run.appliedIndex(node).orElse(null), snapshot, null);
     }
 
     private List<Node> unready() {

@@ -221,7 +221,8 @@ public final class Supervisor implements AutoCloseable {
         Integer status = diagnosis.exit().status();
         int limit = kind == SystemFailure.CRASH ? MAX_REPEATS : 1;
         if (repeats.merge(List.of(node, kind.id(diagnosis.signature())), 1, Integer::sum) <= limit) {
-            Incident.NodeFacts facts = new Incident.NodeFacts(status == null ? null : status.longValue(), null, null);
+            Incident.NodeFacts facts =
+                    new Incident.NodeFacts(status == null ? null : status.longValue(), null, null, null);
             incidents.add(new Incident.Failed(
                     time, kind, diagnosis.signature(), List.of(node), message, facts, diagnosis.lines()));
         }

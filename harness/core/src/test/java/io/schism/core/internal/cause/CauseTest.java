@@ -302,7 +302,13 @@ class CauseTest {
                 "",
                 List.of(),
                 new Incident.Details(
-                        Optional.empty(), Optional.empty(), Optional.empty(), List.of("n3"), "panic", nanos(5)),
+                        Optional.empty(),
+                        Optional.empty(),
+                        Optional.empty(),
+                        Optional.empty(),
+                        List.of("n3"),
+                        "panic",
+                        nanos(5)),
                 null);
         RunInfo info =
                 new RunInfo("w", "s", "local", NODES, 3, 1, Instant.EPOCH, null, null, List.of(), Map.of(), Map.of());

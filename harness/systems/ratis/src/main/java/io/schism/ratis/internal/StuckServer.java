@@ -41,7 +41,6 @@ enum StuckServer implements Symptom {
             "during the heal: ServerNotReadyException: .* is not in \\[RUNNING]: current state is STARTING");
     private static final Pattern MISPLACED_ENTRY = Pattern.compile(
             "the heal: IllegalStateException: lastWrittenIndex == (\\d{1,18}), entry == term: (\\d{1,18})");
-    private static final Pattern ACKNOWLEDGED_SNAPSHOT = Pattern.compile("snapshot at index (\\d{1,18})");
     private static final Pattern SNAPSHOT_INDEX = Pattern.compile("entire snapshot-(\\d{1,18})");
     private static final Pattern SNAPSHOT_FILE = Pattern.compile("[^/]+/sm/snapshot\\.\\d+_(\\d{1,18})");
 
@@ -90,11 +89,9 @@ enum StuckServer implements Symptom {
     /** Ratis counts entries from 0, and messages count them from 1. */
     private static boolean wroteBehindSnapshot(Violation violation, Incident.Details details) {
         Matcher entry = MISPLACED_ENTRY.matcher(violation.evidence().explanation());
-        Matcher snapshot = ACKNOWLEDGED_SNAPSHOT.matcher(details.lastSnapshot().orElse(""));
         return violation.evidence().anomaly().equals("no-progress (member)")
                 && entry.find()
-                && snapshot.find()
-                && Long.parseLong(entry.group(1)) + 1 == Long.parseLong(snapshot.group(1));
+                && details.snapshotIndex().equals(Optional.of(Long.parseLong(entry.group(1)) + 1));
     }
 
     private static boolean wroteDeferredEntry(Violation violation, List<String> stalled) {

@@ -189,17 +189,16 @@ final class FinalHeal {
     }
 
     private Incident.NodeFacts facts(String node) {
-        String snapshot = null;
+        Long snapshot = null;
         for (RaftEvent event : cluster.log.trace) {
             if (event instanceof RaftEvent.Sent sent
                     && sent.message().from().equals(node)
                     && sent.message().type() == MessageType.SNAPSHOT_RESPONSE
                     && !sent.message().rejected()) {
-                snapshot =
-                        "acknowledged the snapshot at index " + sent.message().index();
+                snapshot = sent.message().index();
             }
         }
-        return new Incident.NodeFacts(null, null, snapshot);
+        return new Incident.NodeFacts(null, null, null, snapshot);
     }
 
     /** The report supplies the heading of the first node. */
