@@ -34,6 +34,9 @@ final class FinalWatchGenerator implements Generator {
     private static final int MAX_ATTEMPTS = 20;
     private static final int ATTEMPTS_BEFORE_READS = 3;
 
+    /** The attempts for which a rejected read counts, because it is an answer and other failures are not. */
+    private static final int COST_OF_REJECTED_READ = 6;
+
     /** How long an idle watch is polled at least: longer than the checker tolerates. */
     private static final long IDLE_TIMEOUT_NANOS =
             Replay.EVENT_TIMEOUT.plusSeconds(2).toNanos();
@@ -76,7 +79,7 @@ final class FinalWatchGenerator implements Generator {
 
         /** A node that rejects the sentinel's revision does not have it, so waiting for its event is futile. */
         WatchProgress afterRejectedRead(long time) {
-            return new WatchProgress(from, -1, failures + 1, 0, time - IDLE_TIMEOUT_NANOS, false);
+            return new WatchProgress(from, -1, failures + COST_OF_REJECTED_READ, 0, time - IDLE_TIMEOUT_NANOS, false);
         }
 
         WatchProgress afterIdlePoll(long time, long delay) {
