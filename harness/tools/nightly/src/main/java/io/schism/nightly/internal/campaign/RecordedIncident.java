@@ -52,7 +52,7 @@ final class RecordedIncident {
     private static final long SECOND = TimeUnit.SECONDS.toNanos(1);
 
     /** The load that precedes the first fault of an excerpt. */
-    private static final long LEAD_IN = 2 * SECOND;
+    private static final long LEAD_IN = SECOND;
 
     /** The hold below which a fault is not shortened, and to which it is stretched. */
     private static final Duration BRIEF_HOLD = Duration.ofSeconds(3);

@@ -58,7 +58,7 @@ public final class Shrink {
     private static final Duration MAX_REPEATED_TIME = Duration.ofMinutes(1);
 
     /** With a longer one, all of a few clients can be waiting for lost requests until a fault has ended. */
-    private static final Duration LIGHT_CALL_TIMEOUT = Duration.ofSeconds(1);
+    private static final Duration LIGHT_CALL_TIMEOUT = Duration.ofMillis(500);
 
     private static final int MAX_INCONCLUSIVE = 3;
     private static final int RECENT_FAULTS = 4;
@@ -302,7 +302,7 @@ public final class Shrink {
         Map<String, String> lighter = new HashMap<>(narrower.isEmpty() ? fewClients(selection) : narrower);
         Durations.parse(incident.options().getOrDefault(RunReproducer.CALL_TIMEOUT, ""))
                 .filter(recorded -> !lighter.isEmpty() && recorded.compareTo(LIGHT_CALL_TIMEOUT) > 0)
-                .ifPresent(recorded -> lighter.put(RunReproducer.CALL_TIMEOUT, LIGHT_CALL_TIMEOUT.toSeconds() + "s"));
+                .ifPresent(recorded -> lighter.put(RunReproducer.CALL_TIMEOUT, LIGHT_CALL_TIMEOUT.toMillis() + "ms"));
         return lighter;
     }
 

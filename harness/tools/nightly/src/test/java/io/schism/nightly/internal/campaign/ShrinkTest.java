@@ -38,9 +38,9 @@ class ShrinkTest {
         RunReproducer shrunk = shrink(FAILS_WITH_PARTITION);
 
         assertThat(lines.get(1))
-                .isEqualTo("trying partition@one (leader) for 4.00 s; 48 clients of store on 3 nodes for 7s");
+                .isEqualTo("trying partition@one (leader) for 4.00 s; 48 clients of store on 3 nodes for 6s");
         assertThat(shrunk.describe())
-                .isEqualTo("4 rounds of partition@one (leader) for 3.00 s; 48 clients of store on 3 nodes for 21s");
+                .isEqualTo("4 rounds of partition@one (leader) for 3.00 s; 48 clients of store on 3 nodes for 17s");
         assertThat(shrunk.faults()).allSatisfy(step -> {
             assertThat(step.fault().parameters())
                     .containsEntry("nodes", "n2,n3,n1")
@@ -66,7 +66,7 @@ class ShrinkTest {
 
         RunReproducer shrunk = shrink(FAILS_WITH_PARTITION);
 
-        assertThat(shrunk.options()).containsEntry(RunReproducer.CALL_TIMEOUT, "1s");
+        assertThat(shrunk.options()).containsEntry(RunReproducer.CALL_TIMEOUT, "500ms");
         assertThat(shrunk.faults()).isNotEmpty().allSatisfy(step -> {
             assertThat(step.fault().hold()).hasSeconds(3);
             assertThat(step.fault().until()).isEmpty();
