@@ -1,5 +1,6 @@
 package io.schism.nightly.internal.campaign;
 
+import io.schism.api.system.TestDefaults;
 import io.schism.core.spi.plugin.Plugins;
 import io.schism.nemesis.spi.crash.CrashPointSweep;
 import io.schism.nemesis.spi.run.Scenarios;
@@ -10,6 +11,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
+import java.util.stream.Stream;
 
 /**
  * The specification of one run in a campaign. Immutable.
@@ -28,6 +30,9 @@ record PlannedRun(String target, String workload, List<String> faults, List<Stri
 
     /** A time limit that leaves most of the run for crashes, after the points have been discovered. */
     private static final String SWEEP_TIME_LIMIT = "90s";
+
+    /** A sweep crashes one node at a time and then waits for all, so more nodes and their clients only slow it down. */
+    private static final int SWEEP_NODES = 3;
 
     /** The time limit of a search in lock-step, which needs almost no time for setup and checking. */
     private static final String EXPLORE_TIME_LIMIT = "30s";
@@ -69,6 +74,9 @@ record PlannedRun(String target, String workload, List<String> faults, List<Stri
         if (!targeted && !sweep) {
             arguments.addAll(RANDOM_FAULT_OPTIONS);
         }
+        if (sweep && defaultNodeCount(plugins, target, workload) > SWEEP_NODES) {
+            arguments.addAll(List.of("--nodes", Integer.toString(SWEEP_NODES)));
+        }
         if (!arguments.contains("--time-limit")) {
             arguments.addAll(List.of(
                     "--time-limit", targeted ? TARGETED_TIME_LIMIT : sweep ? SWEEP_TIME_LIMIT : RANDOM_TIME_LIMIT));
@@ -81,6 +89,17 @@ record PlannedRun(String target, String workload, List<String> faults, List<Stri
         }
         arguments.addAll(List.of("--seed", Long.toString(seed)));
         return new PlannedRun(target.name(), workload, faults, arguments);
+    }
+
+    /** Returns the system's default, or 0 if the target has an option that sets or depends on the number of nodes. */
+    private static int defaultNodeCount(Plugins plugins, CampaignTarget target, String workload) {
+        if (Stream.of("--nodes", "--concurrency", "--hosts", "--compose").anyMatch(target.options()::contains)) {
+            return 0;
+        }
+        return target.option("--system")
+                .flatMap(plugins::findSystem)
+                .map(system -> TestDefaults.of(system).defaultNodeCount(plugins.workload(workload)))
+                .orElse(0);
     }
 
     /** Returns a run of {@code schism explore} on a target that {@linkplain CampaignTarget#explores is explored}. */

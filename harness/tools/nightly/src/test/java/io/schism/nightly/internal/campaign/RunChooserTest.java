@@ -19,6 +19,8 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class RunChooserTest {
     private static final List<String> FAULTS = IntStream.range(0, 30)
@@ -205,6 +207,23 @@ class RunChooserTest {
                         "a",
                         List.of("targeted"),
                         "the scenarios also need disk, power; select these faults in nightly.yaml"));
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "--system etcd, crash-point, 3",
+        "--system etcd --nodes 5, crash-point, 5",
+        "--system etcd, targeted, ''"
+    })
+    void sweepsOnThreeNodesUnlessTheMatrixSetsTheirNumber(String options, String faults, String nodes) {
+        CampaignTarget target =
+                new CampaignTarget("a", List.of(options.split(" ")), WORKLOADS, List.of(), 1, Map.of(), "");
+
+        List<String> arguments = PlannedRun.of(Plugins.installed(), target, "register", List.of(faults), 1)
+                .arguments();
+
+        int option = arguments.lastIndexOf("--nodes");
+        assertThat(option < 0 ? "" : arguments.get(option + 1)).isEqualTo(nodes);
     }
 
     @Test
