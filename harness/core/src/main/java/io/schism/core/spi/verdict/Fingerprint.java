@@ -48,14 +48,17 @@ public final class Fingerprint {
     private static final Set<String> CAUSES =
             Set.of(STALE_READ, "write-out-of-order", "wrong-list", "events-out-of-order", "wrong-event");
 
-    /** The other anomalies that clients and operators observe once replicas have diverged. */
+    /** The other anomalies of a node's stored state, which clients may observe before the divergence that caused them. */
     private static final Set<String> AFTER_DIVERGENCE = Set.of(
             "write-applied-twice",
             "failed-write-applied",
             "unexpected-write",
             "torn-write",
             "corruption-alarm",
-            "compacted-revision-served");
+            "compacted-revision-served",
+            "key-survived-revocation",
+            "revoked-lease-accepted",
+            "lock-owner-gone");
 
     /** Maps an anomaly to those that the same misbehavior can then show. */
     private static final Map<String, Set<String>> CONSEQUENCES = Map.of(

@@ -85,6 +85,16 @@ class FingerprintTest {
                 .hasSize(2);
     }
 
+    @Test
+    void countsAWrongStateOfLeasesUnderADivergenceThatWasObservedLater() {
+        Failure survived = failure("key-survived-revocation");
+        Failure diverged = failure("watches-diverged");
+
+        assertThat(Fingerprint.group(ETCD, List.of(survived, diverged)).values())
+                .containsExactly(List.of(diverged, survived));
+        assertThat(Fingerprint.group(ETCD, List.of(survived, LOST))).hasSize(2);
+    }
+
     private static Failure failure(String anomaly) {
         return new Failure("replay", anomaly, "", 1, "");
     }
