@@ -11,11 +11,15 @@ import io.schism.checkers.raft.RaftRule.Circumstance;
 import io.schism.checkers.spi.Formats;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** The rules about votes and leaders. A rule that relates two messages runs when either of them is sent. */
 final class ElectionRules {
+    /** For how long a vote request may wait to be sent. This is less than a step in lock-step. */
+    private static final long MAX_OVERTAKING_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+
     private final LeaderLogs logs;
     private final MembershipRules membership;
     private final RuleTally tally;
@@ -202,7 +206,7 @@ final class ElectionRules {
             if (later.resurrected.contains(voter)) {
                 circumstance = Circumstance.RESURRECTED;
             } else if (index <= earlier.offeredToCandidates.getOrDefault(voter, 0L)
-                    && ack.position() > vote.position()) {
+                    && (ack.position() > vote.position() || overtookOwnCampaign(ack, vote))) {
                 circumstance = Circumstance.CAMPAIGNING;
             } else if (voter.equals(last.from()) && endsInDeferredAppend(last)) {
                 circumstance = Circumstance.CAMPAIGNING;
@@ -225,6 +229,13 @@ final class ElectionRules {
                         checkLateAcknowledgement(later, vote);
                     });
         }
+    }
+
+    /** Returns whether an acknowledgement left just before a vote request, which may have been built first. */
+    private static boolean overtookOwnCampaign(Traced ack, Traced vote) {
+        return vote.message().type() == MessageType.VOTE
+                && incarnationOf(ack) == incarnationOf(vote)
+                && vote.event().time() - ack.event().time() < MAX_OVERTAKING_NANOS;
     }
 
     /** Returns whether a candidate's log ends with an unacknowledged entry that it got during a campaign. */

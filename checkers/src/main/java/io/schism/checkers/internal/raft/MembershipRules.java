@@ -90,7 +90,13 @@ final class MembershipRules {
                                             previous.describe(),
                                             previous.index()),
                             cite(truncation).cite(campaign).cite(sent))
-                    .ifPresent(deviation -> blame(sent, deviation));
+                    .ifPresent(deviation -> {
+                        blame(sent, deviation);
+                        // Members have acted on the change that this undoes; a removed one has shut down.
+                        if (logs.committed(previous.index(), term.number)) {
+                            tally.corruptedLog(deviation, sent.event().time());
+                        }
+                    });
             return;
         }
         RaftRule rule = previous.joint() ? RaftRule.JOINT_CONSENSUS : RaftRule.ONE_CHANGE_AT_A_TIME;

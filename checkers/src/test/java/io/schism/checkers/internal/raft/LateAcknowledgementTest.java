@@ -4,6 +4,7 @@ import static io.schism.checkers.internal.raft.RaftScript.ack;
 import static io.schism.checkers.internal.raft.RaftScript.append;
 import static io.schism.checkers.internal.raft.RaftScript.campaign;
 import static io.schism.checkers.internal.raft.RaftScript.entry;
+import static io.schism.checkers.internal.raft.RaftScript.heartbeat;
 import static io.schism.checkers.internal.raft.RaftScript.vote;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -34,6 +35,37 @@ class LateAcknowledgementTest {
         }
 
         assertThat(script.broken()).containsExactly(broken);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "true, 0, false, late",
+        "false, 0, false, election-restriction",
+        "true, 100, false, election-restriction",
+        "true, 0, true, election-restriction"
+    })
+    void overtakesTheOwnVoteRequestOfACandidateOnlyBriefly(
+            boolean campaigns, int millisLater, boolean restarts, String broken) {
+        RaftScript script = new RaftScript(
+                        new Deviation("late", RaftRule.ELECTION_RESTRICTION, Circumstance.CAMPAIGNING))
+                .firstTerm();
+        RaftMessage preVote = RaftMessage.of(MessageType.PRE_VOTE, "b", "c", 1).at(1, 1);
+        if (campaigns) {
+            script.send(preVote);
+        }
+        script.pass(append("a", "b", 1, entry(1, 2))).send(ack("b", "a", 1, 2));
+        for (int i = 0; i < millisLater; i++) {
+            script.send(heartbeat("a", "c", 1, 1));
+        }
+        if (restarts) {
+            script.start("b");
+        }
+
+        script.send(campaign("b", "c", 2, 1, 1));
+
+        assertThat(script.broken())
+                .contains(broken)
+                .doesNotContain(broken.equals("late") ? "election-restriction" : "late");
     }
 
     @ParameterizedTest

@@ -18,6 +18,7 @@ import io.schism.checkers.raft.RaftMessage.MessageType;
 import io.schism.checkers.raft.RaftRule;
 import io.schism.checkers.raft.RaftRule.Circumstance;
 import io.schism.checkers.raft.RaftRule.Deviation;
+import io.schism.checkers.spi.raft.ProtocolReport.Harm;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -102,6 +103,20 @@ final class MembershipRulesTest {
         electedByAll(changedWithoutA(ABCD, true), ABCD)
                 .reports("a", 4, "a", "b", "c", "d")
                 .assertClean();
+    }
+
+    @Test
+    void ignoredChangeCorruptsTheLogOnlyWhenALeaderUndoesIt() {
+        assertThat(electedByAll(changedWithoutA(ABCD, true), ABC).report().harms())
+                .extracting(Harm::deviation)
+                .containsExactly("ignored");
+        assertThat(changedWithoutA(ABCD, true)
+                        .reports("a", 4, "a", "b", "c")
+                        .report()
+                        .harms())
+                .isEmpty();
+        assertThat(electedByAll(changedWithoutA(ABCD, false), ABC).report().harms())
+                .isEmpty();
     }
 
     @Test
