@@ -199,6 +199,11 @@ public record Failure(String checker, String anomaly, String bug, long count, St
             events = List.copyOf(events);
         }
 
+        /** Returns a copy with another path of the report. */
+        public Card withReport(String path) {
+            return new Card(id, violation, events, consequences, build, path, command);
+        }
+
         /** Returns the card as lines of plain text, most of them with a label in the first eight columns. */
         public List<String> lines() {
             List<String> lines = new ArrayList<>();

@@ -75,7 +75,7 @@ final class CampaignExports {
         List<String> lines = new ArrayList<>();
         for (FailureKind kind : campaign.rejected()) {
             lines.add(kind.title());
-            lines.addAll(kind.card().lines());
+            lines.addAll(campaign.consoleCard(kind).lines());
             lines.add("seen    " + kind.frequency());
             if (kind.entry() != null) {
                 lines.add("        " + kind.decision().reason());

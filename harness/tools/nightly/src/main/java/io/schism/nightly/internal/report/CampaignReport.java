@@ -95,10 +95,9 @@ public final class CampaignReport {
         if (!run.hasFailure() || run.regression() || run.directory().isEmpty()) {
             return CommandLine.schism(arguments);
         }
-        Path here = Path.of("").toAbsolutePath();
         Path path = directory.resolve(reproducer.orElse(Path.of(run.directory())));
         List<String> replay = new ArrayList<>(options(arguments, "--plugin"));
-        replay.addAll(List.of(CampaignRun.REPLAY, (path.startsWith(here) ? here.relativize(path) : path).toString()));
+        replay.addAll(List.of(CampaignRun.REPLAY, fromWorkingDirectory(path)));
         replay.addAll(options(arguments, "--binary", "--set"));
         List<String> placement = options(arguments, "--hosts", "--compose", "--image");
         if (!placement.isEmpty()) {
@@ -124,6 +123,17 @@ public final class CampaignReport {
 
     static String report(CampaignRun run) {
         return run.directory().isEmpty() ? "" : run.directory() + "/report.html";
+    }
+
+    /** Returns the card of a failure, with a path of its report that a shell can open. */
+    Failure.Card consoleCard(FailureKind kind) {
+        Failure.Card card = kind.card();
+        return card.report().isEmpty() ? card : card.withReport(fromWorkingDirectory(directory.resolve(card.report())));
+    }
+
+    private static String fromWorkingDirectory(Path path) {
+        Path here = Path.of("").toAbsolutePath();
+        return (path.startsWith(here) ? here.relativize(path) : path).toString();
     }
 
     /**

@@ -115,6 +115,7 @@ class CampaignReportTest {
                                 "C; first bad B; last good A",
                                 "runs/store/1/report.html",
                                 " replay "));
+        assertThat(ongoing.consoleLines()).anyMatch(line -> line.matches("report  .+/runs/store/1/report.html"));
 
         assertThat(night(21, "C", false).fixed())
                 .as("the same build passed by chance")
