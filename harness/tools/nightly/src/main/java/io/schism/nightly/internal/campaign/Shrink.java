@@ -162,8 +162,8 @@ public final class Shrink {
 
     /** Shrinks until nothing more can be removed or the budget is spent, and writes the best reproducer so far. */
     public Result run() {
-        progress.accept("searching for a short run that violates "
-                + incident.whole().expected().guarantee() + ", starting from "
+        progress.accept("searching for a short run with the same kind of violation ("
+                + incident.whole().expected().guarantee() + "), starting from "
                 + incident.whole().describe());
         boolean finished = true;
         try {
@@ -181,9 +181,12 @@ public final class Shrink {
         String resume =
                 "The search " + (stopped ? "was stopped" : "ran out of time") + "; run schism shrink to resume it.";
         if (failing.isEmpty()) {
+            if (finished) {
+                AtomicFile.write(log, ""); // the next search would otherwise only read these trials
+            }
+            String advice = "Shrink again on an idle machine, or use the run directory in place of a reproducer.";
             return new Result(
-                    Optional.empty(),
-                    List.of("The failure was not reproduced. " + (finished ? "Try another run that has it." : resume)));
+                    Optional.empty(), List.of("The failure was not reproduced. " + (finished ? advice : resume)));
         }
         RunReproducer reproducer = write(best());
         List<String> lines = new ArrayList<>(List.of(

@@ -113,10 +113,19 @@ class ShrinkTest {
         assertThat(search("anomaly=lease-expired-early", Duration.ofMinutes(10)).reproducer())
                 .isEmpty();
         assertThat(lines).anyMatch(line -> line.contains("passed, but had another failure"));
-        Files.delete(scripted.run.resolve("shrunk/trials.jsonl"));
 
         assertThat(shrink("[ $partitions = 0 ] || anomaly=write-out-of-order").faults())
                 .hasSize(4);
+    }
+
+    @Test
+    void startsAfreshAfterASearchThatReproducedNothing() throws IOException {
+        assertThat(search("", Duration.ofMinutes(10)).lines())
+                .singleElement()
+                .asString()
+                .contains("Shrink again");
+
+        assertThat(shrink(FAILS_WITH_PARTITION).faults()).hasSize(4);
     }
 
     @Test
