@@ -125,6 +125,8 @@ public enum RaftRule {
         NEW_LEADER,
         /** A quorum had reported the read index as committed, so it may have confirmed an earlier read. */
         CONFIRMED_EARLIER,
+        /** After the request, the leader got another one again that it had already answered. */
+        RETRIED,
         /** The read index misses a commit of a later term. */
         STALE_LEADER,
         /** The member lost power after it sent the term or vote that it forgot. */

@@ -215,6 +215,8 @@ public final class RaftEpoch {
         if (message.type() == MessageType.SNAPSHOT) {
             receiver.snapshot = traced;
             receiver.disk.offerSnapshot(message.index());
+        } else if (message.type() == MessageType.READ_INDEX) {
+            reads.deliver(traced);
         }
         TermState term = logs.terms.get(message.term());
         if (term == null) {

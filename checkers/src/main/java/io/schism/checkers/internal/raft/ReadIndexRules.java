@@ -20,8 +20,11 @@ final class ReadIndexRules {
     private final RuleTally tally;
     private final Map<String, Map<Long, Request>> requests = new HashMap<>();
 
+    /** The last request that each member got again after it had been answered. */
+    private final Map<String, Traced> retries = new HashMap<>();
+
     /** A request, and the message with the highest commit index at that time. */
-    private record Request(Traced sent, @Nullable Traced announcement) {
+    private record Request(Traced sent, @Nullable Traced announcement, boolean answered) {
         boolean precedes(@Nullable Traced response) {
             return response != null
                     && response.position() > sent.position()
@@ -37,18 +40,28 @@ final class ReadIndexRules {
     void request(Traced sent) {
         Map<Long, Request> recent = requests.computeIfAbsent(sent.message().from(), member -> new LinkedHashMap<>());
         // A response may belong to any attempt, so only the first counts.
-        recent.putIfAbsent(sent.message().request(), new Request(sent, logs.announcement));
+        recent.putIfAbsent(sent.message().request(), new Request(sent, logs.announcement, false));
         if (recent.size() > MAX_REQUESTS_PER_MEMBER) {
             recent.remove(recent.keySet().iterator().next());
         }
     }
 
+    void deliver(Traced delivered) {
+        RaftMessage message = delivered.message();
+        Request request = requests.getOrDefault(message.from(), Map.of()).get(message.request());
+        if (request != null && request.answered()) {
+            retries.put(message.to(), delivered);
+        }
+    }
+
     void respond(Traced sent) {
         RaftMessage response = sent.message();
-        Request request = requests.getOrDefault(response.to(), Map.of()).get(response.request());
+        Map<Long, Request> recent = requests.getOrDefault(response.to(), Map.of());
+        Request request = recent.get(response.request());
         if (request == null || response.rejected()) {
             return;
         }
+        recent.put(response.request(), new Request(request.sent(), request.announcement(), true));
         TermState latest = ledTerm(response, term -> true);
         Traced announcement = request.announcement();
         long commit = announcement == null ? 0 : announcement.message().commit();
@@ -56,7 +69,9 @@ final class ReadIndexRules {
         if (!own && tally.violated(RaftRule.READ_INDEX_CURRENT, response.index() >= commit)) {
             tally.report(
                     RaftRule.READ_INDEX_CURRENT,
-                    staleness(response, latest, announcement),
+                    followsRetry(RaftRule.READ_INDEX_CURRENT, response, request)
+                            ? Circumstance.RETRIED
+                            : staleness(response, latest, announcement),
                     describe(response) + ", but entry " + commit + " was committed before the request",
                     cite(announcement).cite(request.sent()).cite(sent));
         }
@@ -70,7 +85,9 @@ final class ReadIndexRules {
         if (tally.violated(RaftRule.READ_INDEX_CONFIRMED, ledTerm(response, confirmed) != null)) {
             tally.report(
                     RaftRule.READ_INDEX_CONFIRMED,
-                    unconfirmed(response, latest, commit),
+                    followsRetry(RaftRule.READ_INDEX_CONFIRMED, response, request)
+                            ? Circumstance.RETRIED
+                            : unconfirmed(response, latest, commit),
                     describe(response) + ", although no quorum had responded since the request",
                     cite(request.sent()).citeAll(latest.heard).cite(sent));
         }
@@ -85,6 +102,17 @@ final class ReadIndexRules {
                             .cite(request.sent())
                             .cite(sent));
         }
+    }
+
+    /**
+     * Returns whether a late confirmation of a retried request may have confirmed this one, which was queued ahead of
+     * it. Systems that are not known to do that keep their other circumstances.
+     */
+    private boolean followsRetry(RaftRule rule, RaftMessage response, Request request) {
+        Traced retry = retries.get(response.from());
+        return retry != null
+                && retry.position() > request.sent().position()
+                && tally.deviation(rule, Circumstance.RETRIED).isPresent();
     }
 
     private Circumstance unconfirmed(RaftMessage response, TermState latest, long commitAtRequest) {

@@ -190,4 +190,32 @@ final class DeviationsTest {
 
         assertThat(script.broken()).containsExactly(expected);
     }
+
+    @ParameterizedTest
+    @CsvSource({
+        "true, after, known",
+        "false, after, read-index-confirmed",
+        "true, before, read-index-confirmed",
+        "true, never, read-index-confirmed"
+    })
+    void lateConfirmationNeedsTheRetryOfAnAnsweredRequestBehindThisOne(
+            boolean answered, String retry, String expected) {
+        RaftMessage first = RaftMessage.of(MessageType.READ_INDEX, "c", "a", 0).withRequest(1);
+        RaftMessage response =
+                RaftMessage.of(MessageType.READ_INDEX_RESPONSE, "a", "c", 1).at(0, 1);
+        RaftScript script = knowing(Circumstance.RETRIED, RaftRule.READ_INDEX_CONFIRMED)
+                .firstTerm()
+                .pass(first)
+                .pass(RaftMessage.of(MessageType.HEARTBEAT_RESPONSE, "b", "a", 1));
+        if (answered) {
+            script.send(response.withRequest(1));
+        }
+
+        script.passUnless(!retry.equals("before"), first)
+                .pass(first.withRequest(2))
+                .passUnless(!retry.equals("after"), first)
+                .send(response.withRequest(2));
+
+        assertThat(script.broken()).containsExactly(expected);
+    }
 }
