@@ -72,7 +72,7 @@ class ProbesTest {
         EtcdRelease packaged = new EtcdRelease("/usr/bin/env", new EtcdVersion(3, 6, "3.6.18"), Optional.empty());
         Settings upgrade = EtcdSettings.of(Map.of(EtcdSettings.UPGRADE_TO.name(), program("3.7.5")));
 
-        assertThat(new EtcdSystem(packaged, upgrade, false).raftDeviations()).allMatch(Deviation::excused);
+        assertExcusesAllButTheFixedBug(new EtcdSystem(packaged, upgrade, false).raftDeviations());
         assertThat(new EtcdSystem(packaged, upgrade, true).raftDeviations())
                 .isNotEmpty()
                 .noneMatch(Deviation::excused);
@@ -80,8 +80,16 @@ class ProbesTest {
 
     @Test
     void excusesDeviationsOfTheDefaultImageOnly() {
-        assertThat(deviationsOfImage(EtcdRelease.OFFICIAL_IMAGE)).isNotEmpty().allMatch(Deviation::excused);
+        assertExcusesAllButTheFixedBug(deviationsOfImage(EtcdRelease.OFFICIAL_IMAGE));
         assertThat(deviationsOfImage("patched/etcd:v3.5.30")).isNotEmpty().noneMatch(Deviation::excused);
+    }
+
+    private static void assertExcusesAllButTheFixedBug(List<Deviation> deviations) {
+        assertThat(deviations)
+                .anyMatch(Deviation::excused)
+                .filteredOn(deviation -> !deviation.excused())
+                .extracting(Deviation::name)
+                .containsOnly("etcd-stale-linearizable-reads");
     }
 
     private static List<Deviation> deviationsOfImage(String image) {
