@@ -246,7 +246,7 @@ public final class LeaderLogs {
     }
 
     boolean elects(Voters voters, Predicate<String> supports) {
-        return voters.groups().stream().allMatch(group -> enough(group, supports, quorums::electionQuorum));
+        return voters.groups().stream().allMatch(group -> enough(voters, group, supports, quorums::electionQuorum));
     }
 
     private boolean quorum(
@@ -257,9 +257,9 @@ public final class LeaderLogs {
         for (int i = all.size() - 1; i >= 0 && remaining > 0; i--) {
             Voters voters = all.get(i);
             IntUnaryOperator size = sizes.apply(voters);
-            if (enough(voters.incoming(), supports, size)
+            if (enough(voters, voters.incoming(), supports, size)
                     && (!voters.joint()
-                            || enough(voters.outgoing(), supports, size)
+                            || enough(voters, voters.outgoing(), supports, size)
                             || mayHaveLeft(term, voters, index))) {
                 return true;
             }
@@ -271,7 +271,10 @@ public final class LeaderLogs {
     private IntUnaryOperator commitQuorum(TermState term, Voters voters) {
         boolean mayBeCommitted = voters.index() <= Math.max(term.baseIndex, commit())
                 || enough(
-                        voters.incoming(), member -> term.holds(member, voters.index()), quorums::pendingCommitQuorum);
+                        voters,
+                        voters.incoming(),
+                        member -> term.holds(member, voters.index()),
+                        quorums::pendingCommitQuorum);
         return mayBeCommitted ? quorums::commitQuorum : quorums::pendingCommitQuorum;
     }
 
@@ -280,23 +283,28 @@ public final class LeaderLogs {
         return index > joint.index()
                 && (commit() >= joint.index()
                         || enough(
+                                joint,
                                 joint.outgoing(),
                                 member -> term.holds(member, joint.index()),
                                 quorums::pendingCommitQuorum));
     }
 
-    private boolean enough(Set<String> voters, Predicate<String> supports, IntUnaryOperator size) {
+    private boolean enough(Voters voters, Set<String> group, Predicate<String> supports, IntUnaryOperator size) {
         int supporters = 0;
         int others = 0;
-        for (String voter : voters) {
+        for (String voter : group) {
             if (supports.test(voter)) {
                 supporters++;
-            } else if (!changesOnApply || member(voter).active) {
-                // The addition of a member that never appears may have been rejected when it was applied.
+            } else if (!mayHaveBeenRejected(voters, voter)) {
                 others++;
             }
         }
         return supporters >= size.applyAsInt(supporters + others);
+    }
+
+    /** An addition can be rejected when it is applied: the member then never appears, or it has been removed before. */
+    private boolean mayHaveBeenRejected(Voters voters, String voter) {
+        return changesOnApply && (!member(voter).active || voters.removed().contains(voter));
     }
 
     /** Returns a term up to the given one whose leader could commit the index, even if it never said so, or null. */

@@ -7,13 +7,24 @@ import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 
-/** The configuration from a log index on. {@code outgoing} is empty unless it is joint. */
-record Voters(long index, Set<String> incoming, Set<String> outgoing) {
+/**
+ * The configuration from a log index on.
+ *
+ * @param outgoing the old voters of a joint configuration, otherwise empty
+ * @param removed the members that the log has removed so far, even if it has added them again
+ */
+record Voters(long index, Set<String> incoming, Set<String> outgoing, Set<String> removed) {
+    Voters(long index, Set<String> incoming, Set<String> outgoing) {
+        this(index, incoming, outgoing, Set.of());
+    }
+
     Voters after(long changeIndex, Change change) {
         Set<String> next = new HashSet<>(change.voters().isEmpty() ? incoming : change.voters());
         next.addAll(change.add());
         change.remove().forEach(next::remove);
-        return new Voters(changeIndex, next, Set.copyOf(change.oldVoters()));
+        Set<String> allRemoved = new HashSet<>(removed);
+        allRemoved.addAll(change.remove());
+        return new Voters(changeIndex, next, Set.copyOf(change.oldVoters()), allRemoved);
     }
 
     boolean joint() {

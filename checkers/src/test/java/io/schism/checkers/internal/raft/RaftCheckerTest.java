@@ -6,6 +6,7 @@ import static io.schism.checkers.internal.raft.RaftScript.append;
 import static io.schism.checkers.internal.raft.RaftScript.campaign;
 import static io.schism.checkers.internal.raft.RaftScript.configuration;
 import static io.schism.checkers.internal.raft.RaftScript.entry;
+import static io.schism.checkers.internal.raft.RaftScript.removing;
 import static io.schism.checkers.internal.raft.RaftScript.vote;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -18,6 +19,7 @@ import io.schism.checkers.raft.RaftEvent.Delivered;
 import io.schism.checkers.raft.RaftEvent.Gap;
 import io.schism.checkers.raft.RaftEvent.PowerLost;
 import io.schism.checkers.raft.RaftMessage;
+import io.schism.checkers.raft.RaftMessage.LogEntry;
 import io.schism.checkers.raft.RaftMessage.MessageType;
 import io.schism.checkers.raft.RaftRule;
 import io.schism.checkers.raft.RaftRule.Circumstance;
@@ -162,6 +164,29 @@ final class RaftCheckerTest {
         lagging.replicate("a", "b", 1, adding(1, 3, "e")).commit("a", 1, 3);
 
         assertThat(lagging.broken()).containsExactly("commit-by-quorum");
+    }
+
+    @Test
+    void promotionOfARemovedLearnerMayHaveBeenRejected() {
+        afterPromotingD(removing(1, 2, "d")).assertClean();
+    }
+
+    @Test
+    void promotedLearnerCountsIfAnotherMemberWasRemoved() {
+        assertThat(afterPromotingD(removing(1, 2, "e")).broken()).containsExactly("commit-by-quorum");
+    }
+
+    /** Commits with two of the three first voters, two changes after the promotion of the learner d. */
+    private static RaftScript afterPromotingD(LogEntry earlier) {
+        return new RaftScript(Quorums.majorities(Changes.ON_APPLY))
+                .firstTerm()
+                .pass(ack("d", "a", 1, 0))
+                .replicate("a", "b", 1, earlier)
+                .commit("a", 1, 2)
+                .replicate("a", "b", 1, adding(1, 3, "d"))
+                .commit("a", 1, 3)
+                .replicate("a", "b", 1, removing(1, 4, "f"))
+                .commit("a", 1, 4);
     }
 
     @Test

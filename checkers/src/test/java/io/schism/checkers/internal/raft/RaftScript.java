@@ -66,6 +66,10 @@ final class RaftScript {
         return new LogEntry(term, index, 7, new Change(List.of(member), List.of(), List.of(), List.of()));
     }
 
+    static LogEntry removing(long term, long index, String member) {
+        return new LogEntry(term, index, index, new Change(List.of(), List.of(member), List.of(), List.of()));
+    }
+
     static LogEntry configuration(long term, long index, List<String> voters, List<String> oldVoters) {
         return new LogEntry(term, index, 7, new Change(List.of(), List.of(), voters, oldVoters));
     }
