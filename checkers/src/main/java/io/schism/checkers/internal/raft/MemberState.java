@@ -1,6 +1,7 @@
 package io.schism.checkers.internal.raft;
 
 import io.schism.checkers.raft.RaftEvent.Sent;
+import io.schism.checkers.raft.RaftMessage;
 import io.schism.checkers.raft.RaftRule.Circumstance;
 import io.schism.checkers.raft.RaftRule.Deviation;
 import java.util.ArrayDeque;
@@ -40,8 +41,11 @@ final class MemberState {
     /** The last snapshot that was delivered to the member. */
     @Nullable Traced snapshot;
 
-    /** Whether the member has asked for votes, and has accepted no leader since. */
-    boolean campaigning;
+    /** The member's last vote or pre-vote request, until it accepts a leader. */
+    private @Nullable RaftMessage campaign;
+
+    /** Whether a leader that the member can accept has reached it since that request. */
+    private boolean heardLeader;
 
     /** The highest index of a membership change that was delivered to the member, or that it sent as the leader. */
     long offeredChange;
@@ -73,6 +77,32 @@ final class MemberState {
     /** Returns whether a sent message still binds the member. */
     boolean boundBy(Traced sent) {
         return incarnationOf(sent) > loss.incarnation();
+    }
+
+    /** Returns whether the member has asked for votes, and has accepted no leader since. */
+    boolean campaigning() {
+        return campaign != null;
+    }
+
+    /** Notes a message that the member sent. A late response to a message from before a campaign does not end it. */
+    void sent(RaftMessage message) {
+        switch (message.type()) {
+            case PRE_VOTE, VOTE -> {
+                campaign = message;
+                heardLeader = false;
+            }
+            case APPEND_RESPONSE, HEARTBEAT_RESPONSE -> {
+                if (heardLeader && !message.rejected()) {
+                    campaign = null;
+                }
+            }
+            default -> {}
+        }
+    }
+
+    /** Notes the delivery of a message from the leader of a term. */
+    void heardLeaderOf(long term) {
+        heardLeader |= campaign != null && term >= campaign.term();
     }
 
     void addTruncation(Traced append) {

@@ -122,11 +122,7 @@ public final class RaftEpoch {
         if (countsTowardQuorum(message)) {
             furthestSent.merge(Route.of(message), message, BinaryOperator.maxBy(PROGRESS));
         }
-        if (message.type() == MessageType.PRE_VOTE || message.type() == MessageType.VOTE) {
-            sender.campaigning = true;
-        } else if (message.type() == MessageType.APPEND_RESPONSE || message.type() == MessageType.HEARTBEAT_RESPONSE) {
-            sender.campaigning &= message.rejected();
-        }
+        sender.sent(message);
         switch (message.type()) {
             case PRE_VOTE -> {
                 durability.preVote(sender, sent);
@@ -229,13 +225,17 @@ public final class RaftEpoch {
                 }
             }
             case APPEND, SNAPSHOT -> {
-                if (receiver.campaigning && !message.entries().isEmpty()) {
+                receiver.heardLeaderOf(term.number);
+                if (receiver.campaigning() && !message.entries().isEmpty()) {
                     term.offeredToCandidates.merge(message.to(), Traced.lastIndex(traced), Math::max);
                 }
                 membership.deliver(term, traced);
                 replication.offer(term, traced);
             }
-            case HEARTBEAT -> durability.heartbeat(term, traced);
+            case HEARTBEAT -> {
+                receiver.heardLeaderOf(term.number);
+                durability.heartbeat(term, traced);
+            }
             case APPEND_RESPONSE, HEARTBEAT_RESPONSE, SNAPSHOT_RESPONSE -> {
                 if (message.to().equals(term.leader)) {
                     term.heard.merge(

@@ -13,7 +13,6 @@ import io.schism.checkers.raft.RaftMessage.MessageType;
 import io.schism.checkers.raft.RaftRule;
 import io.schism.checkers.raft.RaftRule.Circumstance;
 import io.schism.checkers.raft.RaftRule.Deviation;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -105,17 +104,24 @@ class LateAcknowledgementTest {
         assertThat(script.report().harms()).hasSize(harms);
     }
 
-    @Test
-    void isNotKnownIfOnlyAnEarlierEntryReachedACandidate() {
+    @ParameterizedTest
+    @CsvSource({"false, late", "true, election-restriction"})
+    void campaignEndsOnlyWithTheResponseToAMessageThatFollowedIt(boolean arrivesDuringCampaign, String broken) {
         RaftScript script = new RaftScript(
                         new Deviation("late", RaftRule.ELECTION_RESTRICTION, Circumstance.CAMPAIGNING))
                 .firstTerm();
-        script.send(RaftMessage.of(MessageType.PRE_VOTE, "b", "c", 1).at(1, 1));
-        script.pass(append("a", "b", 1, entry(1, 2))).send(ack("b", "a", 1, 2));
+        RaftMessage preVote = RaftMessage.of(MessageType.PRE_VOTE, "b", "c", 1).at(1, 1);
+        RaftMessage earlier = append("a", "b", 1, entry(1, 2));
+        if (arrivesDuringCampaign) {
+            script.send(preVote).pass(earlier);
+        } else {
+            script.pass(earlier).send(preVote);
+        }
+        script.send(ack("b", "a", 1, 2));
 
         script.pass(append("a", "b", 1, entry(1, 3))).pass(campaign("c", "b", 2, 1, 2));
         script.send(vote("b", "c", 2)).send(ack("b", "a", 1, 3));
 
-        assertThat(script.broken()).containsExactly("election-restriction");
+        assertThat(script.broken()).containsExactly(broken);
     }
 }
