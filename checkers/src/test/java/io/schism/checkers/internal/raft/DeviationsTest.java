@@ -218,4 +218,27 @@ final class DeviationsTest {
 
         assertThat(script.broken()).containsExactly(expected);
     }
+
+    @ParameterizedTest
+    @CsvSource({"true, known", "false, read-index-current"})
+    void staleReadIndexNeedsSuchARetryToo(boolean retried, String expected) {
+        RaftMessage first = RaftMessage.of(MessageType.READ_INDEX, "c", "a", 0).withRequest(1);
+        RaftMessage response =
+                RaftMessage.of(MessageType.READ_INDEX_RESPONSE, "a", "c", 1).at(0, 1);
+        RaftMessage confirmation = RaftMessage.of(MessageType.HEARTBEAT_RESPONSE, "b", "a", 1);
+        RaftScript script = knowing(Circumstance.RETRIED, RaftRule.READ_INDEX_CURRENT)
+                .firstTerm()
+                .pass(first)
+                .pass(confirmation)
+                .send(response.withRequest(1))
+                .replicate("a", "b", 1, entry(1, 2))
+                .commit("a", 1, 2);
+
+        script.pass(first.withRequest(2))
+                .passUnless(!retried, first)
+                .pass(confirmation)
+                .send(response.withRequest(2));
+
+        assertThat(script.broken()).containsExactly(expected);
+    }
 }

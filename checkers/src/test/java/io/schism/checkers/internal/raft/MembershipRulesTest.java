@@ -120,6 +120,19 @@ final class MembershipRulesTest {
     }
 
     @Test
+    void undoingAnUncommittedChangeDoesNotEndTheCheck() {
+        RaftScript script = joint().elect("b", "c", 2, 1, 1)
+                .replicate("b", "c", 2, stable(2, 2, ABC))
+                .pass(append("b", "a", 2, stable(2, 2, ABC), configuration(2, 3, ABCD, ABC)))
+                .pass(vote("b", "a", 3))
+                .elect("a", "c", 3, 2, 3)
+                .send(append("a", "b", 3, stable(3, 4, ABC)));
+        assertThat(script.report().harms()).isEmpty();
+
+        assertThat(script.commit("a", 3, 4).broken()).containsExactlyInAnyOrder("ignored", "commit-by-quorum");
+    }
+
+    @Test
     void changeThatIsIgnoredWithoutATruncationIsNew() {
         assertThat(changedWithoutA(ABCD, false).reports("a", 4, "a", "b", "c").broken())
                 .containsExactly("configuration-matches");
