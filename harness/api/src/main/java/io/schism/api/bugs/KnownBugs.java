@@ -56,6 +56,20 @@ public interface KnownBugs {
     }
 
     /**
+     * Returns the deviations of a real-time run for use in lock-step, where those of a bug that is {@linkplain
+     * Signature#reportedInLockStep reported in lock-step} are only {@linkplain Deviation#suspected suspected}.
+     */
+    default List<Deviation> inLockStep(List<Deviation> deviations) {
+        List<String> reported = recognizableBugs().stream()
+                .filter(bug -> bug.signature().failsLockStep())
+                .map(Recognizable::id)
+                .toList();
+        return deviations.stream()
+                .map(deviation -> reported.contains(deviation.name()) ? deviation.suspected() : deviation)
+                .toList();
+    }
+
+    /**
      * Returns the programs that reproduce bugs without Schism, which bug reports mention. Maps each path in Schism's
      * repository to the names of its bugs. Empty by default.
      */

@@ -22,9 +22,10 @@ import java.util.stream.Stream;
  * @param releases the affected versions or release series, such as {@code 3.5}; empty for all
  * @param fixed the first fixed version of each release series, oldest first; empty if there is no fix
  * @param deviations the rules of Raft that the bug breaks, each with the evidence that the trace must show. What
- *     follows from them in the trace belongs to the bug too. If they decide an election or corrupt a log, so does every later violation
- *     in any checker, and a real-time run with such a violation is at best unknown.
+ *     follows from them in the trace belongs to the bug too. If they decide an election or corrupt a log, so does every
+ *     later violation in any checker, and a real-time run with such a violation is at best unknown.
  * @param ceiling how often and how long the bug may occur
+ * @param failsLockStep whether lock-step reports the deviations, even in a release that is known to have them
  */
 public record Signature(
         Symptom symptom,
@@ -32,7 +33,8 @@ public record Signature(
         List<String> releases,
         List<String> fixed,
         Map<RaftRule, Circumstance> deviations,
-        Ceiling ceiling) {
+        Ceiling ceiling,
+        boolean failsLockStep) {
     public Signature {
         settings = Map.copyOf(settings);
         releases = List.copyOf(releases);
@@ -42,7 +44,7 @@ public record Signature(
 
     /** Returns the signature of a bug that affects every version. */
     public static Signature of(Symptom symptom, Map<String, String> settings) {
-        return new Signature(symptom, settings, List.of(), List.of(), Map.of(), Ceiling.UNMEASURED);
+        return new Signature(symptom, settings, List.of(), List.of(), Map.of(), Ceiling.UNMEASURED, false);
     }
 
     /** Returns the signature of a bug that shows only in the rules that it {@linkplain #deviates deviates} from. */
@@ -52,24 +54,29 @@ public record Signature(
 
     /** Restricts the bug to the versions or release series in which it has been observed, and to later {@code -SNAPSHOT} builds. */
     public Signature seenIn(String... versions) {
-        return new Signature(symptom, settings, List.of(versions), fixed, deviations, ceiling);
+        return new Signature(symptom, settings, List.of(versions), fixed, deviations, ceiling, failsLockStep);
     }
 
     /** Restricts the bug to the versions before the given fixes, one per release series. */
     public Signature fixedIn(String... versions) {
-        return new Signature(symptom, settings, releases, List.of(versions), deviations, ceiling);
+        return new Signature(symptom, settings, releases, List.of(versions), deviations, ceiling, failsLockStep);
     }
 
     /** Adds rules of Raft that the bug breaks in one circumstance. */
     public Signature deviates(Circumstance circumstance, RaftRule... rules) {
         Map<RaftRule, Circumstance> all = new TreeMap<>(deviations);
         Stream.of(rules).forEach(rule -> all.put(rule, circumstance));
-        return new Signature(symptom, settings, releases, fixed, all, ceiling);
+        return new Signature(symptom, settings, releases, fixed, all, ceiling, failsLockStep);
     }
 
     /** Limits the bug to what has been measured. */
     public Signature upTo(Ceiling measured) {
-        return new Signature(symptom, settings, releases, fixed, deviations, measured);
+        return new Signature(symptom, settings, releases, fixed, deviations, measured, failsLockStep);
+    }
+
+    /** Makes lock-step report the deviations, as suits a bug that can split the cluster or serve stale reads. */
+    public Signature reportedInLockStep() {
+        return new Signature(symptom, settings, releases, fixed, deviations, ceiling, true);
     }
 
     /** Returns whether a run had these settings. */

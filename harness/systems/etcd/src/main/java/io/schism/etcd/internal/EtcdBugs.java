@@ -124,6 +124,7 @@ final class EtcdBugs {
                     .reported("etcd-io/etcd#20418")
                     .recognizedBy(Signature.of(EtcdSymptom.LATE_READ_INDEX, Map.of("read", "linearizable"))
                             .deviates(Circumstance.RETRIED, RaftRule.READ_INDEX_CONFIRMED, RaftRule.READ_INDEX_CURRENT)
+                            .reportedInLockStep()
                             .fixedIn("3.4.42", "3.5.28", "3.6.9")
                             .upTo(Ceiling.rate(13, 4_420)))
                     .reproduction(LATE_LEADER)

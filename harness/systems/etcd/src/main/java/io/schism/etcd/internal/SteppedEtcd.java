@@ -2,7 +2,6 @@ package io.schism.etcd.internal;
 
 import io.schism.api.system.LockStep;
 import io.schism.api.system.Settings;
-import io.schism.checkers.raft.RaftRule.Circumstance;
 import io.schism.checkers.raft.RaftRule.Deviation;
 import io.schism.etcd.internal.raft.EtcdDriver;
 import io.schism.nemesis.control.Node;
@@ -86,12 +85,9 @@ final class SteppedEtcd implements LockStep.Servers {
         return system.electionTimeout();
     }
 
-    /** Does not excuse the bug that causes stale reads, so that a search reports it with a schedule. */
     @Override
     public List<Deviation> raftDeviations() {
-        return system.raftDeviations().stream()
-                .map(deviation -> deviation.circumstance() == Circumstance.RETRIED ? deviation.suspected() : deviation)
-                .toList();
+        return new EtcdProvider().inLockStep(system.raftDeviations());
     }
 
     @Override

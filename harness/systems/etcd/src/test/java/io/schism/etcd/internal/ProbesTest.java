@@ -72,7 +72,7 @@ class ProbesTest {
         EtcdRelease packaged = new EtcdRelease("/usr/bin/env", new EtcdVersion(3, 6, "3.6.18"), Optional.empty());
         Settings upgrade = EtcdSettings.of(Map.of(EtcdSettings.UPGRADE_TO.name(), program("3.7.5")));
 
-        assertExcusesAllButTheFixedBug(new EtcdSystem(packaged, upgrade, false).raftDeviations());
+        assertExcusesAllButStaleReads(new EtcdSystem(packaged, upgrade, false).raftDeviations());
         assertThat(new EtcdSystem(packaged, upgrade, true).raftDeviations())
                 .isNotEmpty()
                 .noneMatch(Deviation::excused);
@@ -80,11 +80,20 @@ class ProbesTest {
 
     @Test
     void excusesDeviationsOfTheDefaultImageOnly() {
-        assertExcusesAllButTheFixedBug(deviationsOfImage(EtcdRelease.OFFICIAL_IMAGE));
+        assertExcusesAllButStaleReads(deviationsOfImage(EtcdRelease.OFFICIAL_IMAGE));
         assertThat(deviationsOfImage("patched/etcd:v3.5.30")).isNotEmpty().noneMatch(Deviation::excused);
     }
 
-    private static void assertExcusesAllButTheFixedBug(List<Deviation> deviations) {
+    @Test
+    void lockStepReportsTheStaleReadsOfAReleaseThatARealTimeRunExcuses() {
+        EtcdRelease packaged = new EtcdRelease("/usr/bin/env", new EtcdVersion(3, 4, "3.4.23"), Optional.empty());
+
+        assertThat(new EtcdSystem(packaged, EtcdSettings.of(Map.of()), false).raftDeviations())
+                .allMatch(Deviation::excused);
+        assertExcusesAllButStaleReads(new SteppedEtcd(packaged, Map.of()).raftDeviations());
+    }
+
+    private static void assertExcusesAllButStaleReads(List<Deviation> deviations) {
         assertThat(deviations)
                 .anyMatch(Deviation::excused)
                 .filteredOn(deviation -> !deviation.excused())

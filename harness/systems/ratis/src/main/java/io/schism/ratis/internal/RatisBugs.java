@@ -180,7 +180,8 @@ final class RatisBugs {
                                     RaftRule.CONFIGURATION_MATCHES,
                                     RaftRule.CANDIDATE_ASKS_VOTERS,
                                     RaftRule.ELECTED_BY_QUORUM,
-                                    RaftRule.CHANGE_FROM_LATEST)),
+                                    RaftRule.CHANGE_FROM_LATEST)
+                            .reportedInLockStep()),
             deviation(
                     "ratis-reverted-configuration",
                     Signature.inProtocol(Map.of())
@@ -189,14 +190,16 @@ final class RatisBugs {
                                     RaftRule.CONFIGURATION_MATCHES,
                                     RaftRule.CANDIDATE_ASKS_VOTERS,
                                     RaftRule.ELECTED_BY_QUORUM,
-                                    RaftRule.CHANGE_FROM_LATEST)),
+                                    RaftRule.CHANGE_FROM_LATEST)
+                            .reportedInLockStep()),
             deviation(
                     "ratis-append-after-vote",
                     Signature.of(StuckServer.DEFERRED_APPEND, Map.of())
                             .deviates(
                                     Circumstance.CAMPAIGNING,
                                     RaftRule.ELECTION_RESTRICTION,
-                                    RaftRule.NO_ACK_TO_STALE_LEADER)),
+                                    RaftRule.NO_ACK_TO_STALE_LEADER)
+                            .reportedInLockStep()),
             deviation(
                     "ratis-stale-entries-after-snapshot",
                     Signature.inProtocol(Map.of())
@@ -207,10 +210,13 @@ final class RatisBugs {
                                     RaftRule.CONFIGURATION_MATCHES,
                                     RaftRule.CANDIDATE_ASKS_VOTERS,
                                     RaftRule.ELECTED_BY_QUORUM,
-                                    RaftRule.CHANGE_FROM_LATEST)),
+                                    RaftRule.CHANGE_FROM_LATEST)
+                            .reportedInLockStep()),
             deviation(
                     "ratis-skipped-joint-consensus",
-                    Signature.inProtocol(Map.of()).deviates(Circumstance.NEW_LEADER, RaftRule.JOINT_CONSENSUS)),
+                    Signature.inProtocol(Map.of())
+                            .deviates(Circumstance.NEW_LEADER, RaftRule.JOINT_CONSENSUS)
+                            .reportedInLockStep()),
             // Ratis renames raft-meta into place, but does not sync the directory.
             new KnownBugs.Recognizable(
                     "ratis-forgotten-vote",

@@ -15,17 +15,9 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalInt;
-import java.util.Set;
 
 /** A Ratis build and its settings, for lock-step. Thread-safe. */
 final class SteppedRatis implements EmbeddedServers {
-    private static final Set<String> SPLIT_BRAINS = Set.of(
-            "ratis-ignored-configuration",
-            "ratis-reverted-configuration",
-            "ratis-append-after-vote",
-            "ratis-stale-entries-after-snapshot",
-            "ratis-skipped-joint-consensus");
-
     private final RatisSystem system;
     private final Settings settings;
     private final Map<String, String> nodeSettings;
@@ -105,12 +97,9 @@ final class SteppedRatis implements EmbeddedServers {
                 tick().multipliedBy(2), system.electionTimeout().multipliedBy(2).dividedBy(3)));
     }
 
-    /** Does not excuse the bugs that split the cluster, so that a search reports them with a schedule. */
     @Override
     public List<Deviation> raftDeviations() {
-        return system.raftDeviations().stream()
-                .map(deviation -> SPLIT_BRAINS.contains(deviation.name()) ? deviation.suspected() : deviation)
-                .toList();
+        return new RatisProvider().inLockStep(system.raftDeviations());
     }
 
     @Override
