@@ -82,6 +82,21 @@ public sealed interface Incident {
             @Nullable Long snapshotIndex) {
         /** No facts. */
         public static final NodeFacts NONE = new NodeFacts(null, null, null, null);
+
+        /** Returns the facts about a node that has exited. */
+        public static NodeFacts exited(@Nullable Integer status) {
+            return new NodeFacts(status == null ? null : status.longValue(), null, null, null);
+        }
+
+        /** Returns the facts about a node that is stuck in a real-time run. */
+        public static NodeFacts stuck(@Nullable Long appliedIndex, @Nullable String lastSnapshot) {
+            return new NodeFacts(null, appliedIndex, lastSnapshot, null);
+        }
+
+        /** Returns the facts about a node that is stuck in lock-step. */
+        public static NodeFacts stuckInLockStep(@Nullable Long snapshotIndex) {
+            return new NodeFacts(null, null, null, snapshotIndex);
+        }
     }
 
     /** The details of {@link Failed#evidence}. */

@@ -129,7 +129,7 @@ final class DeviationRecognitionTest extends RecognitionFixture {
                         "panic",
                         List.of(node),
                         "exited",
-                        new Incident.NodeFacts(2L, null, null, null),
+                        Incident.NodeFacts.exited(2),
                         List.of())
                 .evidence();
         others = List.of(

@@ -259,7 +259,7 @@ public final class RecoveryCheck {
                     .map(CrashReport::printable)
                     .orElse(null);
         }
-        return new Incident.NodeFacts(null, run.appliedIndex(node).orElse(null), snapshot, null);
+        return Incident.NodeFacts.stuck(run.appliedIndex(node).orElse(null), snapshot);
     }
 
     private List<Node> unready() {

@@ -218,11 +218,10 @@ public final class Supervisor implements AutoCloseable {
 
     private void recordFailure(SystemFailure kind, ExitDiagnosis diagnosis, long time, String message) {
         String node = diagnosis.exit().node().name();
-        Integer status = diagnosis.exit().status();
         int limit = kind == SystemFailure.CRASH ? MAX_REPEATS : 1;
         if (repeats.merge(List.of(node, kind.id(diagnosis.signature())), 1, Integer::sum) <= limit) {
             Incident.NodeFacts facts =
-                    new Incident.NodeFacts(status == null ? null : status.longValue(), null, null, null);
+                    Incident.NodeFacts.exited(diagnosis.exit().status());
             incidents.add(new Incident.Failed(
                     time, kind, diagnosis.signature(), List.of(node), message, facts, diagnosis.lines()));
         }

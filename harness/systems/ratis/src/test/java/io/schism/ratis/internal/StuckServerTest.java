@@ -128,7 +128,7 @@ class StuckServerTest {
                         signature,
                         List.of("n2"),
                         "",
-                        new Incident.NodeFacts(null, null, null, (long) snapshot),
+                        Incident.NodeFacts.stuckInLockStep((long) snapshot),
                         List.of("before the heal: IllegalStateException: lastWrittenIndex == 10, entry == term: 3"))
                 .evidence();
 
@@ -143,7 +143,7 @@ class StuckServerTest {
                         error,
                         List.of("n2"),
                         "n2 exited with status 1: " + error,
-                        new Incident.NodeFacts(1L, null, null, null),
+                        Incident.NodeFacts.exited(1),
                         List.of("at " + method + "(Unknown Source)"))
                 .evidence();
         return StuckServer.LOST_SNAPSHOT.resembles(violation(exit, List.of(faults)));
@@ -169,8 +169,7 @@ class StuckServerTest {
     }
 
     private static Violation stall(String node, long applied, String snapshot, List<FaultPeriod> faults) {
-        Incident.NodeFacts facts =
-                new Incident.NodeFacts(null, applied, "successfully install the entire " + snapshot, null);
+        Incident.NodeFacts facts = Incident.NodeFacts.stuck(applied, "successfully install the entire " + snapshot);
         Evidence stall = new Incident.Failed(
                         9, SystemFailure.NO_PROGRESS, "node not ready", List.of(node), "", facts, List.of())
                 .evidence();

@@ -198,7 +198,7 @@ final class FinalHeal {
                 snapshot = sent.message().index();
             }
         }
-        return new Incident.NodeFacts(null, null, null, snapshot);
+        return Incident.NodeFacts.stuckInLockStep(snapshot);
     }
 
     /** The report supplies the heading of the first node. */

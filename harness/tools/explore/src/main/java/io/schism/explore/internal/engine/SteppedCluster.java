@@ -325,7 +325,7 @@ final class SteppedCluster implements LockStep.Host, AutoCloseable {
                 report.map(CrashReport::signature).orElse("status " + status),
                 List.of(node.name().name()),
                 message,
-                new Incident.NodeFacts((long) status, null, null, null),
+                Incident.NodeFacts.exited(status),
                 report.map(CrashReport::lines).orElse(List.of())));
     }
 
