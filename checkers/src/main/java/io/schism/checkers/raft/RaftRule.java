@@ -125,7 +125,7 @@ public enum RaftRule {
         NEW_LEADER,
         /** A quorum had reported the read index as committed, so it may have confirmed an earlier read. */
         CONFIRMED_EARLIER,
-        /** After the request, the leader got another one again that it had already answered. */
+        /** While the request was pending, the leader received a retry of a request that it had already answered. */
         RETRIED,
         /** The read index misses a commit of a later term. */
         STALE_LEADER,

@@ -126,6 +126,11 @@ public record PlannedFault(
         return new PlannedFault(id, at, other, fault, variant, seed, parameters, on, until);
     }
 
+    /** Returns a copy that only its hold time ends. */
+    public PlannedFault withoutUntil() {
+        return new PlannedFault(id, at, hold, fault, variant, seed, parameters, on, Optional.empty());
+    }
+
     /** Returns a copy without the given parameter. */
     public PlannedFault without(Parameter<?> parameter) {
         Map<String, String> others = new LinkedHashMap<>(parameters);

@@ -123,17 +123,7 @@ record InjectedFault(PlannedFault planned, FaultPeriod period, List<String> chos
         if (planned.hold().isZero() || period.to() - period.start() >= minimum.toNanos()) {
             return this;
         }
-        PlannedFault longer = new PlannedFault(
-                planned.id(),
-                planned.at(),
-                minimum,
-                planned.fault(),
-                planned.variant(),
-                planned.seed(),
-                planned.parameters(),
-                planned.on(),
-                Optional.empty());
-        return new InjectedFault(longer, period, chosen, leader);
+        return new InjectedFault(planned.withHold(minimum).withoutUntil(), period, chosen, leader);
     }
 
     /** Returns when it was injected or, if it waited for an event, armed; in nanoseconds since the start of the run. */

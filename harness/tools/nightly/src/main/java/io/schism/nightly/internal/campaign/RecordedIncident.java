@@ -54,7 +54,7 @@ final class RecordedIncident {
     /** The load that precedes the first fault of an excerpt. */
     private static final long LEAD_IN = SECOND;
 
-    /** The hold below which a fault is not shortened, and to which it is stretched. */
+    /** The shortest useful hold. Shrinking halves no hold below it, and may stretch shorter ones to it. */
     private static final Duration BRIEF_HOLD = Duration.ofSeconds(3);
 
     /** The longest time for which an excerpt waits for the violation after its last fault. */

@@ -57,7 +57,7 @@ public final class Shrink {
     /** The length beyond which faults are repeated less often. */
     private static final Duration MAX_REPEATED_TIME = Duration.ofMinutes(1);
 
-    /** With a longer one, all of a few clients can be waiting for lost requests until a fault has ended. */
+    /** The request timeout under a lighter load. A longer one can block all of its few clients until a fault ends. */
     private static final Duration LIGHT_CALL_TIMEOUT = Duration.ofMillis(500);
 
     private static final int MAX_INCONCLUSIVE = 3;
@@ -226,16 +226,8 @@ public final class Shrink {
                                 (InjectedFault fault) -> nodes.stream().anyMatch(fault.period()::affects))
                         .thenComparing(fault -> !fault.planned().hold().isZero())
                         .thenComparingLong(fault -> fault.period().from()));
-        // The failing node may only have observed what a change of leader did elsewhere.
         List<InjectedFault> suspects = last.stream()
-                .flatMap(one -> main.stream()
-                        .filter(other -> other.equals(one)
-                                || (other.period()
-                                                .overlaps(
-                                                        one.period().from(),
-                                                        one.period().to())
-                                        && (other.deposesLeader()
-                                                || nodes.stream().anyMatch(other.period()::affects)))))
+                .flatMap(one -> main.stream().filter(other -> other.equals(one) || mayContribute(other, one, nodes)))
                 .toList();
         List<InjectedFault> recent = main.subList(Math.max(0, main.size() - RECENT_FAULTS), main.size());
         Selection whole = Selection.of(all);
@@ -257,6 +249,15 @@ public final class Shrink {
         if (playUntil(whole, tally -> tally.failed > 0 || tally.runs >= WHOLE_RUN_TRIALS).failed > 0) {
             adopt(whole);
         }
+    }
+
+    /**
+     * Returns whether a fault overlapped the main suspect, and either hit a failing node or deposed the leader. A failing
+     * node may only have observed what a change of leader did elsewhere.
+     */
+    private static boolean mayContribute(InjectedFault fault, InjectedFault suspect, List<String> failingNodes) {
+        return fault.period().overlaps(suspect.period().from(), suspect.period().to())
+                && (fault.deposesLeader() || failingNodes.stream().anyMatch(fault.period()::affects));
     }
 
     /** Removes faults, requests, clients, nodes and time, for as long as a trial fails. */
