@@ -109,7 +109,7 @@ public enum RaftRule {
         RESURRECTED,
         /**
          * The member acts on an earlier configuration, and got an append or a snapshot from before its latest one after
-         * that one.
+         * that one; or it acts on an overwritten configuration of the former leader that sent its last snapshot.
          */
         LATE_MESSAGE,
         /**

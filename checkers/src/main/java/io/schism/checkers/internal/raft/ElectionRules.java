@@ -166,17 +166,20 @@ final class ElectionRules {
                             tally.decidedElection(deviation, sent.event().time()));
         }
         if (tally.violated(RaftRule.ELECTED_BY_QUORUM, elected)) {
-            Traced truncation = membership.ignoredChange(
+            MembershipRules.Cause cause = membership.ignoredChange(
                     campaign,
                     term,
                     logs.configuration(term, term.baseIndex),
                     earlier -> logs.elects(earlier, supports));
             tally.report(
                             RaftRule.ELECTED_BY_QUORUM,
-                            membership.circumstance(truncation),
+                            cause.circumstance(),
                             "%s led term %s with %s besides its own"
                                     .formatted(leader, term.number, Formats.count(grants.size(), "vote")),
-                            cite(truncation).cite(campaign).citeAll(grants).cite(sent))
+                            cite(cause.delivered())
+                                    .cite(campaign)
+                                    .citeAll(grants)
+                                    .cite(sent))
                     .ifPresent(deviation ->
                             tally.decidedElection(deviation, sent.event().time()));
         }

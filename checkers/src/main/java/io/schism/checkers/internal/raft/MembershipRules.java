@@ -41,6 +41,11 @@ final class MembershipRules {
     /** The latest change that a deviation caused, after which two quorums need not intersect. */
     @Nullable Traced unsafeChange;
 
+    /** The delivery that made a member act on the wrong configuration. */
+    record Cause(@Nullable Traced delivered, Circumstance circumstance) {
+        static final Cause UNKNOWN = new Cause(null, Circumstance.ANY);
+    }
+
     MembershipRules(List<String> firstVoters, LeaderLogs logs, RuleTally tally) {
         this.logs = logs;
         this.tally = tally;
@@ -77,11 +82,12 @@ final class MembershipRules {
         Traced campaign = term.campaigns.get(term.leader);
         if ((next.joint() || quorums.changes() == Changes.JOINT)
                 && tally.violated(RaftRule.CHANGE_FROM_LATEST, continues(previous, next))) {
-            Traced truncation =
-                    first ? ignoredChange(campaign, term, previous, earlier -> continues(earlier, next)) : null;
+            Cause cause = first
+                    ? ignoredChange(campaign, term, previous, earlier -> continues(earlier, next))
+                    : Cause.UNKNOWN;
             tally.report(
                             RaftRule.CHANGE_FROM_LATEST,
-                            circumstance(truncation),
+                            cause.circumstance(),
                             "%s appended the configuration %s in entry %s, which does not follow from %s in entry %s"
                                     .formatted(
                                             term.leader,
@@ -89,7 +95,7 @@ final class MembershipRules {
                                             next.index(),
                                             previous.describe(),
                                             previous.index()),
-                            cite(truncation).cite(campaign).cite(sent))
+                            cite(cause.delivered()).cite(campaign).cite(sent))
                     .ifPresent(deviation -> {
                         blame(sent, deviation);
                         // Members have acted on the change that this undoes; a removed one has shut down.
@@ -183,13 +189,13 @@ final class MembershipRules {
                 ? everVoters.contains(request.to())
                 : latest.contains(request.to()) || mayKnowFromSnapshot(request);
         if (tally.violated(RaftRule.CANDIDATE_ASKS_VOTERS, voter)) {
-            Traced truncation = ignoredChange(sent, last, latest, earlier -> earlier.contains(request.to()));
+            Cause cause = ignoredChange(sent, last, latest, earlier -> earlier.contains(request.to()));
             tally.report(
                     RaftRule.CANDIDATE_ASKS_VOTERS,
-                    circumstance(truncation),
+                    cause.circumstance(),
                     "%s asked %s for its vote, but its log has the configuration %s in entry %s"
                             .formatted(request.from(), request.to(), latest.describe(), latest.index()),
-                    cite(truncation).cite(sent));
+                    cite(cause.delivered()).cite(sent));
         }
     }
 
@@ -227,11 +233,10 @@ final class MembershipRules {
         Voters expected = byLog ? logged : voters((Configured) first.event());
         Voters actual = voters(report);
         if (tally.violated(RaftRule.CONFIGURATION_MATCHES, actual.sameVoters(expected))) {
-            Traced truncation =
-                    ignoredChange(report.member(), member.incarnation, committer, logged, actual::sameVoters);
+            Cause cause = ignoredChange(report.member(), member.incarnation, committer, logged, actual::sameVoters);
             tally.report(
                     RaftRule.CONFIGURATION_MATCHES,
-                    circumstance(truncation),
+                    cause.circumstance(),
                     "%s used the configuration %s after applying entry %s, but entry %s made it %s"
                             .formatted(
                                     report.member(),
@@ -239,7 +244,7 @@ final class MembershipRules {
                                     report.applied(),
                                     logged.index(),
                                     expected.describe()),
-                    cite(truncation).cite(first).cite(traced));
+                    cite(cause.delivered()).cite(first).cite(traced));
         }
     }
 
@@ -277,57 +282,57 @@ final class MembershipRules {
                 && logs.termAt(earlier.number, held) != logs.termAt(term.number, held);
     }
 
-    /**
-     * Returns the truncating append that brought a candidate its latest configuration, or else the late message that
-     * followed it, if an earlier configuration of its log explains what it did; or a snapshot that covers a conflicting one.
-     * Otherwise returns null.
-     */
-    @Nullable Traced ignoredChange(@Nullable Traced request, TermState log, Voters latest, Predicate<Voters> explains) {
+    /** Returns why a candidate may have acted on another configuration than the latest one of its log. */
+    Cause ignoredChange(@Nullable Traced request, TermState log, Voters latest, Predicate<Voters> explains) {
         return request == null
-                ? null
+                ? Cause.UNKNOWN
                 : ignoredChange(request.message().from(), MemberState.incarnationOf(request), log, latest, explains);
     }
 
-    private @Nullable Traced ignoredChange(
+    /**
+     * If an earlier configuration of a member's log explains what it did, returns the truncating append that brought
+     * the latest one, or else the late message that followed it. Otherwise only a snapshot can be the cause.
+     */
+    private Cause ignoredChange(
             String member, long incarnation, TermState log, Voters latest, Predicate<Voters> explains) {
-        boolean explained = logs.configurations(log).stream()
-                .anyMatch(earlier -> earlier.index() < latest.index() && explains.test(earlier));
-        if (!explained) {
-            return snapshotOverConflictingChange(member, explains);
+        if (logs.configurations(log).stream()
+                .noneMatch(earlier -> earlier.index() < latest.index() && explains.test(earlier))) {
+            return snapshotWithOtherChange(member, log, explains);
         }
         MemberState state = logs.member(member);
         Traced truncation = state.truncationWith(logs.termAt(log.number, latest.index()), latest.index(), incarnation);
+        if (truncation != null) {
+            return new Cause(truncation, Circumstance.TRUNCATED);
+        }
         LateMessage late = state.lateMessage;
-        boolean overtaken = late != null
-                && late.incarnation() == incarnation
-                && Traced.lastIndex(late.delivered()) < latest.index()
-                && latest.index() <= late.change();
-        return truncation == null && late != null && overtaken ? late.delivered() : truncation;
+        return late != null
+                        && late.incarnation() == incarnation
+                        && Traced.lastIndex(late.delivered()) < latest.index()
+                        && latest.index() <= late.change()
+                ? new Cause(late.delivered(), Circumstance.LATE_MESSAGE)
+                : Cause.UNKNOWN;
     }
 
-    /** Returns a member's snapshot if a configuration of the conflicting log that it covers explains what it did. */
-    private @Nullable Traced snapshotOverConflictingChange(String member, Predicate<Voters> explains) {
+    /**
+     * Returns a member's last snapshot if a configuration explains what it did that belongs to the conflicting log
+     * which the snapshot covers, or to the conflicting log of the former leader that sent it.
+     */
+    private Cause snapshotWithOtherChange(String member, TermState log, Predicate<Voters> explains) {
         Traced snapshot = logs.member(member).snapshot;
-        return snapshot != null
-                        && logs.logsBehindSnapshot(member)
-                                .flatMap(log -> logs.configurations(log).stream())
-                                .anyMatch(voters ->
-                                        voters.index() <= snapshot.message().index() && explains.test(voters))
-                ? snapshot
-                : null;
-    }
-
-    /** Returns the circumstance of a result of {@link #ignoredChange}. */
-    Circumstance circumstance(@Nullable Traced cause) {
-        if (cause == null) {
-            return Circumstance.ANY;
+        if (snapshot == null) {
+            return Cause.UNKNOWN;
         }
-        LateMessage late = logs.member(cause.message().to()).lateMessage;
-        if (late != null && late.delivered().equals(cause)) {
-            return Circumstance.LATE_MESSAGE;
+        if (logs.logsBehindSnapshot(member)
+                .flatMap(covered -> logs.configurations(covered).stream())
+                .anyMatch(voters -> voters.index() <= snapshot.message().index() && explains.test(voters))) {
+            return new Cause(snapshot, Circumstance.OVERLAPPING_SNAPSHOT);
         }
-        return cause.message().type() == MessageType.SNAPSHOT
-                ? Circumstance.OVERLAPPING_SNAPSHOT
-                : Circumstance.TRUNCATED;
+        TermState sender = logs.terms.get(snapshot.message().term());
+        return sender != null
+                        && sender.number < log.number
+                        && logs.configurations(sender).stream()
+                                .anyMatch(voters -> logs.differ(sender, log, voters.index()) && explains.test(voters))
+                ? new Cause(snapshot, Circumstance.LATE_MESSAGE)
+                : Cause.UNKNOWN;
     }
 }

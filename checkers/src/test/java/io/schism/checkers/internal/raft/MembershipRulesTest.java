@@ -12,6 +12,7 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 
 import io.schism.checkers.raft.Quorums;
 import io.schism.checkers.raft.Quorums.Changes;
+import io.schism.checkers.raft.RaftEvent.Configured;
 import io.schism.checkers.raft.RaftMessage;
 import io.schism.checkers.raft.RaftMessage.LogEntry;
 import io.schism.checkers.raft.RaftMessage.MessageType;
@@ -22,6 +23,8 @@ import io.schism.checkers.spi.raft.ProtocolReport.Harm;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** The membership bugs of real libraries, each with the near misses that must not be taken for it. */
 final class MembershipRulesTest {
@@ -78,6 +81,21 @@ final class MembershipRulesTest {
                         .reports("c", 4, "a", "b", "c")
                         .broken())
                 .containsExactly("configuration-matches");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"c, d, reverted", "a, d, configuration-matches", "c, e, configuration-matches"})
+    void overwrittenChangeIsKnownOnlyAtTheReceiverOfItsAuthorsSnapshot(String member, String added, String broken) {
+        RaftMessage snapshot = RaftMessage.of(MessageType.SNAPSHOT, "a", "c", 1).at(1, 1);
+        RaftScript script = joint().send(append("a", "b", 1, configuration(1, 2, ABCD, ABC)))
+                .elect("b", "c", 2, 1, 1)
+                .replicate("b", "c", 2, stable(2, 2, ABC))
+                .commit("b", 2, 2)
+                .pass(snapshot);
+
+        script.add(new Configured(script.now(), member, 2, List.of("a", "b", "c", added), ABC));
+
+        assertThat(script.broken()).containsExactly(broken);
     }
 
     @Test
