@@ -30,6 +30,18 @@ record InjectedFault(PlannedFault planned, FaultPeriod period, List<String> chos
     /** The part of a line of {@code faults.jsonl} that only a replay needs. */
     private record Choice(long id, List<String> chosen) {}
 
+    /** The part of such a line that says why a fault was skipped or has failed. */
+    private record Obstacle(long id, String reason, String problem) {}
+
+    /** Returns why the fault with an ID did not begin, if the run has recorded that. */
+    static Optional<String> obstacleTo(long id, RunDirectory run) {
+        return JsonLines.read(run.faultsFile(), Obstacle.class).stream()
+                .filter(line -> line.id == id)
+                .map(line -> line.reason.isEmpty() ? line.problem : line.reason)
+                .filter(text -> !text.isEmpty())
+                .findFirst();
+    }
+
     /** Returns the faults of a run that began, in the order in which they did. */
     static List<InjectedFault> in(RunDirectory run, RunInfo info) {
         if (!Files.exists(run.faultsFile())) {

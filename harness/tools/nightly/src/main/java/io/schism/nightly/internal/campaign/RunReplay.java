@@ -199,7 +199,7 @@ final class RunReplay implements Replayer.Recording {
         List<Difference> differences = new ArrayList<>();
         for (RunReproducer.Step step : reproducer.faults()) {
             PlannedFault planned = step.fault();
-            difference(step, injected.get(planned.id()))
+            difference(step, injected.get(planned.id()), run)
                     .filter(what -> complete || injected.containsKey(planned.id()))
                     .filter(what -> !planned.fault().equals(FaultPeriod.Family.LAG.id()))
                     .ifPresent(what -> differences.add(new Difference(
@@ -213,9 +213,13 @@ final class RunReplay implements Replayer.Recording {
         return differences;
     }
 
-    private static Optional<String> difference(RunReproducer.Step step, @Nullable InjectedFault fault) {
+    private static Optional<String> difference(
+            RunReproducer.Step step, @Nullable InjectedFault fault, RunDirectory run) {
         if (fault == null) {
-            return Optional.of("was not injected");
+            return Optional.of("was not injected"
+                    + InjectedFault.obstacleTo(step.fault().id(), run)
+                            .map(reason -> ": " + reason)
+                            .orElse(""));
         }
         if (!step.hits().isEmpty() && !step.hits().equals(fault.hits())) {
             return Optional.of((fault.hits().isEmpty() ? "came while there was no leader" : "hit a " + fault.hits())

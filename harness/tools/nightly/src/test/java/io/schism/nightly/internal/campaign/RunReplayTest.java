@@ -65,6 +65,12 @@ class RunReplayTest {
     }
 
     @Test
+    void saysWhyAFaultWasNotInjected() throws IOException {
+        assertThat(play(scripted.run, "skipped=5").divergence())
+                .contains("fault 5 (partition@one) was not injected: no quorum");
+    }
+
+    @Test
     void playsToTheEndOnlyIfAnotherViolationStoppedTheRun() throws IOException {
         assertThat(play(scripted.run, "stopped=true anomaly=stale-read").finding())
                 .isEqualTo(Finding.FAILED);

@@ -18,7 +18,7 @@ final class ScriptedRuns {
             plan=/dev/null
             for argument; do [ "$previous" = --plan ] && plan=$argument; previous=$argument; done
             partitions=$(grep -c partition "$plan")
-            anomaly= verdict=valid isolated=n1 stopped=false
+            anomaly= verdict=valid isolated=n1 stopped=false skipped=
             %s
             [ -z "$anomaly" ] || verdict=invalid
             run="$runs/store/$call"; mkdir -p "$run"
@@ -27,6 +27,7 @@ final class ScriptedRuns {
             cp "$plan" "$run/faults.jsonl"
             sed 's/.*"id":\\([0-9]*\\).*"fault":"\\([a-z]*\\)".*/\\1 \\2/' "$plan" | while read -r id fault; do
               [ "$fault" = partition ] && node=$isolated || node=n3
+              [ "$id" = "$skipped" ] && echo '{"event":"skipped","id":'$id',"time":5,"reason":"no quorum"}' && continue
               for event in begun evidence; do
                 printf '{"event":"%%s","id":%%s,"time":5,"fault":"%%s","targets":["%%s"],"verified":true}\\n' $event $id $fault $node
               done
