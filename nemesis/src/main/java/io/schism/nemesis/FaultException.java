@@ -2,6 +2,7 @@ package io.schism.nemesis;
 
 import java.util.Collections;
 import java.util.IdentityHashMap;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 
@@ -25,7 +26,7 @@ public class FaultException extends RuntimeException {
         try {
             rollback.run();
         } catch (RuntimeException rollbackFailure) {
-            failure.addSuppressed(new RollbackException(rollbackFailure));
+            failure.addSuppressed(new RollbackException(rollbackFailure, rollback));
         } finally {
             if (interrupted) {
                 Thread.currentThread().interrupt();
@@ -41,6 +42,14 @@ public class FaultException extends RuntimeException {
         return rolledBack(failure, Collections.newSetFromMap(new IdentityHashMap<>()));
     }
 
+    /** Returns the {@linkplain #rollBack rollback} that failed after this very failure, for a caller that can retry it. */
+    public Optional<Runnable> failedRollback() {
+        return Stream.of(getSuppressed())
+                .filter(RollbackException.class::isInstance)
+                .map(failure -> ((RollbackException) failure).rollback)
+                .findFirst();
+    }
+
     private static boolean rolledBack(Throwable failure, Set<Throwable> visited) {
         return !visited.add(failure)
                 || (!(failure instanceof RollbackException)
@@ -49,8 +58,11 @@ public class FaultException extends RuntimeException {
     }
 
     private static final class RollbackException extends FaultException {
-        RollbackException(RuntimeException cause) {
+        private final transient Runnable rollback;
+
+        RollbackException(RuntimeException cause, Runnable rollback) {
             super("the rollback failed: " + cause.getMessage(), cause);
+            this.rollback = rollback;
         }
     }
 }

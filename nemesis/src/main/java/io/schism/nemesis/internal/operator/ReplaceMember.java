@@ -3,7 +3,6 @@ package io.schism.nemesis.internal.operator;
 import io.schism.nemesis.ActiveFault;
 import io.schism.nemesis.Fault;
 import io.schism.nemesis.FaultException;
-import io.schism.nemesis.FaultSkippedException;
 import io.schism.nemesis.Hazard;
 import io.schism.nemesis.Impact;
 import io.schism.nemesis.Verification;
@@ -83,7 +82,7 @@ record ReplaceMember(Node node, Controls controls, MemberReplacement membership)
             before = membership.members();
             addedNode = membership.replace(node);
         } catch (FaultException e) {
-            throw FaultSkippedException.ifRolledBack(e);
+            return GrowCluster.abandon(e);
         }
         ActiveFault oldMember = new ReturningMember(
                 node,

@@ -166,12 +166,14 @@ public final class CatchUpMembership<C extends OperatorClient.Connection> implem
             }
             return node;
         } catch (FaultException e) {
-            FaultException.rollBack(e, () -> {
-                leaves.map(operator::site).ifPresent(back -> change(Change.adding(back)));
-                removeAdded(node);
-            });
+            FaultException.rollBack(e, () -> revert(node, leaves));
             throw e;
         }
+    }
+
+    private synchronized void revert(Node addedNode, Optional<Node> replaced) {
+        replaced.map(operator::site).ifPresent(back -> change(Change.adding(back)));
+        removeAdded(addedNode);
     }
 
     @Override
