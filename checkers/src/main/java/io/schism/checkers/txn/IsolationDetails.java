@@ -20,5 +20,21 @@ public record IsolationDetails(List<String> anomalies, List<String> not, List<St
      * @param failing the index of the last completion
      */
     public record Conflict(
-            Optional<List<String>> steps, Optional<String> model, List<Long> transactions, long failing) {}
+            Optional<List<String>> steps, Optional<String> model, List<Long> transactions, long failing) {
+        /**
+         * Returns the invocation index of the transaction that read a stale state, if the cycle shows one: its only
+         * anti-dependency leaves a transaction that began after the previous one had completed.
+         */
+        public Optional<Long> staleReader() {
+            List<String> kinds = steps.orElse(List.of());
+            int reader = kinds.indexOf("rw");
+            return reader >= 0
+                            && reader == kinds.lastIndexOf("rw")
+                            && kinds.size() == transactions.size()
+                            && kinds.get(Math.floorMod(reader - 1, kinds.size()))
+                                    .equals("realtime")
+                    ? Optional.of(transactions.get(reader))
+                    : Optional.empty();
+        }
+    }
 }

@@ -58,6 +58,11 @@ public final class EvidenceCalls {
                 .orElse(List.of());
     }
 
+    /** Returns the invocation index of the transaction that read a stale state, if the evidence is such a cycle. */
+    public static Optional<Long> staleReader(Evidence evidence) {
+        return evidence.details(IsolationDetails.Conflict.class).flatMap(IsolationDetails.Conflict::staleReader);
+    }
+
     /**
      * Returns the calls of the transactions in a dependency cycle, given their invocation indices, or all calls if none
      * match. The evidence's other calls only establish the version order, and may have happened much later.
@@ -70,8 +75,8 @@ public final class EvidenceCalls {
     }
 
     /**
-     * Returns the offending call: the one that the checker identifies by history index or revision, or else the last
-     * successful call. The list must not be empty.
+     * Returns the offending call: the stale read of a cycle, the call that the checker identifies by history index or
+     * revision, or else the last successful call. The list must not be empty.
      */
     public static RecordedCall offending(List<RecordedCall> calls, Evidence evidence) {
         Evidence.Subject subject = evidence.subject();
@@ -80,9 +85,11 @@ public final class EvidenceCalls {
         Predicate<RecordedCall> readsRevision = call -> call.completion() != null
                 && subject.revision().equals(Optional.of(call.revision()))
                 && reads(call.invocation());
-        Optional<RecordedCall> identified = calls.stream()
-                .filter(failing)
-                .findFirst()
+        Optional<RecordedCall> identified = staleReader(evidence)
+                .flatMap(index -> calls.stream()
+                        .filter(call -> call.invocation().index() == index)
+                        .findFirst())
+                .or(() -> calls.stream().filter(failing).findFirst())
                 .or(() -> calls.stream().filter(readsRevision).findFirst());
         if (identified.isPresent()) {
             return identified.get();

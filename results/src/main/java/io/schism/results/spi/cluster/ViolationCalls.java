@@ -5,7 +5,6 @@ import io.schism.checkers.Evidence;
 import io.schism.checkers.Verdict;
 import io.schism.checkers.history.Operation;
 import io.schism.checkers.linear.Linearizable;
-import io.schism.checkers.txn.IsolationDetails;
 import io.schism.results.RecordedCall;
 import io.schism.results.RunRecord;
 import io.schism.results.internal.timeline.EvidenceCalls;
@@ -62,9 +61,7 @@ public record ViolationCalls(Evidence evidence, List<RecordedCall> calls, Record
         if (title().equals("stale-read") || title().equals("stale")) {
             return true;
         }
-        if (evidence.details(IsolationDetails.Conflict.class)
-                .flatMap(IsolationDetails.Conflict::steps)
-                .equals(Optional.of(List.of("rw", "realtime")))) {
+        if (EvidenceCalls.staleReader(evidence).isPresent()) {
             return offending.invocation().value() instanceof List<?> request
                     && request.stream().allMatch(step -> step instanceof List<?> parts && "r".equals(parts.get(0)));
         }

@@ -125,16 +125,33 @@ class CauseTest {
         replaceLeader(19.7, 22.5);
         call(0, 20, 20.5, "txn", List.of(List.of("append", 1L, 4L)));
         call(2, 21, 21.5, "txn", List.of(List.of("r", 1L, List.of())));
-        Map<String, @Nullable Object> cycle =
-                Map.of("transactions", List.of(), "failing", -1L, "steps", List.of("rw", "realtime"));
 
-        assertThat(cause("G-single-item-realtime", cycle, Map.of()))
+        assertThat(cause("G-single-item-realtime", cycle(List.of(2L, 0L), "rw", "realtime"), Map.of()))
                 .isEqualTo("n1 led term 3 from 19.7 s, n3 served the read as leader of term 2 at 21.5 s.");
-        assertThat(cause(
-                        "G-single",
-                        Map.of("transactions", List.of(), "failing", -1L, "steps", List.of("rw", "wr")),
-                        Map.of()))
+        assertThat(cause("G-single", cycle(List.of(2L, 0L), "rw", "wr"), Map.of()))
                 .isEmpty();
+    }
+
+    @Test
+    void findsTheReadThatMissesAnObservedWriteWhichIsAcknowledgedLater() {
+        replaceLeader(19.7, 22.5);
+        call(0, 20, 20.5, "txn", List.of(List.of("r", 1L, List.of(4L))));
+        call(2, 21, 21.5, "txn", List.of(List.of("r", 1L, List.of())));
+        call(1, 19, 24, "txn", List.of(List.of("append", 1L, 4L)));
+        String stale = "n1 led term 3 from 19.7 s, n3 served the read as leader of term 2 at 21.5 s.";
+
+        assertThat(cause("G-single-item-realtime", cycle(List.of(2L, 4L, 0L), "rw", "wr", "realtime"), Map.of()))
+                .isEqualTo(stale);
+        assertThat(cause("G-single-item-realtime", cycle(List.of(0L, 2L, 4L), "realtime", "rw", "wr"), Map.of()))
+                .isEqualTo(stale);
+        assertThat(cause("G-single-item-realtime", cycle(List.of(2L, 4L, 0L), "rw", "realtime", "wr"), Map.of()))
+                .isEmpty();
+        assertThat(cause("G2-item-realtime", cycle(List.of(2L, 4L, 0L), "rw", "rw", "realtime"), Map.of()))
+                .isEmpty();
+    }
+
+    private static Map<String, @Nullable Object> cycle(List<Long> transactions, String... steps) {
+        return Map.of("transactions", transactions, "failing", -1L, "steps", List.of(steps));
     }
 
     @Test
