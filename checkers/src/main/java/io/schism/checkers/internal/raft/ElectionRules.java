@@ -158,7 +158,7 @@ final class ElectionRules {
                             member + " takes part in the first election, but is not among the voters"));
         }
         anyElected = true;
-        grants.keySet().forEach(voter -> checkLateAcknowledgement(term, term.votes.get(voter)));
+        term.supporters(leader).forEach(voter -> checkLateAcknowledgement(term, term.votes.get(voter)));
         if (elected && logs.terms.tailMap(term.number, false).values().stream().anyMatch(TermState::hasLeader)) {
             // The campaign is blamed if its candidate had forgotten those later terms.
             tally.blamed(campaign)

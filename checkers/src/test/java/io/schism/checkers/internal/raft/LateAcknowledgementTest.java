@@ -90,6 +90,24 @@ class LateAcknowledgementTest {
 
     @ParameterizedTest
     @CsvSource({"true, 1", "false, 0"})
+    void decidesTheElectionOfACandidateThatStoresTheEntryBeforeItLeads(boolean stores, int harms) {
+        RaftScript script = new RaftScript(
+                        new Deviation("late", RaftRule.ELECTION_RESTRICTION, Circumstance.CAMPAIGNING))
+                .firstTerm();
+        script.send(RaftMessage.of(MessageType.PRE_VOTE, "b", "c", 1).at(1, 1));
+        script.pass(append("a", "b", 1, entry(1, 2))).pass(campaign("b", "c", 2, 1, 1));
+        if (stores) {
+            script.send(ack("b", "a", 1, 2));
+        }
+
+        script.pass(vote("c", "b", 2)).send(append("b", "c", 2, entry(1, 2)));
+
+        assertThat(script.report().harms()).hasSize(harms);
+        assertThat(script.broken()).containsExactly(stores ? "late" : "leader-append-only");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"true, 1", "false, 0"})
     void corruptsALogOnlyIfADeferredAppendFollowsAConflictingOne(boolean campaigns, int harms) {
         RaftScript script = new RaftScript(
                         new Deviation("late", RaftRule.NO_ACK_TO_STALE_LEADER, Circumstance.CAMPAIGNING))
