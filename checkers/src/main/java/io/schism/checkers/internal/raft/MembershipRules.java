@@ -277,9 +277,10 @@ final class MembershipRules {
         long held = earlier.leader.equals(append.to())
                 ? end
                 : Math.min(end, Traced.lastIndex(earlier.offered.get(append.to())));
-        return held > append.index()
-                && logs.termAt(earlier.number, append.index()) == logs.termAt(term.number, append.index())
-                && logs.termAt(earlier.number, held) != logs.termAt(term.number, held);
+        // An append that follows a snapshot is accepted whatever the log has at that index.
+        boolean accepted = logs.termAt(earlier.number, append.index()) == logs.termAt(term.number, append.index())
+                || append.index() == Traced.lastIndex(logs.member(append.to()).snapshot);
+        return held > append.index() && accepted && logs.termAt(earlier.number, held) != logs.termAt(term.number, held);
     }
 
     /** Returns why a candidate may have acted on another configuration than the latest one of its log. */

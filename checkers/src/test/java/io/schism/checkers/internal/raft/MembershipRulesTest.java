@@ -123,6 +123,23 @@ final class MembershipRulesTest {
                 .assertClean();
     }
 
+    @ParameterizedTest
+    @CsvSource({"true, ignored", "false, configuration-matches"})
+    void appendAfterASnapshotTruncatesTheConflictingLogBehindIt(boolean installs, String broken) {
+        LogEntry[] change = {configuration(2, 3, ABCD, ABC), stable(2, 4, ABCD)};
+        RaftScript script = joint().elect("b", "c", 2, 1, 1).replicate("b", "c", 2, stable(2, 2, ABC));
+        for (LogEntry entry : change) {
+            script.replicate("b", "c", 2, entry).replicate("b", "d", 2, entry);
+        }
+        script.commit("b", 2, 4)
+                .passUnless(
+                        !installs,
+                        RaftMessage.of(MessageType.SNAPSHOT, "b", "a", 2).at(2, 2))
+                .pass(append("b", "a", 2, change));
+
+        assertThat(script.reports("a", 4, "a", "b", "c").broken()).containsExactly(broken);
+    }
+
     @Test
     void ignoredChangeCorruptsTheLogOnlyWhenALeaderUndoesIt() {
         assertThat(electedByAll(changedWithoutA(ABCD, true), ABC).report().harms())
