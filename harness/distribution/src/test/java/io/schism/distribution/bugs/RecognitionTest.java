@@ -365,6 +365,7 @@ class RecognitionTest extends RecognitionFixture {
                         "ratis-unsynced-snapshot",
                         "ratis-closed-after-snapshot",
                         "ratis-idle-leader",
+                        "ratis-ignored-listener",
                         "ratis-failed-takeover",
                         "ratis-refused-votes",
                         "ratis-stuck-first-leader",

@@ -136,6 +136,10 @@ final class BugPage {
 
                 Apache Ratis 3.3.0. A new leader never accepts a write. Only `explore` recognizes it. [The report](../found/ratis-idle-leader.md) withholds the reproduction.
 
+                ## ratis-ignored-listener
+
+                Apache Ratis 3.3.0. A leader stops replicating to a listener. Only `explore` recognizes it. See [the report](../found/ratis-ignored-listener.md).
+
                 ## ratis-failed-takeover
 
                 Apache Ratis 3.3.0. The winner of an election fails to start leading. Only `explore` recognizes it. See [the report](../found/ratis-leaderless-groups.md).

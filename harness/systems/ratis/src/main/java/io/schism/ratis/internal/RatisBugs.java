@@ -142,6 +142,10 @@ final class RatisBugs {
                     Signature.of(StuckServer.IDLE_LEADER, Map.of()).seenIn("3.3.0"),
                     "give the group another leader"),
             new KnownBugs.Recognizable(
+                    "ratis-ignored-listener",
+                    Signature.of(StuckServer.IGNORED_LISTENER, Map.of()).seenIn("3.3.0"),
+                    "give the group another leader"),
+            new KnownBugs.Recognizable(
                     "ratis-failed-takeover",
                     Signature.of(StuckServer.FAILED_TAKEOVER, Map.of()).seenIn("3.3.0"),
                     "keep the membership unchanged during network faults"),

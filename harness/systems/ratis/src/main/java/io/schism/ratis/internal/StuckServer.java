@@ -27,6 +27,8 @@ enum StuckServer implements Symptom {
     FIRST_LEADER,
     /** In lock-step, the leader sent only heartbeats, although its last entry was not committed. */
     IDLE_LEADER,
+    /** In lock-step, the leader stopped sending to a listener. */
+    IGNORED_LISTENER,
     /** In lock-step, a server won an election, and then failed to set up its state as the leader. */
     FAILED_TAKEOVER,
     /** In lock-step, no server was elected while one refused to vote, because it considered itself to be starting. */
@@ -68,6 +70,7 @@ enum StuckServer implements Symptom {
                         && !lostSnapshot(violation, details, installed);
             case CLOSED_AFTER_SNAPSHOT -> wroteBehindSnapshot(violation, details);
             case IDLE_LEADER -> violation.evidence().anomaly().equals("no-progress (idle leader)");
+            case IGNORED_LISTENER -> violation.evidence().anomaly().equals("no-progress (ignored learner)");
             case FAILED_TAKEOVER -> isLeaderless(violation, DUPLICATE_APPENDER);
             case REFUSED_VOTES -> isLeaderless(violation, STILL_STARTING);
             case DEFERRED_APPEND -> wroteDeferredEntry(violation, details.nodes());

@@ -170,7 +170,9 @@ final class FinalHeal {
         String signature = "cluster";
         String stall = "no write succeeded";
         if (acknowledged.isPresent()) {
-            signature = "member";
+            signature = names.stream().allMatch(name -> IgnoredLearner.in(cluster.log.trace, start, name))
+                    ? "ignored learner"
+                    : "member";
             stall = String.join(", ", names) + " did not apply a new write";
         } else if (IdleLeader.in(cluster.log.trace, start)) {
             signature = "idle leader";
