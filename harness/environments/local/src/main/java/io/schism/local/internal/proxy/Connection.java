@@ -203,6 +203,11 @@ final class Connection {
             return;
         }
         unregister();
+        if (inbound == null) {
+            // On a real network, the initiator would repeat its SYN if the refusal were lost. Here its handshake has
+            // succeeded, so it could wait forever for the target's greeting.
+            near.mark(0);
+        }
         near.reset();
         if (far != null) {
             far.reset();

@@ -15,6 +15,7 @@ import io.schism.nemesis.control.Link;
 import io.schism.nemesis.control.LinkImpairment;
 import io.schism.nemesis.control.NetworkControl.ActiveLinkImpairment;
 import java.io.IOException;
+import java.net.SocketException;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -65,6 +66,15 @@ final class PacketLossIT {
         }
 
         assertThat(read(wire.accept(), 4)).isEqualTo("late");
+    }
+
+    @Test
+    void neverLosesTheRefusalOfAConnection() throws IOException {
+        wire.serverB.close();
+
+        try (ActiveLinkImpairment loss = wire.proxy.impair(ALL, List.of(FROM_B))) {
+            assertThatThrownBy(() -> read(wire.connect(), 1)).isInstanceOf(SocketException.class);
+        }
     }
 
     @Test
