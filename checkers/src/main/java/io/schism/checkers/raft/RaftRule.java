@@ -117,7 +117,7 @@ public enum RaftRule {
          * conflicting entry of a later term.
          */
         CAMPAIGNING,
-        /** The entry is covered by a snapshot that the member installed over a longer, conflicting log. */
+        /** The member installed a snapshot over a longer, conflicting log, or over the conflicting change that it acts on. */
         OVERLAPPING_SNAPSHOT,
         /** The member sent the term in a rejection. */
         REJECTION,

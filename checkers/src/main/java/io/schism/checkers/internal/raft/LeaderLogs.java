@@ -340,9 +340,23 @@ public final class LeaderLogs {
             return Stream.empty();
         }
         RaftMessage snapshot = delivered.message();
-        return terms.headMap(snapshot.term(), false).values().stream().filter(earlier -> {
-            long end = earlier.leader.equals(member) ? earlier.seen : Traced.lastIndex(earlier.offered.get(member));
-            return end > snapshot.index() && termAt(earlier.number, snapshot.index()) != snapshot.logTerm();
-        });
+        return terms.headMap(snapshot.term(), false).values().stream()
+                .filter(earlier -> earlier.mayHaveUpTo(member) > snapshot.index()
+                        && termAt(earlier.number, snapshot.index()) != snapshot.logTerm());
+    }
+
+    /** Returns the configurations that a member may have had, and that its last snapshot covers with other entries. */
+    Stream<Voters> changesBehindSnapshot(String member) {
+        Traced delivered = member(member).snapshot;
+        TermState sender =
+                delivered == null ? null : terms.get(delivered.message().term());
+        if (delivered == null || sender == null) {
+            return Stream.empty();
+        }
+        return terms.headMap(sender.number, false).values().stream()
+                .flatMap(earlier -> configurations(earlier).stream()
+                        .filter(voters ->
+                                voters.index() <= Math.min(earlier.mayHaveUpTo(member), Traced.lastIndex(delivered))
+                                        && differ(earlier, sender, voters.index())));
     }
 }

@@ -323,9 +323,7 @@ final class MembershipRules {
         if (snapshot == null) {
             return Cause.UNKNOWN;
         }
-        if (logs.logsBehindSnapshot(member)
-                .flatMap(covered -> logs.configurations(covered).stream())
-                .anyMatch(voters -> voters.index() <= snapshot.message().index() && explains.test(voters))) {
+        if (logs.changesBehindSnapshot(member).anyMatch(explains)) {
             return new Cause(snapshot, Circumstance.OVERLAPPING_SNAPSHOT);
         }
         TermState sender = logs.terms.get(snapshot.message().term());

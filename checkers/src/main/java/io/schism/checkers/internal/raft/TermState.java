@@ -88,6 +88,11 @@ final class TermState {
                 .toList();
     }
 
+    /** Returns the last index up to which a member may have this term's log. */
+    long mayHaveUpTo(String member) {
+        return leader.equals(member) ? seen : Traced.lastIndex(offered.get(member));
+    }
+
     /** Releases a member from what it has sent. What others received from it still justifies their steps. */
     void release(String member) {
         votes.remove(member);

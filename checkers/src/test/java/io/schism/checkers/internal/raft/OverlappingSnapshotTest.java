@@ -1,5 +1,6 @@
 package io.schism.checkers.internal.raft;
 
+import static io.schism.checkers.internal.raft.RaftScript.adding;
 import static io.schism.checkers.internal.raft.RaftScript.append;
 import static io.schism.checkers.internal.raft.RaftScript.entry;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -32,5 +33,23 @@ class OverlappingSnapshotTest {
         script.elect("a", "c", 3, 2, 2).send(append("a", "c", 3, entry(1, 2)));
 
         assertThat(script.broken()).contains(broken);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"a, 2, kept", "a, 1, configuration-matches", "c, 2, configuration-matches"})
+    void overwrittenChangeIsKnownOnlyIfTheMemberHadItAndASnapshotCoveredIt(String member, long covered, String broken) {
+        RaftScript script = new RaftScript(
+                        new Deviation("kept", RaftRule.CONFIGURATION_MATCHES, Circumstance.OVERLAPPING_SNAPSHOT))
+                .firstTerm()
+                .send(append("a", "b", 1, adding(1, 2, "d")))
+                .elect("b", "c", 2, 1, 1)
+                .replicate("b", "c", 2, entry(2, 2))
+                .replicate("b", "c", 2, entry(2, 3))
+                .commit("b", 2, 3);
+
+        script.pass(RaftMessage.of(MessageType.SNAPSHOT, "b", member, 2).at(covered, covered))
+                .reports(member, 3, "a", "b", "c", "d");
+
+        assertThat(script.broken()).containsExactly(broken);
     }
 }
