@@ -149,6 +149,38 @@ class LockStepIT {
                 .contains("applied incoming Raft snapshot");
     }
 
+    /** Only n1 can win, and needs the vote of n2. The removed n3 would take that vote in every term of a strict rotation. */
+    @Test
+    void healsAlthoughARemovedMemberKeepsCampaigning() throws IOException {
+        NeedsEtcd.version("3.7");
+        Path schedule = schedule("voters=4", """
+                set pre-vote=off
+                remove n1 n3
+                deliver append n1>n2
+                deliver append n1>n3
+                deliver append n1>n4
+                deliver append-response n2>n1
+                deliver append-response n4>n1
+                remove n1 n4
+                deliver append n1>n4
+                deliver append n1>n4
+                deliver append-response n4>n1
+                deliver append-response n4>n1
+                timeout n1
+                timeout n1
+                timeout n1
+                wait n2
+                timeout n3
+                timeout n3
+                timeout n3
+                timeout n3
+                deliver vote n3>n2
+                heal
+                """);
+
+        run(0, "replay " + schedule + " --binary 3.7");
+    }
+
     @Test
     void recognizesResurrectedEntriesOnlyAfterASnapshot() throws IOException {
         NeedsEtcd.version("3.7");

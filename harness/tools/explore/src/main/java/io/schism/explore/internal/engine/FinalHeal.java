@@ -34,6 +34,11 @@ final class FinalHeal {
     /** Requests are repeated after this many rounds, because one that reached a stale leader may never complete. */
     private static final int ROUNDS_PER_ATTEMPT = 2;
 
+    /** After this many attempts, a node keeps its turn to time out for {@link #LONG_TURN} attempts. */
+    private static final int SHORT_TURNS = 20;
+
+    private static final int LONG_TURN = 3;
+
     private final Stepper stepper;
     private final SteppedCluster cluster;
     private final List<Invocation> writes = new ArrayList<>();
@@ -96,7 +101,8 @@ final class FinalHeal {
                 }
             }
             stepper.perform(ScheduleStep.of(
-                    StepKind.TIMEOUT, running.get(number % running.size()).name()));
+                    StepKind.TIMEOUT,
+                    running.get(turnToTimeOut(number, running.size())).name()));
             stepper.drain();
             // Any delivery can make a node exit.
             running = stepper.running();
@@ -132,6 +138,14 @@ final class FinalHeal {
                 stepper.drain();
             }
         }
+    }
+
+    /**
+     * Returns which of the running nodes times out in an attempt. Strict rotation can repeat a split vote forever, which
+     * randomized timeouts would not: a node that cannot win takes the votes of each term just before one that could.
+     */
+    private static int turnToTimeOut(int attempt, int nodes) {
+        return (attempt < SHORT_TURNS ? attempt : attempt / LONG_TURN) % nodes;
     }
 
     /** A removal that was waiting for a leader can be committed after the write, and end the member before it has read. */
