@@ -61,7 +61,13 @@ final class MemberState {
     private record Truncation(Traced append, long incarnation) {}
 
     /** A delivery to an incarnation, and the index of the change that had overtaken it. */
-    record LateMessage(Traced delivered, long change, long incarnation) {}
+    record LateMessage(Traced delivered, long change, long incarnation) {
+        /** The configuration in a snapshot is stored, so it outlasts a restart. */
+        boolean affects(long acting) {
+            return acting == incarnation
+                    || (acting > incarnation && delivered.message().type() == RaftMessage.MessageType.SNAPSHOT);
+        }
+    }
 
     /** The last incarnation whose data was destroyed, and the highest term and index that it may have known. */
     record Loss(long incarnation, long term, long index) {}

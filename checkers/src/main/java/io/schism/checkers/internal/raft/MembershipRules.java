@@ -307,7 +307,7 @@ final class MembershipRules {
         }
         LateMessage late = state.lateMessage;
         return late != null
-                        && late.incarnation() == incarnation
+                        && late.affects(incarnation)
                         && Traced.lastIndex(late.delivered()) < latest.index()
                         && latest.index() <= late.change()
                 ? new Cause(late.delivered(), Circumstance.LATE_MESSAGE)

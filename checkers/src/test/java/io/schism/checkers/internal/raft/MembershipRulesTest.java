@@ -98,6 +98,20 @@ final class MembershipRulesTest {
         assertThat(script.broken()).containsExactly(broken);
     }
 
+    @ParameterizedTest
+    @CsvSource({"true, reverted", "false, configuration-matches"})
+    void onlyALateSnapshotExplainsARevertedChangeAfterARestart(boolean snapshot, String broken) {
+        RaftScript script = changedWithoutA(ABCD, false)
+                .pass(
+                        snapshot
+                                ? RaftMessage.of(MessageType.SNAPSHOT, "b", "c", 2)
+                                        .at(2, 2)
+                                : append("b", "c", 2, stable(2, 2, ABC)))
+                .start("c");
+
+        assertThat(script.reports("c", 4, "a", "b", "c").broken()).containsExactly(broken);
+    }
+
     @Test
     void recognizesALeaderThatRevertsItsOwnChangeOnlyAfterALateMessage() {
         assertThat(changedWithoutA(ABCD, false)
