@@ -80,6 +80,10 @@ final class BugPage {
 
                 etcd 3.7.5. A member exits with a nil pointer dereference. [The report](../found/etcd-panic.md) withholds the trigger.
 
+                ## etcd-panic-in-3-5
+
+                etcd 3.5.37. The same function panics on another path. See [the same report](../found/etcd-panic.md).
+
                 ## ratis-unwritten-acks
 
                 Apache Ratis 3.3.0. After a truncation, a follower acknowledges entries that it has not written. [The report](../found/ratis-unwritten-acks.md) has a reproduction.

@@ -22,6 +22,9 @@ record CrashSymptom(int signature, OptionalInt caller) implements Symptom {
     /** The nil pointer dereference of etcd 3.7.5. */
     static final CrashSymptom ETCD_NIL_POINTER = new CrashSymptom(0x3b9434e, OptionalInt.of(0x2b523f6d));
 
+    /** The nil pointer dereference of etcd 3.5.37, in the same function. */
+    static final CrashSymptom ETCD_35_NIL_POINTER = new CrashSymptom(0x3b9434e, OptionalInt.of(0x79594a0f));
+
     private static final Pattern ARGUMENTS = Pattern.compile("\\([^()]*\\)$");
 
     @Override

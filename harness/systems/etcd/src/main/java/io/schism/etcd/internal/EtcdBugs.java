@@ -300,6 +300,12 @@ final class EtcdBugs {
             Signature.of(CrashSymptom.ETCD_NIL_POINTER, Map.of()).seenIn("3.7").upTo(Ceiling.rate(1, 16_302)),
             "give each member a supervisor that restarts it");
 
+    /** Like {@link #PANIC}, on another path. */
+    static final Recognizable PANIC_IN_35 = new Recognizable(
+            "etcd-panic-in-3-5",
+            Signature.of(CrashSymptom.ETCD_35_NIL_POINTER, Map.of()).seenIn("3.5"),
+            PANIC.workaround());
+
     /** The bugs that targeted runs expose from their second minute on. {@code findings} has a script for each. */
     static final List<Recognizable> OF_LONG_RUNS = List.of(
             new Recognizable(
