@@ -57,7 +57,7 @@ public interface MembershipControl {
      * Creates a new node, starts it and adds it as a member.
      *
      * @throws io.schism.nemesis.FaultException on failure, after rolling back any partial effect. A {@linkplain
-     *     io.schism.nemesis.FaultException#rollBack rollback} that fails is retried later, on another thread.
+     *     io.schism.nemesis.FaultException#rollBackWithRetry rollback} that fails is retried later, on another thread.
      */
     Node grow();
 

@@ -63,7 +63,7 @@ record AddLearner(Learners membership) implements Fault {
             membership.promote(learner);
             return learner;
         } catch (FaultException e) {
-            FaultException.rollBack(e, () -> membership.removeAdded(learner));
+            FaultException.rollBackWithRetry(e, () -> membership.removeAdded(learner));
             throw e;
         }
     }

@@ -5,13 +5,11 @@ import io.schism.nemesis.Fault;
 import io.schism.nemesis.FaultException;
 import io.schism.nemesis.FaultSkippedException;
 import io.schism.nemesis.Impact;
-import io.schism.nemesis.Verification;
 import io.schism.nemesis.control.Control;
 import io.schism.nemesis.control.MembershipControl;
 import io.schism.nemesis.control.Node;
 import io.schism.nemesis.family.FaultVariant;
 import java.util.List;
-import java.util.Map;
 import java.util.function.Supplier;
 
 /**
@@ -54,21 +52,10 @@ record GrowCluster(MembershipControl membership) implements Fault {
             before = membership.members();
             addedNode = join.get();
         } catch (FaultException e) {
-            return abandon(e);
+            throw FaultSkippedException.ifRolledBack(e);
         }
         return ActiveFault.of(
                 () -> MemberViews.verify(before, membership.views(), members -> members.contains(addedNode)),
                 () -> membership.removeAdded(addedNode));
-    }
-
-    /**
-     * Gives up a membership change that has failed. Its rollback needs a quorum, which another fault may have taken, so
-     * a failed one is retried as the healing of a fault that was never verified.
-     *
-     * @throws FaultException if there is no rollback to retry
-     */
-    static ActiveFault abandon(FaultException failure) {
-        Runnable rollback = failure.failedRollback().orElseThrow(() -> FaultSkippedException.ifRolledBack(failure));
-        return ActiveFault.of(() -> new Verification(false, String.valueOf(failure.getMessage()), Map.of()), rollback);
     }
 }

@@ -63,7 +63,7 @@ record MixedVersions(List<Node> nodes, String change, Controls controls, Upgrade
                 return () -> {}; // all nodes are reverted together, after the change is cancelled
             });
         } catch (FaultException e) {
-            FaultException.rollBack(e, activeFault::close);
+            FaultException.rollBackWithRetry(e, activeFault::close);
             throw e;
         }
         return activeFault;

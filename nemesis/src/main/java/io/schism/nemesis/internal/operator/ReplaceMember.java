@@ -3,6 +3,7 @@ package io.schism.nemesis.internal.operator;
 import io.schism.nemesis.ActiveFault;
 import io.schism.nemesis.Fault;
 import io.schism.nemesis.FaultException;
+import io.schism.nemesis.FaultSkippedException;
 import io.schism.nemesis.Hazard;
 import io.schism.nemesis.Impact;
 import io.schism.nemesis.Verification;
@@ -82,7 +83,7 @@ record ReplaceMember(Node node, Controls controls, MemberReplacement membership)
             before = membership.members();
             addedNode = membership.replace(node);
         } catch (FaultException e) {
-            return GrowCluster.abandon(e);
+            throw FaultSkippedException.ifRolledBack(e);
         }
         ActiveFault oldMember = new ReturningMember(
                 node,

@@ -121,7 +121,7 @@ record Retune(List<Node> targets, Map<String, String> changes, boolean completes
         try {
             rollOut(targets, after);
         } catch (FaultException e) {
-            FaultException.rollBack(e, () -> rollOut(targets, before));
+            FaultException.rollBackWithRetry(e, () -> rollOut(targets, before));
             throw FaultSkippedException.ifRolledBack(e);
         }
         return ActiveFault.of(() -> verify(pids), () -> rollOut(controls.nodes(), completes ? after : before));

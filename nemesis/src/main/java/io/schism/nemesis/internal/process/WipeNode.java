@@ -71,7 +71,7 @@ record WipeNode(Node node, Controls controls, MembershipControl membership) impl
         try {
             membership.remove(node);
         } catch (FaultException e) {
-            FaultException.rollBack(e, () -> Uninterrupted.run(killHold::close));
+            FaultException.rollBackWithRetry(e, () -> Uninterrupted.run(killHold::close));
             throw FaultSkippedException.ifRolledBack(e);
         }
         Replacement replacement = new Replacement(killHold);

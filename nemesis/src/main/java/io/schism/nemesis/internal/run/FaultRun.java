@@ -295,7 +295,8 @@ public final class FaultRun implements Runnable {
 
     /**
      * Injects the fault. A partial or aborted injection is reported here rather than by the caller, which
-     * may already have timed out and stopped waiting.
+     * may already have timed out and stopped waiting. A failed rollback that can be retried becomes the healing of an
+     * unverified fault.
      */
     private ActiveFault inject(Fault fault, long startNanos) {
         fault.hazard().ifPresent(hazard -> controls.hazards().begin(planned.id(), hazard, targets));
@@ -305,6 +306,11 @@ public final class FaultRun implements Runnable {
             events.partiallyInjected(planned, startNanos, name, targets, String.valueOf(e.getMessage()));
             throw e;
         } catch (RuntimeException e) {
+            Optional<Runnable> rollback = FaultException.pendingRollback(e);
+            if (rollback.isPresent()) {
+                Verification failed = new Verification(false, String.valueOf(e.getMessage()), Map.of());
+                return ActiveFault.of(() -> failed, rollback.get());
+            }
             Duration latency = Duration.ofNanos(events.now() - startNanos);
             boolean rolledBack = FaultException.rolledBack(e);
             unhealed = !rolledBack;

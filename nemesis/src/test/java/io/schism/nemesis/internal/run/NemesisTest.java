@@ -23,6 +23,7 @@ import io.schism.nemesis.schedule.PlannedFault;
 import io.schism.nemesis.simulated.SimulatedCluster;
 import io.schism.nemesis.spi.run.Nemesis;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -31,6 +32,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
+import java.util.function.Function;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -287,6 +289,48 @@ class NemesisTest {
             assertThat(events.stream().map(FaultEvent::what).filter(Aborted.class::isInstance))
                     .extracting(aborted -> ((Aborted) aborted).rolledBack())
                     .containsExactly(rolledBack);
+        }
+    }
+
+    @Test
+    void retriesFailedRollbacksAsHealingOfAnUnverifiedFault() {
+        List<String> attempts = new CopyOnWriteArrayList<>();
+        Function<String, Runnable> failingOnce = step -> () -> {
+            attempts.add(step);
+            if (Collections.frequency(attempts, step) == 1) {
+                throw new FaultException("cannot " + step);
+            }
+        };
+        fault.onInject = () -> {
+            FaultException failure = new FaultException("cannot add n4");
+            FaultException.rollBackWithRetry(failure, failingOnce.apply("remove n4"));
+            FaultException.rollBackWithRetry(failure, failingOnce.apply("restart n1"));
+            throw failure;
+        };
+        try (Nemesis nemesis = started(plan(planned(1, "scripted", SHORT)))) {
+            assertThat(nemesis.await(LONG)).isTrue();
+
+            assertThat(attempts).containsExactly("remove n4", "restart n1", "restart n1", "remove n4");
+            assertThat(kinds(1)).contains(Healed.class).doesNotContain(Aborted.class);
+            assertThat(nemesis.summary().verified()).isZero();
+        }
+    }
+
+    @Test
+    void retriesNoRollbackIfOneOfThemCannotBeRetried() {
+        Runnable failing = () -> {
+            throw new FaultException("no quorum");
+        };
+        fault.onInject = () -> {
+            FaultException failure = new FaultException("cannot add n4");
+            FaultException.rollBack(failure, failing);
+            FaultException.rollBackWithRetry(failure, failing);
+            throw failure;
+        };
+        try (Nemesis nemesis = started(plan(planned(1, "scripted", SHORT)))) {
+            assertThat(nemesis.await(LONG)).isTrue();
+
+            assertThat(kinds(1)).contains(Aborted.class).doesNotContain(Healed.class);
         }
     }
 

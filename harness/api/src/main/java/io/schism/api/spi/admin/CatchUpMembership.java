@@ -166,7 +166,7 @@ public final class CatchUpMembership<C extends OperatorClient.Connection> implem
             }
             return node;
         } catch (FaultException e) {
-            FaultException.rollBack(e, () -> revert(node, leaves));
+            FaultException.rollBackWithRetry(e, () -> revert(node, leaves));
             throw e;
         }
     }

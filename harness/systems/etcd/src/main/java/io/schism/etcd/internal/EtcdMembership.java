@@ -148,7 +148,7 @@ final class EtcdMembership implements Learners {
             }
             return node;
         } catch (FaultException e) {
-            FaultException.rollBack(e, () -> removeAdded(node));
+            FaultException.rollBackWithRetry(e, () -> removeAdded(node));
             throw e;
         }
     }

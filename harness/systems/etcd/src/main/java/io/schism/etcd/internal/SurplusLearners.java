@@ -71,7 +71,7 @@ record SurplusLearners(EtcdOperator operator) implements Fault {
                         new Verification(true, "the second learner: " + outcome, Map.of("second", outcome));
                 return ActiveFault.of(() -> verification, () -> {});
             } catch (FaultException e) {
-                FaultException.rollBack(e, () -> operator.removeMembersAt(URLS));
+                FaultException.rollBackWithRetry(e, () -> operator.removeMembersAt(URLS));
                 throw FaultSkippedException.ifRolledBack(e);
             }
         }

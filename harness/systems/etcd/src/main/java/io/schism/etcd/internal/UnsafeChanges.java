@@ -116,7 +116,7 @@ final class UnsafeChanges implements Fault {
             minority.forEach(node -> killed.add(controls.processes().kill(node)));
             tryChanges(added);
         } catch (FaultException e) {
-            FaultException.rollBack(e, this::heal);
+            FaultException.rollBackWithRetry(e, this::heal);
             throw FaultSkippedException.ifRolledBack(e);
         }
         String message = outcomes.entrySet().stream()
