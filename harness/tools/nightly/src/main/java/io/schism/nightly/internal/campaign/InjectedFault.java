@@ -33,13 +33,16 @@ record InjectedFault(PlannedFault planned, FaultPeriod period, List<String> chos
     /** The part of such a line that says why a fault was skipped or has failed. */
     private record Obstacle(long id, String reason, String problem) {}
 
-    /** Returns why the fault with an ID did not begin, if the run has recorded that. */
-    static Optional<String> obstacleTo(long id, RunDirectory run) {
-        return JsonLines.read(run.faultsFile(), Obstacle.class).stream()
-                .filter(line -> line.id == id)
-                .map(line -> line.reason.isEmpty() ? line.problem : line.reason)
-                .filter(text -> !text.isEmpty())
-                .findFirst();
+    /** Returns why faults were skipped or failed, by fault ID. */
+    static Map<Long, String> obstaclesIn(RunDirectory run) {
+        Map<Long, String> obstacles = new HashMap<>();
+        for (Obstacle line : JsonLines.read(run.faultsFile(), Obstacle.class)) {
+            String text = line.reason.isEmpty() ? line.problem : line.reason;
+            if (!text.isEmpty()) {
+                obstacles.putIfAbsent(line.id, text);
+            }
+        }
+        return obstacles;
     }
 
     /** Returns the faults of a run that began, in the order in which they did. */

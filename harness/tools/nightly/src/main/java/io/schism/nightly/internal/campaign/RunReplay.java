@@ -195,11 +195,12 @@ final class RunReplay implements Replayer.Recording {
         Map<Integer, InjectedFault> injected = run.readInfo().stream()
                 .flatMap(info -> InjectedFault.in(run, info).stream())
                 .collect(Collectors.toMap(fault -> fault.planned().id(), fault -> fault));
+        Map<Long, String> obstacles = InjectedFault.obstaclesIn(run);
         boolean complete = !run.failedFast();
         List<Difference> differences = new ArrayList<>();
         for (RunReproducer.Step step : reproducer.faults()) {
             PlannedFault planned = step.fault();
-            difference(step, injected.get(planned.id()), run)
+            difference(step, injected.get(planned.id()), obstacles.get((long) planned.id()))
                     .filter(what -> complete || injected.containsKey(planned.id()))
                     .filter(what -> !planned.fault().equals(FaultPeriod.Family.LAG.id()))
                     .ifPresent(what -> differences.add(new Difference(
@@ -214,12 +215,9 @@ final class RunReplay implements Replayer.Recording {
     }
 
     private static Optional<String> difference(
-            RunReproducer.Step step, @Nullable InjectedFault fault, RunDirectory run) {
+            RunReproducer.Step step, @Nullable InjectedFault fault, @Nullable String obstacle) {
         if (fault == null) {
-            return Optional.of("was not injected"
-                    + InjectedFault.obstacleTo(step.fault().id(), run)
-                            .map(reason -> ": " + reason)
-                            .orElse(""));
+            return Optional.of("was not injected" + (obstacle == null ? "" : ": " + obstacle));
         }
         if (!step.hits().isEmpty() && !step.hits().equals(fault.hits())) {
             return Optional.of((fault.hits().isEmpty() ? "came while there was no leader" : "hit a " + fault.hits())
