@@ -17,14 +17,20 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class LateAcknowledgementTest {
+    private static final RaftMessage PRE_VOTE_OF_B =
+            RaftMessage.of(MessageType.PRE_VOTE, "b", "c", 1).at(1, 1);
+
+    /** Returns a cluster after its first term, in which a campaigning member may break a rule as deviation "late". */
+    private static RaftScript toleratingLate(RaftRule rule) {
+        return new RaftScript(new Deviation("late", rule, Circumstance.CAMPAIGNING)).firstTerm();
+    }
+
     @ParameterizedTest
     @CsvSource({"true, false, late", "false, false, election-restriction", "true, true, election-restriction"})
     void isKnownOnlyIfTheEntryReachedACandidateThatThenVotedFirst(boolean campaigns, boolean acksFirst, String broken) {
-        RaftScript script = new RaftScript(
-                        new Deviation("late", RaftRule.ELECTION_RESTRICTION, Circumstance.CAMPAIGNING))
-                .firstTerm();
+        RaftScript script = toleratingLate(RaftRule.ELECTION_RESTRICTION);
         if (campaigns) {
-            script.send(RaftMessage.of(MessageType.PRE_VOTE, "b", "c", 1).at(1, 1));
+            script.send(PRE_VOTE_OF_B);
         }
         script.pass(append("a", "b", 1, entry(1, 2))).pass(campaign("c", "b", 2, 1, 1));
         if (acksFirst) {
@@ -45,12 +51,9 @@ class LateAcknowledgementTest {
     })
     void overtakesTheOwnVoteRequestOfACandidateOnlyBriefly(
             boolean campaigns, int millisLater, boolean restarts, String broken) {
-        RaftScript script = new RaftScript(
-                        new Deviation("late", RaftRule.ELECTION_RESTRICTION, Circumstance.CAMPAIGNING))
-                .firstTerm();
-        RaftMessage preVote = RaftMessage.of(MessageType.PRE_VOTE, "b", "c", 1).at(1, 1);
+        RaftScript script = toleratingLate(RaftRule.ELECTION_RESTRICTION);
         if (campaigns) {
-            script.send(preVote);
+            script.send(PRE_VOTE_OF_B);
         }
         script.pass(append("a", "b", 1, entry(1, 2))).send(ack("b", "a", 1, 2));
         for (int i = 0; i < millisLater; i++) {
@@ -70,11 +73,9 @@ class LateAcknowledgementTest {
     @ParameterizedTest
     @CsvSource({"never, 0", "before, 1", "after, 1"})
     void decidesAnElectionOnlyIfTheCandidateLeads(String leads, int harms) {
-        RaftScript script = new RaftScript(
-                        new Deviation("late", RaftRule.ELECTION_RESTRICTION, Circumstance.CAMPAIGNING))
-                .firstTerm();
+        RaftScript script = toleratingLate(RaftRule.ELECTION_RESTRICTION);
         RaftMessage firstAppend = append("c", "a", 2, entry(2, 2));
-        script.send(RaftMessage.of(MessageType.PRE_VOTE, "b", "c", 1).at(1, 1));
+        script.send(PRE_VOTE_OF_B);
         script.pass(append("a", "b", 1, entry(1, 2))).pass(campaign("c", "b", 2, 1, 1));
         script.pass(vote("b", "c", 2));
         if (leads.equals("before")) {
@@ -91,10 +92,8 @@ class LateAcknowledgementTest {
     @ParameterizedTest
     @CsvSource({"true, 1", "false, 0"})
     void decidesTheElectionOfACandidateThatStoresTheEntryBeforeItLeads(boolean stores, int harms) {
-        RaftScript script = new RaftScript(
-                        new Deviation("late", RaftRule.ELECTION_RESTRICTION, Circumstance.CAMPAIGNING))
-                .firstTerm();
-        script.send(RaftMessage.of(MessageType.PRE_VOTE, "b", "c", 1).at(1, 1));
+        RaftScript script = toleratingLate(RaftRule.ELECTION_RESTRICTION);
+        script.send(PRE_VOTE_OF_B);
         script.pass(append("a", "b", 1, entry(1, 2))).pass(campaign("b", "c", 2, 1, 1));
         if (stores) {
             script.send(ack("b", "a", 1, 2));
@@ -109,11 +108,9 @@ class LateAcknowledgementTest {
     @ParameterizedTest
     @CsvSource({"true, 1", "false, 0"})
     void corruptsALogOnlyIfADeferredAppendFollowsAConflictingOne(boolean campaigns, int harms) {
-        RaftScript script = new RaftScript(
-                        new Deviation("late", RaftRule.NO_ACK_TO_STALE_LEADER, Circumstance.CAMPAIGNING))
-                .firstTerm();
+        RaftScript script = toleratingLate(RaftRule.NO_ACK_TO_STALE_LEADER);
         if (campaigns) {
-            script.send(RaftMessage.of(MessageType.PRE_VOTE, "b", "c", 1).at(1, 1));
+            script.send(PRE_VOTE_OF_B);
         }
         script.pass(append("a", "b", 1, entry(1, 2))).elect("c", "b", 2, 1, 1).replicate("c", "b", 2, entry(2, 2));
 
@@ -125,15 +122,12 @@ class LateAcknowledgementTest {
     @ParameterizedTest
     @CsvSource({"false, late", "true, election-restriction"})
     void campaignEndsOnlyWithTheResponseToAMessageThatFollowedIt(boolean arrivesDuringCampaign, String broken) {
-        RaftScript script = new RaftScript(
-                        new Deviation("late", RaftRule.ELECTION_RESTRICTION, Circumstance.CAMPAIGNING))
-                .firstTerm();
-        RaftMessage preVote = RaftMessage.of(MessageType.PRE_VOTE, "b", "c", 1).at(1, 1);
+        RaftScript script = toleratingLate(RaftRule.ELECTION_RESTRICTION);
         RaftMessage earlier = append("a", "b", 1, entry(1, 2));
         if (arrivesDuringCampaign) {
-            script.send(preVote).pass(earlier);
+            script.send(PRE_VOTE_OF_B).pass(earlier);
         } else {
-            script.pass(earlier).send(preVote);
+            script.pass(earlier).send(PRE_VOTE_OF_B);
         }
         script.send(ack("b", "a", 1, 2));
 
