@@ -302,7 +302,10 @@ public final class LeaderLogs {
         return supporters >= size.applyAsInt(supporters + others);
     }
 
-    /** An addition can be rejected when it is applied: the member then never appears, or it has been removed before. */
+    /**
+     * Returns whether the entry that made a member a voter may have been rejected when it was applied. That is possible
+     * if the member has never been active, or if an earlier entry removed it.
+     */
     private boolean mayHaveBeenRejected(Voters voters, String voter) {
         return changesOnApply && (!member(voter).active || voters.removed().contains(voter));
     }

@@ -315,8 +315,8 @@ final class MembershipRules {
     }
 
     /**
-     * Returns a member's last snapshot if a configuration explains what it did that belongs to the conflicting log
-     * which the snapshot covers, or to the conflicting log of the former leader that sent it.
+     * Blames a member's last snapshot if the member acted on a configuration from a conflicting log: either its own log,
+     * which the snapshot covers, or that of the former leader that sent the snapshot.
      */
     private Cause snapshotWithOtherChange(String member, TermState log, Predicate<Voters> explains) {
         Traced snapshot = logs.member(member).snapshot;

@@ -74,7 +74,10 @@ public record Signature(
         return new Signature(symptom, settings, releases, fixed, deviations, measured, failsLockStep);
     }
 
-    /** Makes lock-step report the deviations, as suits a bug that can split the cluster or serve stale reads. */
+    /**
+     * Returns a copy whose deviations lock-step reports as violations instead of tolerating them. Use it for a bug that
+     * can split the cluster or cause stale reads.
+     */
     public Signature reportedInLockStep() {
         return new Signature(symptom, settings, releases, fixed, deviations, ceiling, true);
     }

@@ -16,14 +16,17 @@ import java.util.stream.Stream;
  * @param caller the hash of a Go function that must be on the stack, if the one that crashed has many callers
  */
 record CrashSymptom(int signature, OptionalInt caller) implements Symptom {
+    /** The signature that the panics of etcd 3.5.37 and 3.7.5 share. They differ in their callers. */
+    private static final int ETCD_PANIC = 0x3b9434e;
+
     /** The nil pointer dereference of kine 0.17.8. */
     static final CrashSymptom KINE_NIL_POINTER = new CrashSymptom(0xdeeb4598, OptionalInt.empty());
 
     /** The nil pointer dereference of etcd 3.7.5. */
-    static final CrashSymptom ETCD_NIL_POINTER = new CrashSymptom(0x3b9434e, OptionalInt.of(0x2b523f6d));
+    static final CrashSymptom ETCD_NIL_POINTER = new CrashSymptom(ETCD_PANIC, OptionalInt.of(0x2b523f6d));
 
-    /** The nil pointer dereference of etcd 3.5.37, in the same function. */
-    static final CrashSymptom ETCD_35_NIL_POINTER = new CrashSymptom(0x3b9434e, OptionalInt.of(0x79594a0f));
+    /** The nil pointer dereference of etcd 3.5.37. */
+    static final CrashSymptom ETCD_35_NIL_POINTER = new CrashSymptom(ETCD_PANIC, OptionalInt.of(0x79594a0f));
 
     private static final Pattern ARGUMENTS = Pattern.compile("\\([^()]*\\)$");
 

@@ -9,7 +9,12 @@ import java.util.List;
 final class IgnoredLearner {
     private IgnoredLearner() {}
 
-    /** Returns whether the trace ends in that state, with nothing sent to the member since a time. */
+    /**
+     * Returns whether a member is a learner that has acknowledged entries of the latest leader, but has been sent no
+     * append or snapshot since.
+     *
+     * @param since the start of the period without messages, in the time of the trace
+     */
     static boolean in(List<RaftEvent> trace, long since, String member) {
         boolean learner = false;
         long acknowledgedTerm = 0;
