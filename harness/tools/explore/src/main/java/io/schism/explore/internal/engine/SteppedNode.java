@@ -150,8 +150,11 @@ public final class SteppedNode {
             }
             case VOTE_RESPONSE -> become(message.term() > term ? Role.FOLLOWER : role, message.term());
             case APPEND_RESPONSE, HEARTBEAT_RESPONSE, SNAPSHOT_RESPONSE -> {
+                // A term has one leader, so a leader that responds without a later term answers an earlier leader.
+                boolean stillLeads = leads() && message.term() <= term;
                 // A response without an index may only tell a stale leader about the later term.
-                if (message.index() > 0 || message.type() == RaftMessage.MessageType.HEARTBEAT_RESPONSE) {
+                if (!stillLeads
+                        && (message.index() > 0 || message.type() == RaftMessage.MessageType.HEARTBEAT_RESPONSE)) {
                     become(Role.FOLLOWER, message.term());
                     followsLeader = true;
                 }
