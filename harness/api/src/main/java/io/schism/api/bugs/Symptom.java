@@ -4,6 +4,7 @@ import io.schism.results.Cause;
 import io.schism.results.RecordedCall;
 import io.schism.results.RunRecord;
 import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.function.ToLongFunction;
 
 /**
@@ -53,5 +54,14 @@ public interface Symptom {
      */
     default boolean allowsAnyRead() {
         return false;
+    }
+
+    /**
+     * Returns the calls that a member served from state that this bug had corrupted; empty if the run shows no such
+     * corruption, which is the default. The bug explains the violations of any checker that disappear when the outcomes
+     * of these calls are indeterminate. A real-time run with such a violation is at best unknown.
+     */
+    default Optional<Predicate<RecordedCall>> corruptedCalls(RunRecord run) {
+        return Optional.empty();
     }
 }

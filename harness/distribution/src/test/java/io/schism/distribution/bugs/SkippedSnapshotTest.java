@@ -5,9 +5,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.schism.api.bugs.KnownBugs;
 import io.schism.api.bugs.Violation;
 import io.schism.checkers.Evidence;
+import io.schism.checkers.Verdict;
 import io.schism.checkers.history.FaultPeriod;
+import io.schism.checkers.history.HistoryArchive;
+import io.schism.core.spi.verdict.CheckedRun;
+import io.schism.core.spi.verdict.RunVerdict;
 import io.schism.nemesis.Verification;
 import io.schism.results.NodeEvent;
+import io.schism.results.RoleChange.Role;
+import io.schism.results.RunRecord;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -43,6 +49,52 @@ class SkippedSnapshotTest extends RecognitionFixture {
     }
 
     @ParameterizedTest
+    @CsvSource({"n2, etcd-skipped-snapshot", "n3, none"})
+    void spreadsOnlyWithASnapshotFromTheDamagedMember(String leader, String expected) {
+        script(SNAPSHOT, 29, 0);
+        roles.add(role(leader, 33, Role.LEADER, 9));
+        logged("n1", NodeEvent.Kind.SNAPSHOT_INSTALLED, 35);
+
+        assertThat(outcome("etcd", ETCD)).isEqualTo(expected);
+    }
+
+    @Test
+    void isAtBestUnknownBecauseTheDamagedMemberWasNotChecked() {
+        script(SNAPSHOT, 29, 1);
+        RunRecord record = record("etcd", ETCD);
+        CheckedRun run = new CheckedRun(
+                record,
+                HistoryArchive.of(record.history()),
+                Optional.of(PLUGINS.system("etcd")),
+                List.of(checker),
+                budget,
+                false);
+
+        RunVerdict verdict = run.verdict(shippedBaseline(), problem -> {});
+
+        assertThat(verdict.rejected()).isEmpty();
+        assertThat(verdict.verdict()).isEqualTo(Verdict.UNKNOWN);
+    }
+
+    @Test
+    void leavesAStaleReadOfAnIntactMemberUnexplained() {
+        script(SNAPSHOT, 29, 1);
+        call("k", 2, 42, "read", null, 1L);
+
+        assertThat(failures("etcd", ETCD)).isNotEmpty().noneMatch(failure -> failure.endsWith(BUG));
+    }
+
+    @Test
+    void explainsWhatTheDamagedMemberMakesAnIntactOneSeemToGetWrong() {
+        script(SNAPSHOT, 29, 1);
+        operations.subList(operations.size() - 2, operations.size()).clear();
+        call("k", 1, 41, "cas", List.of(1L, 3L), List.of(1L, 3L));
+        call("k", 0, 42, "read", null, 2L);
+
+        assertThat(outcome("etcd", ETCD)).isEqualTo(BUG);
+    }
+
+    @ParameterizedTest
     @CsvSource({
         "a, b, a, false, true",
         "a, a, b, false, false",
@@ -58,15 +110,9 @@ class SkippedSnapshotTest extends RecognitionFixture {
             logged("n2", NodeEvent.Kind.SNAPSHOT_INSTALLED, 35);
         }
         Map<String, Object> states = Map.of("n1", n1, "n2", n2, "n3", n3);
-        Violation violation = new Violation(
-                record("etcd", ETCD),
-                new Evidence("replicas-diverged", "", "", List.of(), states, null),
-                Optional::empty);
 
-        assertThat(KnownBugs.of(PLUGINS.system("etcd")).recognizableBugs())
-                .filteredOn(bug -> bug.id().equals(BUG))
-                .extracting(bug -> bug.signature().symptom().resembles(violation))
-                .containsExactly(expected);
+        assertThat(explains(new Evidence("replicas-diverged", "", "", List.of(), states, null)))
+                .isEqualTo(expected);
     }
 
     @ParameterizedTest
@@ -76,13 +122,19 @@ class SkippedSnapshotTest extends RecognitionFixture {
         script(SNAPSHOT, 29, 1);
         logged("n2", NodeEvent.Kind.SNAPSHOT_INSTALLED, 35);
         Views views = new Views(nanos(second), "user root", Map.of("n1", "a", "n2", "b", "n3", "a"));
-        Violation violation = new Violation(
-                record("etcd", ETCD), new Evidence("views-diverged", "", "", List.of(), views, null), Optional::empty);
 
-        assertThat(KnownBugs.of(PLUGINS.system("etcd")).recognizableBugs())
-                .filteredOn(bug -> bug.id().equals(BUG))
-                .extracting(bug -> bug.signature().symptom().resembles(violation))
-                .containsExactly(expected);
+        assertThat(explains(new Evidence("views-diverged", "", "", List.of(), views, null)))
+                .isEqualTo(expected);
+    }
+
+    private boolean explains(Evidence evidence) {
+        return KnownBugs.of(PLUGINS.system("etcd")).recognizableBugs().stream()
+                .filter(bug -> bug.id().equals(BUG))
+                .findFirst()
+                .orElseThrow()
+                .signature()
+                .symptom()
+                .resembles(new Violation(record("etcd", ETCD), evidence, Optional::empty));
     }
 
     private void script(String renamed, int installed, int reader) {

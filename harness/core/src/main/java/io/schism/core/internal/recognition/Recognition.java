@@ -203,22 +203,24 @@ public final class Recognition {
     }
 
     private List<Failure> attributeAll(CheckResult result, List<Recognizable> candidates) {
-        Optional<WeakReads> weak = WeakReads.of(run, archive, candidates);
+        Optional<RelaxedHistory> relaxed = RelaxedHistory.of(run, archive, candidates);
         return Failure.merge(Failure.invalidParts(result).stream()
-                .flatMap(part -> weak.flatMap(reads -> attributeWith(reads, part, candidates))
+                .flatMap(part -> relaxed.flatMap(history -> attributeWith(history, part, candidates))
                         .map(List::stream)
                         .orElseGet(() -> Check.of(part).flatMap(check -> attribute(check, candidates).stream()))));
     }
 
-    private Optional<List<Failure>> attributeWith(WeakReads reads, CheckResult part, List<Recognizable> candidates) {
+    private Optional<List<Failure>> attributeWith(
+            RelaxedHistory history, CheckResult part, List<Recognizable> candidates) {
         Check first = Check.of(part).findFirst().orElseThrow();
-        if (isLinearizability(first) && !run.isExcerpt()) {
+        if (history.isSetting() && isLinearizability(first) && !run.isExcerpt()) {
             return Optional.empty(); // attributed key by key, which keeps the recorded operations in the messages
         }
-        List<Recognizable> others =
-                candidates.stream().filter(bug -> !bug.equals(reads.setting())).toList();
+        List<Recognizable> others = candidates.stream()
+                .filter(bug -> !history.isSetting() || !bug.equals(history.bug()))
+                .toList();
         return checkerOf(first)
-                .flatMap(checker -> reads.attribute(
+                .flatMap(checker -> history.attribute(
                         part,
                         checker,
                         budget,

@@ -73,7 +73,8 @@ public record CheckedRun(
 
     /**
      * Returns the result with a gap in each check whose violations go to a bug that decided an election. That
-     * attribution has no bound in nodes or time, so it can hide a new bug. In lock-step, it ends with the episode.
+     * attribution has no bound in nodes or time, so it can hide a new bug. In lock-step, it ends with the episode. A
+     * bug that corrupted a member leaves a gap too, because the responses of that member were disregarded.
      */
     private CheckResult withHidden(List<Failure> failures) {
         CheckResult result = result();
@@ -88,7 +89,8 @@ public record CheckedRun(
         List<CheckResult> parts = result.parts().stream()
                 .map(part -> part.checker().equals(ProtocolReport.NAME)
                         ? part
-                        : part.withUnchecked(hiddenIn(part, elections, failures)))
+                        : part.withUnchecked(hiddenIn(part, elections, failures))
+                                .withUnchecked(disregardedIn(part, failures)))
                 .toList();
         return new CheckResult(
                 result.checker(),
@@ -101,11 +103,24 @@ public record CheckedRun(
                 result.unchecked());
     }
 
+    private List<String> disregardedIn(CheckResult part, List<Failure> failures) {
+        return system.stream()
+                .flatMap(provider -> KnownBugs.of(provider).recognizableBugs().stream())
+                .filter(bug -> blames(failures, part, bug.id()))
+                .filter(bug -> bug.signature().symptom().corruptedCalls(record).isPresent())
+                .map(bug -> bug.id() + " corrupted a member, whose responses could then not be checked")
+                .toList();
+    }
+
+    private static boolean blames(List<Failure> failures, CheckResult part, String bug) {
+        return failures.stream()
+                .anyMatch(failure -> failure.checker().equals(part.checker())
+                        && failure.bug().equals(bug));
+    }
+
     private static List<String> hiddenIn(CheckResult part, List<Harm> elections, List<Failure> failures) {
         return elections.stream()
-                .filter(election -> failures.stream()
-                        .anyMatch(failure -> failure.checker().equals(part.checker())
-                                && failure.bug().equals(election.deviation())))
+                .filter(election -> blames(failures, part, election.deviation()))
                 .map(election -> election.deviation() + " decided an election or corrupted a log at "
                         + Formats.timestamp(election.from())
                         + ", after which a new bug cannot be told from its consequences")

@@ -241,12 +241,12 @@ final class EtcdBugs {
                     .reproduction(STRICT + " --plan builtin:restart-while-syncing")
                     .control(STRICT + " --plan builtin:restart-after-syncing")
                     .reproduced(2, 2, 27),
-            entry("etcd-skipped-snapshot", "etcd 3.7.5, snapshot installation", "power failure of a follower")
+            entry("etcd-skipped-snapshot", "etcd 3.5 to 3.7, snapshot installation", "power failure of a follower")
                     .breaks("replica consistency", """
                             A member renames a received snapshot over its database without syncing the directory, and \
                             stores the new consistent index in the old file. If a power failure undoes the rename, the \
                             member takes its old data to be current. The control run kills the member instead""")
-                    .recognizedBy(Signature.of(new SkippedSnapshot(), Map.of()).seenIn("3.7"))
+                    .recognizedBy(Signature.of(new SkippedSnapshot(), Map.of()).seenIn("3.5", "3.6", "3.7"))
                     .reproduction(LAGGING + " --plan builtin:power-failure-after-snapshot")
                     .control(LAGGING + " --plan builtin:kill-after-snapshot")
                     .reproduced(1, 2, 22),

@@ -6,17 +6,21 @@ import io.schism.checkers.history.FaultPeriod;
 import io.schism.nemesis.Verification;
 import io.schism.results.NodeEvent;
 import io.schism.results.RecordedCall;
+import io.schism.results.RoleChange;
 import io.schism.results.RunRecord;
+import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
-import java.util.function.ToLongFunction;
-import java.util.stream.LongStream;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /**
  * A power failure undoes the rename of a snapshot that a member has finished installing. That member then differs from
- * the others and gives wrong responses, until it installs another snapshot.
+ * the others and gives wrong responses, until it installs a snapshot from an intact leader. If it leads itself, its
+ * snapshots pass the old data on.
  */
 final class SkippedSnapshot implements Symptom {
     private static final String RENAME = ".snap.db to member/snap/db";
@@ -29,8 +33,8 @@ final class SkippedSnapshot implements Symptom {
 
     /** The time in which a member has its old data, in nanoseconds since the start of the run. */
     private record Damage(String node, long from, long to) {
-        boolean affects(String member, long time) {
-            return node.equals(member) && from <= time && time <= to;
+        boolean affects(String member, long start, long end) {
+            return node.equals(member) && from <= end && start <= to;
         }
     }
 
@@ -57,20 +61,19 @@ final class SkippedSnapshot implements Symptom {
         if (alarm.isPresent()) {
             return !visibleAt(alarm.get().time(), damages).isEmpty();
         }
-        return violation.evidence().operations().stream()
-                .filter(operation -> operation.ofClient() && operation.time() == violation.time())
-                .anyMatch(failing -> damages.stream()
-                        .anyMatch(damage ->
-                                damage.affects(violation.run().info().nodeOf(failing.process()), failing.time())));
+        return false;
     }
 
     @Override
-    public ToLongFunction<RecordedCall> oldestState(RunRecord run) {
+    public Optional<Predicate<RecordedCall>> corruptedCalls(RunRecord run) {
         List<Damage> damages = damages(run);
-        return read -> {
-            String node = run.info().nodeOf(read.invocation().process());
-            return damages.stream().anyMatch(damage -> damage.affects(node, read.end())) ? 0 : read.start();
-        };
+        if (damages.isEmpty()) {
+            return Optional.empty();
+        }
+        return Optional.of(call -> {
+            String node = run.info().nodeOf(call.invocation().process());
+            return damages.stream().anyMatch(damage -> damage.affects(node, call.start(), call.end()));
+        });
     }
 
     /** Returns the damages that a check which ended at this time may have seen. */
@@ -96,29 +99,52 @@ final class SkippedSnapshot implements Symptom {
     }
 
     private static List<Damage> damages(RunRecord run) {
-        return run.faults().stream()
-                .flatMap(fault -> fault.targets().stream()
-                        .filter(node -> undidInstallation(run, fault, node))
-                        .map(node -> new Damage(
-                                node,
-                                fault.start(),
-                                installations(run, node)
-                                        .filter(time -> time > fault.endOr(Long.MAX_VALUE))
-                                        .min()
-                                        .orElse(Long.MAX_VALUE))))
-                .toList();
+        List<Damage> damages = new ArrayList<>();
+        for (FaultPeriod fault : run.faults()) {
+            fault.targets().stream()
+                    .filter(node -> undidInstallation(run, fault, node))
+                    .forEach(node -> damages.add(
+                            new Damage(node, fault.start(), nextInstallation(run, node, fault.endOr(Long.MAX_VALUE)))));
+        }
+        for (NodeEvent installed : installations(run).toList()) {
+            long time = installed.time();
+            if (leaderAt(run, time)
+                    .filter(leader -> affected(damages, leader, time))
+                    .isPresent()) {
+                damages.add(new Damage(installed.node(), time, nextInstallation(run, installed.node(), time)));
+            }
+        }
+        return damages;
+    }
+
+    private static boolean affected(List<Damage> damages, String node, long time) {
+        return damages.stream().anyMatch(damage -> damage.affects(node, time, time));
+    }
+
+    private static Optional<String> leaderAt(RunRecord run, long time) {
+        return run.roles().stream()
+                .filter(change -> change.role() == RoleChange.Role.LEADER && change.since() <= time)
+                .max(Comparator.comparingLong(RoleChange::since))
+                .map(RoleChange::node);
     }
 
     private static boolean undidInstallation(RunRecord run, FaultPeriod fault, String node) {
         return fault.measuredOn(node, Verification.UNDONE).stream().anyMatch(change -> change.endsWith(RENAME))
-                && installations(run, node)
-                        .anyMatch(time -> fault.start() - UNSYNCED_NANOS <= time && time <= fault.start());
+                && nextInstallation(run, node, fault.start() - UNSYNCED_NANOS) <= fault.start();
     }
 
-    private static LongStream installations(RunRecord run, String node) {
+    /** Returns when a member first installed a snapshot after a time, or {@link Long#MAX_VALUE} if it never did. */
+    private static long nextInstallation(RunRecord run, String node, long after) {
+        return installations(run)
+                .filter(event -> event.node().equals(node) && event.time() > after)
+                .mapToLong(NodeEvent::time)
+                .findFirst()
+                .orElse(Long.MAX_VALUE);
+    }
+
+    private static Stream<NodeEvent> installations(RunRecord run) {
         return run.events().stream()
-                .filter(event -> event.kind() == NodeEvent.Kind.SNAPSHOT_INSTALLED
-                        && event.node().equals(node))
-                .mapToLong(NodeEvent::time);
+                .filter(event -> event.kind() == NodeEvent.Kind.SNAPSHOT_INSTALLED)
+                .sorted(Comparator.comparingLong(NodeEvent::time));
     }
 }
