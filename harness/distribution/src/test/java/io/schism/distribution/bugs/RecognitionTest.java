@@ -389,7 +389,6 @@ class RecognitionTest extends RecognitionFixture {
                         "etcd-first-event-lacks-previous-value",
                         "etcd-resurrected-entries",
                         "etcd-panic",
-                        "etcd-panic-in-3-5",
                         "etcd-rejected-update-applied",
                         "etcd-learner-limits-diverge",
                         "etcd-false-corruption-alarm",

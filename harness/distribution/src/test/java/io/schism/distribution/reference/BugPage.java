@@ -78,11 +78,7 @@ final class BugPage {
 
                 ## etcd-panic
 
-                etcd 3.7.5. A member exits with a nil pointer dereference. [The report](../found/etcd-panic.md) withholds the trigger.
-
-                ## etcd-panic-in-3-5
-
-                etcd 3.5.37. The same function panics on another path. See [the same report](../found/etcd-panic.md).
+                etcd 3.5 to 3.7. A member exits with a nil pointer dereference. [The report](../found/etcd-panic.md) withholds the trigger.
 
                 ## ratis-unwritten-acks
 

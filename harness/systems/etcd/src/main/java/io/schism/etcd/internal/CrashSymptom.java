@@ -4,7 +4,7 @@ import io.schism.api.bugs.Symptom;
 import io.schism.api.bugs.Violation;
 import io.schism.checkers.Evidence;
 import io.schism.results.Incident;
-import java.util.OptionalInt;
+import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
@@ -13,20 +13,14 @@ import java.util.stream.Stream;
  * the cause of a crash is withheld.
  *
  * @param signature the hash of the crash's {@linkplain Incident.Failed#signature signature}
- * @param caller the hash of a Go function that must be on the stack, if the one that crashed has many callers
+ * @param callers the hashes of Go functions, one of which must be on the stack; empty to accept any caller
  */
-record CrashSymptom(int signature, OptionalInt caller) implements Symptom {
-    /** The signature that the panics of etcd 3.5.37 and 3.7.5 share. They differ in their callers. */
-    private static final int ETCD_PANIC = 0x3b9434e;
-
+record CrashSymptom(int signature, Set<Integer> callers) implements Symptom {
     /** The nil pointer dereference of kine 0.17.8. */
-    static final CrashSymptom KINE_NIL_POINTER = new CrashSymptom(0xdeeb4598, OptionalInt.empty());
+    static final CrashSymptom KINE_NIL_POINTER = new CrashSymptom(0xdeeb4598, Set.of());
 
-    /** The nil pointer dereference of etcd 3.7.5. */
-    static final CrashSymptom ETCD_NIL_POINTER = new CrashSymptom(ETCD_PANIC, OptionalInt.of(0x2b523f6d));
-
-    /** The nil pointer dereference of etcd 3.5.37. */
-    static final CrashSymptom ETCD_35_NIL_POINTER = new CrashSymptom(ETCD_PANIC, OptionalInt.of(0x79594a0f));
+    /** The nil pointer dereference of etcd. Its caller was renamed in 3.6. */
+    static final CrashSymptom ETCD_NIL_POINTER = new CrashSymptom(0x3b9434e, Set.of(0x79594a0f, 0x2b523f6d));
 
     private static final Pattern ARGUMENTS = Pattern.compile("\\([^()]*\\)$");
 
@@ -36,7 +30,8 @@ record CrashSymptom(int signature, OptionalInt caller) implements Symptom {
         return evidence.details(Incident.Details.class)
                         .filter(crash -> crash.signature().hashCode() == signature)
                         .isPresent()
-                && caller.stream().allMatch(hash -> functions(evidence).anyMatch(name -> name.hashCode() == hash));
+                && (callers.isEmpty()
+                        || functions(evidence).map(String::hashCode).anyMatch(callers::contains));
     }
 
     private static Stream<String> functions(Evidence crash) {

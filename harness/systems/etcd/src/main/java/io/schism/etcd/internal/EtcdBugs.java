@@ -297,14 +297,10 @@ final class EtcdBugs {
     /** A nil pointer dereference. It has no reproduction, because triggers of server crashes are not published. */
     static final Recognizable PANIC = new Recognizable(
             "etcd-panic",
-            Signature.of(CrashSymptom.ETCD_NIL_POINTER, Map.of()).seenIn("3.7").upTo(Ceiling.rate(1, 16_302)),
+            Signature.of(CrashSymptom.ETCD_NIL_POINTER, Map.of())
+                    .seenIn("3.5", "3.6", "3.7")
+                    .upTo(Ceiling.rate(1, 16_302)),
             "give each member a supervisor that restarts it");
-
-    /** Like {@link #PANIC}, on another path. */
-    static final Recognizable PANIC_IN_35 = new Recognizable(
-            "etcd-panic-in-3-5",
-            Signature.of(CrashSymptom.ETCD_35_NIL_POINTER, Map.of()).seenIn("3.5"),
-            PANIC.workaround());
 
     /** The bugs that targeted runs expose from their second minute on. {@code findings} has a script for each. */
     static final List<Recognizable> OF_LONG_RUNS = List.of(

@@ -379,8 +379,7 @@ public final class EtcdProvider
                                 EtcdBugs.MISSING_PREV_KV,
                                 EtcdBugs.RENEWED_WHILE_EXPIRING,
                                 EtcdBugs.RESURRECTED_ENTRIES,
-                                EtcdBugs.PANIC,
-                                EtcdBugs.PANIC_IN_35),
+                                EtcdBugs.PANIC),
                         EtcdBugs.OF_LONG_RUNS)
                 .flatMap(List::stream)
                 .map(JetcdBugs::withWorkaround)

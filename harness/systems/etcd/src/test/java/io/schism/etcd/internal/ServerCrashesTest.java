@@ -19,7 +19,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.OptionalInt;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -29,7 +29,7 @@ class ServerCrashesTest {
     @ParameterizedTest
     @CsvSource({"nil map in toy.Read, true", "nil map in toy.Write, false", "bad index in toy.Read, false"})
     void recognizesACrashByItsErrorAndItsFunction(String signature, boolean expected) {
-        Symptom symptom = new CrashSymptom("nil map in toy.Read".hashCode(), OptionalInt.empty());
+        Symptom symptom = new CrashSymptom("nil map in toy.Read".hashCode(), Set.of());
 
         assertThat(symptom.resembles(afterPowerFailure(crash(signature, "n1", 11))))
                 .isEqualTo(expected);
@@ -44,8 +44,8 @@ class ServerCrashesTest {
                 "toy.(*Cache).Drop(0x1f) | false"
             })
     void tellsTheCallersOfAFunctionApart(String frame, boolean expected) {
-        Symptom symptom =
-                new CrashSymptom("nil map in toy.Read".hashCode(), OptionalInt.of("toy.(*Cache).Fill".hashCode()));
+        Symptom symptom = new CrashSymptom(
+                "nil map in toy.Read".hashCode(), Set.of("toy.Fill".hashCode(), "toy.(*Cache).Fill".hashCode()));
 
         assertThat(symptom.resembles(afterPowerFailure(crash("nil map in toy.Read", "n1", 11, "toy.Read(...)", frame))))
                 .isEqualTo(expected);
