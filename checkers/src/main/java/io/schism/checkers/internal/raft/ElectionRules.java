@@ -204,7 +204,10 @@ final class ElectionRules {
         long index = ack.message().index();
         long entryTerm = logs.termAt(earlier.number, index);
         RaftMessage last = campaign.message();
-        if (tally.violated(RaftRule.ELECTION_RESTRICTION, logs.mayEndAt(last, ack.message(), later.number))) {
+        // Only a leader that had acted by the time of the vote can have overwritten the entry before it.
+        boolean ledFirst = later.led != null && later.led.position() < vote.position();
+        long lastLeader = ledFirst ? later.number : later.number - 1;
+        if (tally.violated(RaftRule.ELECTION_RESTRICTION, logs.mayEndAt(last, ack.message(), lastLeader))) {
             Circumstance circumstance = Circumstance.ANY;
             if (later.resurrected.contains(voter)) {
                 circumstance = Circumstance.RESURRECTED;

@@ -90,6 +90,21 @@ class LateAcknowledgementTest {
     }
 
     @ParameterizedTest
+    @CsvSource({"true, late", "false, election-restriction"})
+    void isNotExcusedByAnAppendOfTheLeaderThatTheVoteElected(boolean campaigns, String broken) {
+        RaftScript script = toleratingLate(RaftRule.ELECTION_RESTRICTION);
+        if (campaigns) {
+            script.send(PRE_VOTE_OF_B);
+        }
+        script.pass(append("a", "b", 1, entry(1, 2))).elect("c", "b", 2, 1, 1);
+        script.pass(append("c", "b", 2, entry(2, 2)));
+
+        script.send(ack("b", "a", 1, 2));
+
+        assertThat(script.broken()).containsExactly(broken);
+    }
+
+    @ParameterizedTest
     @CsvSource({"true, 1", "false, 0"})
     void decidesTheElectionOfACandidateThatStoresTheEntryBeforeItLeads(boolean stores, int harms) {
         RaftScript script = toleratingLate(RaftRule.ELECTION_RESTRICTION);
