@@ -119,8 +119,8 @@ public enum RaftRule {
         CAMPAIGNING,
         /** The member installed a snapshot over a longer, conflicting log, or over the conflicting change that it acts on. */
         OVERLAPPING_SNAPSHOT,
-        /** The member sent the term in a rejection. */
-        REJECTION,
+        /** The member sent the term in a rejection, or in a heartbeat response while its vote for itself awaited a sync. */
+        CANDIDATE_RESPONSE,
         /** The read index, or the membership change, is the leader's first entry of its term. */
         NEW_LEADER,
         /** A quorum had reported the read index as committed, so it may have confirmed an earlier read. */

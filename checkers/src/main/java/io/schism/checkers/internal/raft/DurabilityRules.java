@@ -8,6 +8,7 @@ import io.schism.checkers.internal.raft.RuleTally.Proof;
 import io.schism.checkers.raft.RaftEvent.HardState;
 import io.schism.checkers.raft.RaftEvent.Written;
 import io.schism.checkers.raft.RaftMessage;
+import io.schism.checkers.raft.RaftMessage.MessageType;
 import io.schism.checkers.raft.RaftRule;
 import io.schism.checkers.raft.RaftRule.Circumstance;
 import io.schism.checkers.raft.RaftRule.Deviation;
@@ -31,11 +32,14 @@ final class DurabilityRules {
         tally.diskObserved(message.from(), member.disk.observed());
         Predicate<Content> hasTerm = content -> content.hasTerm(message.term());
         if (unsynced(RaftRule.TERM_SYNCED, member, hasTerm)) {
+            boolean asCandidate = message.rejected()
+                    || (message.type() == MessageType.HEARTBEAT_RESPONSE
+                            && member.disk.isSyncingVote(message.term(), message.from()));
             report(
                     RaftRule.TERM_SYNCED,
                     member,
                     hasTerm,
-                    message.rejected() ? Circumstance.REJECTION : Circumstance.ANY,
+                    asCandidate ? Circumstance.CANDIDATE_RESPONSE : Circumstance.ANY,
                     message.from() + " sent term " + message.term(),
                     sent,
                     new Proof());

@@ -132,6 +132,11 @@ final class MemberDisk {
         }
     }
 
+    /** Returns whether a vote has been written, and awaits its sync. */
+    boolean isSyncingVote(long term, String candidate) {
+        return unsynced.values().stream().anyMatch(content -> content.term == term && content.hasVote(term, candidate));
+    }
+
     void losePower() {
         unsynced.values().forEach(possiblyDurable::addAll);
         unsynced.clear();

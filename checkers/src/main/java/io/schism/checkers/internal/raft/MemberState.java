@@ -136,7 +136,7 @@ final class MemberState {
     /** Returns the circumstance in which a later message contradicts an earlier one. */
     Circumstance forgot(Traced earlier, Traced later) {
         if (earlier.message().rejected()) {
-            return Circumstance.REJECTION;
+            return Circumstance.CANDIDATE_RESPONSE;
         }
         return lostPowerAfter(earlier) && incarnationOf(later) > incarnationOf(earlier)
                 ? Circumstance.POWER_LOSS

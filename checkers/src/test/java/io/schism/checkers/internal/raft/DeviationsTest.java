@@ -167,12 +167,24 @@ final class DeviationsTest {
 
     @ParameterizedTest
     @CsvSource({"true, known", "false, term-synced"})
-    void unsyncedTermNeedsARejection(boolean rejected, String expected) {
-        RaftScript script = knowing(Circumstance.REJECTION, RaftRule.TERM_SYNCED)
+    void unsyncedTermWithoutAVoteNeedsARejection(boolean rejected, String expected) {
+        RaftScript script = knowing(Circumstance.CANDIDATE_RESPONSE, RaftRule.TERM_SYNCED)
                 .write("b", 1, "", 0)
                 .sync("b")
                 .send(RaftMessage.of(MessageType.HEARTBEAT_RESPONSE, "b", "a", 2)
                         .withRejected(rejected));
+
+        assertThat(script.broken()).containsExactly(expected);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"b, known", "a, term-synced", "'', term-synced"})
+    void unsyncedTermInAHeartbeatResponseNeedsAPendingVoteForItself(String vote, String expected) {
+        RaftScript script = knowing(Circumstance.CANDIDATE_RESPONSE, RaftRule.TERM_SYNCED)
+                .write("b", 1, "", 0)
+                .sync("b")
+                .write("b", 2, vote, 0)
+                .send(RaftMessage.of(MessageType.HEARTBEAT_RESPONSE, "b", "a", 2));
 
         assertThat(script.broken()).containsExactly(expected);
     }

@@ -91,7 +91,7 @@ final class BugPage {
 
                 ## ratis-unsynced-term
 
-                Apache Ratis 3.3.0. A candidate rejects appends with its new term before it has synced that term. No harm is known.
+                Apache Ratis 3.3.0. A candidate responds to leaders with its new term before syncing it. No harm is known.
 
                 ## ratis-ignored-configuration
 

@@ -174,7 +174,10 @@ final class RatisBugs {
             deviation(
                     "ratis-unsynced-term",
                     Signature.inProtocol(Map.of())
-                            .deviates(Circumstance.REJECTION, RaftRule.TERM_SYNCED, RaftRule.TERM_SURVIVES_RESTART)
+                            .deviates(
+                                    Circumstance.CANDIDATE_RESPONSE,
+                                    RaftRule.TERM_SYNCED,
+                                    RaftRule.TERM_SURVIVES_RESTART)
                             .upTo(Ceiling.rate(3, 758))),
             deviation(
                     "ratis-ignored-configuration",
