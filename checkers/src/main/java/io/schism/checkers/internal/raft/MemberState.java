@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 
 /** The restarts and the disk of one member. */
 final class MemberState {
-    private static final int MAX_TRUNCATIONS = 16;
+    private static final int MAX_DELIVERIES = 16;
 
     final MemberDisk disk = new MemberDisk();
     /** The message with the highest term, of the latest incarnation that sent any. */
@@ -50,18 +50,18 @@ final class MemberState {
     /** The highest index of a membership change that was delivered to the member, or that it sent as the leader. */
     long offeredChange;
 
-    /** The last append or snapshot that was delivered after a change beyond its end. */
-    @Nullable LateMessage lateMessage;
-
     Loss loss = new Loss(-1, 0, 0);
 
     private final Deque<Truncation> truncations = new ArrayDeque<>();
+
+    /** The appends and snapshots that were delivered after a change beyond their end, newest first. */
+    private final Deque<LateMessage> lateMessages = new ArrayDeque<>();
 
     /** An append with a membership change that may have truncated the log of an incarnation. */
     private record Truncation(Traced append, long incarnation) {}
 
     /** A delivery to an incarnation, and the index of the change that had overtaken it. */
-    record LateMessage(Traced delivered, long change, long incarnation) {
+    private record LateMessage(Traced delivered, long change, long incarnation) {
         /** The configuration in a snapshot is stored, so it outlasts a restart. */
         boolean affects(long acting) {
             return acting == incarnation
@@ -113,9 +113,28 @@ final class MemberState {
 
     void addTruncation(Traced append) {
         truncations.addFirst(new Truncation(append, incarnation));
-        if (truncations.size() > MAX_TRUNCATIONS) {
+        if (truncations.size() > MAX_DELIVERIES) {
             truncations.removeLast();
         }
+    }
+
+    /** Notes a delivery that {@link #offeredChange} has overtaken. It replaces an earlier copy of the same message. */
+    void addLateMessage(Traced delivered) {
+        lateMessages.removeIf(late -> late.delivered().message().equals(delivered.message()));
+        lateMessages.addFirst(new LateMessage(delivered, offeredChange, incarnation));
+        if (lateMessages.size() > MAX_DELIVERIES) {
+            lateMessages.removeLast();
+        }
+    }
+
+    /** Returns a late message that may have made an incarnation forget the change at an index, or null. */
+    @Nullable Traced lateMessageBefore(long index, long acting) {
+        return lateMessages.stream()
+                .filter(late ->
+                        late.affects(acting) && Traced.lastIndex(late.delivered()) < index && index <= late.change())
+                .map(LateMessage::delivered)
+                .findFirst()
+                .orElse(null);
     }
 
     /** Returns the truncating append that brought an entry to an incarnation, or null. */

@@ -2,7 +2,6 @@ package io.schism.checkers.internal.raft;
 
 import static io.schism.checkers.internal.raft.RuleTally.cite;
 
-import io.schism.checkers.internal.raft.MemberState.LateMessage;
 import io.schism.checkers.raft.Quorums;
 import io.schism.checkers.raft.Quorums.Changes;
 import io.schism.checkers.raft.RaftEvent.Configured;
@@ -259,7 +258,7 @@ final class MembershipRules {
         boolean carriesLog =
                 append.type() == MessageType.SNAPSHOT || !append.entries().isEmpty();
         if (carriesLog && Traced.lastIndex(delivered) < receiver.offeredChange) {
-            receiver.lateMessage = new LateMessage(delivered, receiver.offeredChange, receiver.incarnation);
+            receiver.addLateMessage(delivered);
         }
         append.entries().stream()
                 .filter(entry -> entry.change() != null)
@@ -305,13 +304,8 @@ final class MembershipRules {
         if (truncation != null) {
             return new Cause(truncation, Circumstance.TRUNCATED);
         }
-        LateMessage late = state.lateMessage;
-        return late != null
-                        && late.affects(incarnation)
-                        && Traced.lastIndex(late.delivered()) < latest.index()
-                        && latest.index() <= late.change()
-                ? new Cause(late.delivered(), Circumstance.LATE_MESSAGE)
-                : Cause.UNKNOWN;
+        Traced late = state.lateMessageBefore(latest.index(), incarnation);
+        return late == null ? Cause.UNKNOWN : new Cause(late, Circumstance.LATE_MESSAGE);
     }
 
     /**

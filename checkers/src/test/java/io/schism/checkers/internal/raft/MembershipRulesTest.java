@@ -70,6 +70,22 @@ final class MembershipRulesTest {
     }
 
     @Test
+    void remembersTheLateMessageThatRevertedAChangeWhenAnotherFollows() {
+        LogEntry change = configuration(2, 3, ABCD, ABC);
+        assertThat(changedWithoutA(ABCD, false)
+                        .pass(append("b", "c", 2, stable(2, 2, ABC)))
+                        .pass(append("b", "c", 2, change))
+                        .reports("c", 3, "a", "b", "c")
+                        .broken())
+                .containsExactly("reverted");
+        assertThat(changedWithoutA(ABCD, false)
+                        .pass(append("b", "c", 2, change))
+                        .reports("c", 3, "a", "b", "c")
+                        .broken())
+                .containsExactly("configuration-matches");
+    }
+
+    @Test
     void recognizesARevertedChangeOnlyAfterAMessageThatItOvertook() {
         assertThat(changedWithoutA(ABCD, false)
                         .pass(append("b", "c", 2, stable(2, 2, ABC)))
