@@ -22,6 +22,9 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
@@ -41,6 +44,7 @@ public final class Controls {
     private final Optional<SharedClocks> clocks;
     private final NodeRenaming renaming = new NodeRenaming();
     private final Hazards hazards = new Hazards();
+    private final Semaphore additions = new Semaphore(1, true);
     /** The faults whose {@link PlannedFault#LEADER} has been applied. A fault may ask for its nodes several times. */
     private final Set<Integer> renamedFor = ConcurrentHashMap.newKeySet();
     /** The leader by which a fault has chosen its targets, by fault ID, until the fault is injected. */
@@ -86,6 +90,29 @@ public final class Controls {
     /** Returns the periods in which nodes may stop because of a fault. */
     public Hazards hazards() {
         return hazards;
+    }
+
+    /**
+     * Adds a member while no other fault is adding one. A cluster takes seconds to accept each, so the additions of
+     * overlapping faults would otherwise queue up until they time out.
+     *
+     * @param patience how long to wait for the other additions
+     * @throws FaultSkippedException if they have not ended by then
+     */
+    public <T> T addAlone(Duration patience, Supplier<T> addition) {
+        try {
+            if (!additions.tryAcquire(patience.toNanos(), TimeUnit.NANOSECONDS)) {
+                throw new FaultSkippedException("another member is being added");
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new FaultSkippedException("it was interrupted while another member was being added");
+        }
+        try {
+            return addition.get();
+        } finally {
+            additions.release();
+        }
     }
 
     /** Returns the nodes' clocks, shared by overlapping faults. Requires {@link Control#CLOCKS}. */

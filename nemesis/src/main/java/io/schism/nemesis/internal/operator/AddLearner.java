@@ -8,6 +8,7 @@ import io.schism.nemesis.control.Control;
 import io.schism.nemesis.control.Learners;
 import io.schism.nemesis.control.MembershipControl;
 import io.schism.nemesis.control.Node;
+import io.schism.nemesis.family.Controls;
 import io.schism.nemesis.family.FaultVariant;
 import io.schism.nemesis.schedule.Intensity;
 import java.util.List;
@@ -24,7 +25,7 @@ import java.util.Optional;
  * The cluster rejects the change if it has no quorum or already has a learner. The node is then removed, and the fault
  * is skipped, or fails if that removal fails too.
  */
-record AddLearner(Learners membership) implements Fault {
+record AddLearner(Controls controls, Learners membership) implements Fault {
     static FaultVariant variant() {
         return FaultVariant.of("Adds a learner (a non-voting member), restarts it, promotes it and later removes it.")
                 .verifiedBy(OperatorFaults.MEMBERS)
@@ -33,7 +34,7 @@ record AddLearner(Learners membership) implements Fault {
                 .named(
                         "learner",
                         (planned, nodes, controls, random) ->
-                                new AddLearner((Learners) controls.get(Control.MEMBERSHIP)));
+                                new AddLearner(controls, (Learners) controls.get(Control.MEMBERSHIP)));
     }
 
     private static Optional<String> unsupportedReason(MembershipControl membership) {
@@ -54,7 +55,7 @@ record AddLearner(Learners membership) implements Fault {
 
     @Override
     public ActiveFault inject() {
-        return GrowCluster.inject(membership, this::join);
+        return GrowCluster.inject(controls, this::join);
     }
 
     private Node join() {

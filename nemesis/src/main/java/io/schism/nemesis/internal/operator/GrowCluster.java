@@ -8,7 +8,9 @@ import io.schism.nemesis.Impact;
 import io.schism.nemesis.control.Control;
 import io.schism.nemesis.control.MembershipControl;
 import io.schism.nemesis.control.Node;
+import io.schism.nemesis.family.Controls;
 import io.schism.nemesis.family.FaultVariant;
+import java.time.Duration;
 import java.util.List;
 import java.util.function.Supplier;
 
@@ -21,12 +23,15 @@ import java.util.function.Supplier;
  * <h2>Failure modes</h2>
  * Without a quorum the cluster rejects membership changes, so the fault is skipped or healing is retried.
  */
-record GrowCluster(MembershipControl membership) implements Fault {
+record GrowCluster(Controls controls) implements Fault {
+    /** How long to wait for other additions. It leaves most of the injection timeout for this one. */
+    private static final Duration PATIENCE = Duration.ofSeconds(10);
+
     static FaultVariant variant() {
         return FaultVariant.of("Adds a member and later removes it.")
                 .verifiedBy(OperatorFaults.MEMBERS)
                 .needs(Control.MEMBERSHIP, MembershipControl::growUnsupportedReason)
-                .named("grow", (planned, nodes, controls, random) -> new GrowCluster(controls.get(Control.MEMBERSHIP)));
+                .named("grow", (planned, nodes, controls, random) -> new GrowCluster(controls));
     }
 
     @Override
@@ -41,11 +46,15 @@ record GrowCluster(MembershipControl membership) implements Fault {
 
     @Override
     public ActiveFault inject() {
-        return inject(membership, membership::grow);
+        return inject(controls, controls.get(Control.MEMBERSHIP)::grow);
     }
 
     /** Adds a node with {@code join} and returns a handle that removes it again. */
-    static ActiveFault inject(MembershipControl membership, Supplier<Node> join) {
+    static ActiveFault inject(Controls controls, Supplier<Node> join) {
+        return controls.addAlone(PATIENCE, () -> add(controls.get(Control.MEMBERSHIP), join));
+    }
+
+    private static ActiveFault add(MembershipControl membership, Supplier<Node> join) {
         List<Node> before;
         Node addedNode;
         try {
