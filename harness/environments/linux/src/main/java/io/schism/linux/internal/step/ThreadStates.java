@@ -3,15 +3,18 @@ package io.schism.linux.internal.step;
 import java.io.File;
 import java.io.IOException;
 import java.io.RandomAccessFile;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
 
 /**
- * Tells from {@code /proc/PID/task/TID/syscall} whether a process is idle. It is if every thread waits for input, for
- * a lock or for time to pass, and none ran during the scan. A thread that waits for a disk is therefore busy, although
- * the scheduler shows it as asleep. Not thread-safe.
+ * Tells from {@code /proc/PID/task} whether a process is idle. It is if every thread waits for input, for a lock or for
+ * time to pass, none is runnable, and none ran during the scan. Not thread-safe.
+ *
+ * <p>That takes two files per thread. {@code stat} shows a thread that waits for a disk as asleep. {@code syscall} shows
+ * a thread that has been woken as still blocked, until its core has handled the wake-up ({@code TASK_WAKING}).
  */
 public final class ThreadStates implements AutoCloseable {
     private static final Set<SystemCall> POLLS =
@@ -24,16 +27,32 @@ public final class ThreadStates implements AutoCloseable {
     private final Tracer tracer;
     private final File tasks;
     private final List<Task> threads = new ArrayList<>();
-    private final byte[] buffer = new byte[8];
 
-    private static final class Task {
+    /** Holds the start of a file, which in {@code stat} is the thread's ID, a name of up to 15 bytes, and the state. */
+    private final byte[] buffer = new byte[32];
+
+    private static final class Task implements AutoCloseable {
         final int id;
-        final RandomAccessFile file;
+        final RandomAccessFile syscall;
+        final RandomAccessFile stat;
         int call = NO_CALL;
 
-        Task(int id, RandomAccessFile file) {
-            this.id = id;
-            this.file = file;
+        Task(File directory) throws IOException {
+            id = Integer.parseInt(directory.getName());
+            syscall = new RandomAccessFile(new File(directory, "syscall"), "r");
+            try {
+                stat = new RandomAccessFile(new File(directory, "stat"), "r");
+            } catch (IOException e) {
+                syscall.close();
+                throw e;
+            }
+        }
+
+        @Override
+        public void close() throws IOException {
+            try (syscall) {
+                stat.close();
+            }
         }
 
         boolean isIn(Set<SystemCall> calls) {
@@ -68,7 +87,10 @@ public final class ThreadStates implements AutoCloseable {
                 return false;
             }
         }
-        if (syncs > heldSyncs || findThreads() || tracer.cpuNanos() != before) {
+        if (syncs > heldSyncs
+                || threads.stream().anyMatch(this::isRunnable)
+                || findThreads()
+                || tracer.cpuNanos() != before) {
             return false;
         }
         // A runtime with green threads notices a blocked system call only when its monitor thread wakes up.
@@ -90,8 +112,7 @@ public final class ThreadStates implements AutoCloseable {
     /** The file starts with the number of the call, with -1 outside a call, or with "running". */
     private int currentCall(Task thread) {
         try {
-            thread.file.seek(0);
-            int length = thread.file.read(buffer);
+            int length = readStart(thread.syscall);
             int number = 0;
             int digits = 0;
             while (digits < length && Character.isDigit(buffer[digits])) {
@@ -101,6 +122,21 @@ public final class ThreadStates implements AutoCloseable {
         } catch (IOException exited) {
             return SystemCall.FUTEX.number(); // findThreads() notices that it is gone
         }
+    }
+
+    /** The state follows the thread's name, which is in parentheses and may contain some. */
+    private boolean isRunnable(Task thread) {
+        try {
+            String start = new String(buffer, 0, Math.max(0, readStart(thread.stat)), StandardCharsets.ISO_8859_1);
+            return start.startsWith(") R", start.lastIndexOf(')'));
+        } catch (IOException exited) {
+            return false; // findThreads() notices that it is gone
+        }
+    }
+
+    private int readStart(RandomAccessFile file) throws IOException {
+        file.seek(0);
+        return file.read(buffer);
     }
 
     /** Updates the list of threads, and returns whether it has changed. */
@@ -116,9 +152,8 @@ public final class ThreadStates implements AutoCloseable {
         if (!same) {
             close();
             for (String id : ids) {
-                File file = new File(tasks, id + "/syscall");
                 try {
-                    threads.add(new Task(Integer.parseInt(id), new RandomAccessFile(file, "r")));
+                    threads.add(new Task(new File(tasks, id)));
                 } catch (IOException e) {
                     return true; // the thread has just exited
                 }
@@ -130,7 +165,7 @@ public final class ThreadStates implements AutoCloseable {
     @Override
     public void close() throws IOException {
         for (Task thread : threads) {
-            thread.file.close();
+            thread.close();
         }
         threads.clear();
     }
