@@ -6,7 +6,6 @@ import io.schism.checkers.CheckResult;
 import io.schism.checkers.Evidence;
 import io.schism.checkers.SystemFailure;
 import io.schism.checkers.Verdict;
-import io.schism.checkers.history.HistoryArchive;
 import io.schism.checkers.internal.raft.SequenceDiagram.Step;
 import io.schism.checkers.spi.raft.ProtocolMode;
 import io.schism.checkers.spi.raft.ProtocolReport;
@@ -17,7 +16,6 @@ import io.schism.core.spi.verdict.CheckedRun;
 import io.schism.core.spi.verdict.RunVerdict;
 import io.schism.results.Failure;
 import io.schism.results.Incident;
-import io.schism.results.RunRecord;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -103,14 +101,7 @@ final class DeviationRecognitionTest extends RecognitionFixture {
             staleRead("a", 2);
         }
         report();
-        RunRecord record = record("ratis", RATIS);
-        CheckedRun run = new CheckedRun(
-                record,
-                HistoryArchive.of(record.history()),
-                Optional.of(PLUGINS.system("ratis")),
-                List.of(checker),
-                budget,
-                false);
+        CheckedRun run = checkedRun("ratis", RATIS);
 
         RunVerdict verdict = run.verdict(shippedBaseline(), problem -> {});
 

@@ -19,6 +19,7 @@ import io.schism.core.internal.recognition.Excerpt;
 import io.schism.core.internal.recognition.Recognition;
 import io.schism.core.spi.plugin.Plugins;
 import io.schism.core.spi.verdict.Baseline;
+import io.schism.core.spi.verdict.CheckedRun;
 import io.schism.core.spi.verdict.RunVerdict;
 import io.schism.nightly.internal.campaign.BugCatalog;
 import io.schism.results.Classification;
@@ -33,6 +34,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.LongFunction;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
@@ -320,6 +322,17 @@ abstract class RecognitionFixture {
                 record(system, settings).result(),
                 classification,
                 baseline.decide(system, List.of(), classification.failures(), LocalDate.EPOCH),
+                false);
+    }
+
+    CheckedRun checkedRun(String system, Map<String, String> settings) {
+        RunRecord record = record(system, settings);
+        return new CheckedRun(
+                record,
+                HistoryArchive.of(record.history()),
+                Optional.of(PLUGINS.system(system)),
+                List.of(checker),
+                budget,
                 false);
     }
 

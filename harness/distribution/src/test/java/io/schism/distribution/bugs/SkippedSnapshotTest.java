@@ -7,13 +7,12 @@ import io.schism.api.bugs.Violation;
 import io.schism.checkers.Evidence;
 import io.schism.checkers.Verdict;
 import io.schism.checkers.history.FaultPeriod;
-import io.schism.checkers.history.HistoryArchive;
+import io.schism.checkers.replay.Replay;
 import io.schism.core.spi.verdict.CheckedRun;
 import io.schism.core.spi.verdict.RunVerdict;
 import io.schism.nemesis.Verification;
 import io.schism.results.NodeEvent;
 import io.schism.results.RoleChange.Role;
-import io.schism.results.RunRecord;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -61,19 +60,25 @@ class SkippedSnapshotTest extends RecognitionFixture {
     @Test
     void isAtBestUnknownBecauseTheDamagedMemberWasNotChecked() {
         script(SNAPSHOT, 29, 1);
-        RunRecord record = record("etcd", ETCD);
-        CheckedRun run = new CheckedRun(
-                record,
-                HistoryArchive.of(record.history()),
-                Optional.of(PLUGINS.system("etcd")),
-                List.of(checker),
-                budget,
-                false);
+        CheckedRun run = checkedRun("etcd", ETCD);
 
         RunVerdict verdict = run.verdict(shippedBaseline(), problem -> {});
 
         assertThat(verdict.rejected()).isEmpty();
         assertThat(verdict.verdict()).isEqualTo(Verdict.UNKNOWN);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1, 1 wrong-response etcd-skipped-snapshot", "0, 1 wrong-response"})
+    void explainsOnlyTheDamagedMembersResponsesIfTheHistoryCannotBeLoaded(int reader, String expected) {
+        powerFailure(SNAPSHOT, 29);
+        checker = new Replay();
+        create("a", 25, 2);
+        call(null, reader, 41, "get", Map.of("key", "a"), Map.of("at", 2L, "count", 0L, "entries", List.of()));
+        excerpt = true;
+        storage = whole -> (from, to, consumer) -> {};
+
+        assertThat(failures("etcd", ETCD)).containsExactly(expected);
     }
 
     @Test
@@ -138,14 +143,18 @@ class SkippedSnapshotTest extends RecognitionFixture {
     }
 
     private void script(String renamed, int installed, int reader) {
+        powerFailure(renamed, installed);
+        call("k", 0, 2, "write", 1L, 1L);
+        call("k", 0, 25, "write", 2L, 2L);
+        call("k", reader, 41, "read", null, 1L);
+    }
+
+    private void powerFailure(String renamed, int installed) {
         logged("n2", NodeEvent.Kind.SNAPSHOT_INSTALLED, installed);
         Map<String, Object> loss =
                 Map.of(Verification.UNDONE, Map.of("n2", List.of("rename of " + renamed + " to member/snap/db")));
         List<String> node = List.of("n2");
         faults.add(new FaultPeriod(
                 1, "power", "one", "", node, null, nanos(30), nanos(31), true, "", "", null, node, List.of(), loss, 0));
-        call("k", 0, 2, "write", 1L, 1L);
-        call("k", 0, 25, "write", 2L, 2L);
-        call("k", reader, 41, "read", null, 1L);
     }
 }

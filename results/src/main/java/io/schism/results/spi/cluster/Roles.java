@@ -106,6 +106,15 @@ public final class Roles {
         return spans.getOrDefault(node, List.of());
     }
 
+    /** Returns the leader at a time, or the one with the highest term if a stale leader overlaps with it. */
+    public Optional<String> leaderAt(long time) {
+        return leaderIntervals.stream()
+                .filter(interval -> interval.span().from() <= time
+                        && time <= interval.span().to())
+                .max(Comparator.comparingLong(interval -> interval.span().term()))
+                .map(LeaderInterval::node);
+    }
+
     /** Returns the period in which the node was leader that covers all of {@code from} to {@code to}, if any. */
     public Optional<Span> leaderSpan(String node, long from, long to) {
         return of(node).stream()

@@ -3,11 +3,12 @@ package io.schism.etcd.internal;
 import io.schism.api.bugs.Symptom;
 import io.schism.api.bugs.Violation;
 import io.schism.checkers.history.FaultPeriod;
+import io.schism.checkers.history.Operation;
 import io.schism.nemesis.Verification;
 import io.schism.results.NodeEvent;
 import io.schism.results.RecordedCall;
-import io.schism.results.RoleChange;
 import io.schism.results.RunRecord;
+import io.schism.results.spi.cluster.Roles;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -61,7 +62,12 @@ final class SkippedSnapshot implements Symptom {
         if (alarm.isPresent()) {
             return !visibleAt(alarm.get().time(), damages).isEmpty();
         }
-        return false;
+        // This is less exact than corruptedCalls, and decides only where the history cannot be checked again.
+        return violation.evidence().operations().stream()
+                .filter(operation -> operation.ofClient() && operation.time() == violation.time())
+                .filter(response -> response.type() != Operation.Type.INFO)
+                .anyMatch(response ->
+                        affected(damages, violation.run().info().nodeOf(response.process()), response.time()));
     }
 
     @Override
@@ -106,9 +112,13 @@ final class SkippedSnapshot implements Symptom {
                     .forEach(node -> damages.add(
                             new Damage(node, fault.start(), nextInstallation(run, node, fault.endOr(Long.MAX_VALUE)))));
         }
+        if (damages.isEmpty()) {
+            return damages;
+        }
+        Roles roles = Roles.of(run, Long.MAX_VALUE);
         for (NodeEvent installed : installations(run).toList()) {
             long time = installed.time();
-            if (leaderAt(run, time)
+            if (roles.leaderAt(time)
                     .filter(leader -> affected(damages, leader, time))
                     .isPresent()) {
                 damages.add(new Damage(installed.node(), time, nextInstallation(run, installed.node(), time)));
@@ -119,13 +129,6 @@ final class SkippedSnapshot implements Symptom {
 
     private static boolean affected(List<Damage> damages, String node, long time) {
         return damages.stream().anyMatch(damage -> damage.affects(node, time, time));
-    }
-
-    private static Optional<String> leaderAt(RunRecord run, long time) {
-        return run.roles().stream()
-                .filter(change -> change.role() == RoleChange.Role.LEADER && change.since() <= time)
-                .max(Comparator.comparingLong(RoleChange::since))
-                .map(RoleChange::node);
     }
 
     private static boolean undidInstallation(RunRecord run, FaultPeriod fault, String node) {

@@ -71,16 +71,8 @@ record InjectedFault(PlannedFault planned, FaultPeriod period, List<String> chos
                                         && period.cut().isEmpty()
                                 ? List.of()
                                 : choices.getOrDefault(period.id(), List.of()),
-                        leaderAt(roles, period.from())))
+                        roles.leaderAt(period.from())))
                 .toList();
-    }
-
-    private static Optional<String> leaderAt(Roles roles, long time) {
-        return roles.leaderIntervals().stream()
-                .filter(interval -> interval.span().from() <= time
-                        && time <= interval.span().to())
-                .max(Comparator.comparingLong(interval -> interval.span().term()))
-                .map(Roles.LeaderInterval::node);
     }
 
     /** Returns whether it took effect. A crash on an event can cut short the operation that would verify it. */
