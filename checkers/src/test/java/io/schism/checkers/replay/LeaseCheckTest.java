@@ -208,6 +208,24 @@ class LeaseCheckTest {
         assertThat(outcomeWithShortSlack(slow + otherGrant(observed, 2, 1))).isEqualTo(expected);
     }
 
+    @ParameterizedTest
+    @CsvSource({"10, lease-never-expired", "500, excused by slow-commits"})
+    void oneSlowMemberExcusesNothingWhileAnotherCommitsPromptly(long latency, String expected) {
+        String grant = """
+                %1$d invoke grant {"seconds":2} @%2$d
+                %1$d ok grant {"at":2,"lease":%2$d,"seconds":2,"leader":1} @%3$d
+                """;
+        StringBuilder lines = new StringBuilder();
+        for (long time = 2_000; time < 30_000; time += 1_000) {
+            lines.append(grant.formatted(1, time, time + latency));
+        }
+        for (long time = 2_001; time < 30_000; time += 2_000) {
+            lines.append(grant.formatted(2, time, time + 1_500));
+        }
+
+        assertThat(outcomeWithShortSlack(lines.toString())).isEqualTo(expected);
+    }
+
     @Test
     void expiredKeyMustNotReturn() {
         String read = call(3_300, "get", "{'key':'a'}", "{'at':3,'count':1,'entries':[['a',2,'x',1,2,7]]}");
