@@ -23,18 +23,16 @@ import java.util.Optional;
  *
  * <h2>Failure modes</h2>
  * The cluster rejects the change if it has no quorum or already has a learner. The node is then removed, and the fault
- * is skipped, or fails if that removal fails too.
+ * is skipped. If the removal fails too, the nemesis retries it and records the fault as unverified. The fault is also
+ * skipped if another member is still being added.
  */
-record AddLearner(Controls controls, Learners membership) implements Fault {
+record AddLearner(Controls controls) implements Fault {
     static FaultVariant variant() {
         return FaultVariant.of("Adds a learner (a non-voting member), restarts it, promotes it and later removes it.")
                 .verifiedBy(OperatorFaults.MEMBERS)
                 .minIntensity(Intensity.MEDIUM)
                 .needs(Control.MEMBERSHIP, AddLearner::unsupportedReason)
-                .named(
-                        "learner",
-                        (planned, nodes, controls, random) ->
-                                new AddLearner(controls, (Learners) controls.get(Control.MEMBERSHIP)));
+                .named("learner", (planned, nodes, controls, random) -> new AddLearner(controls));
     }
 
     private static Optional<String> unsupportedReason(MembershipControl membership) {
@@ -59,6 +57,7 @@ record AddLearner(Controls controls, Learners membership) implements Fault {
     }
 
     private Node join() {
+        Learners membership = (Learners) controls.get(Control.MEMBERSHIP);
         Node learner = membership.addLearner();
         try {
             membership.promote(learner);

@@ -11,7 +11,7 @@ import java.time.Duration;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
 
-class ConcurrentAdditionsTest {
+class GrowClusterTest {
     private final Controls controls = new NoOpPorts(3).controls();
 
     @Test
@@ -29,6 +29,28 @@ class ConcurrentAdditionsTest {
                 .hasMessage("no quorum");
 
         assertThat(add(() -> "n4")).isEqualTo("n4");
+    }
+
+    @Test
+    void isSkippedWhenAFailedAdditionWasRolledBack() {
+        assertThatThrownBy(() -> failToAdd(() -> {})).isInstanceOf(FaultSkippedException.class);
+    }
+
+    @Test
+    void leavesAFailedRollbackToTheNemesis() {
+        assertThatThrownBy(() -> failToAdd(() -> {
+                    throw new FaultException("no quorum");
+                }))
+                .isNotInstanceOf(FaultSkippedException.class)
+                .matches(failure -> FaultException.pendingRollback(failure).isPresent());
+    }
+
+    private void failToAdd(Runnable rollback) {
+        var unused = GrowCluster.inject(controls, () -> {
+            FaultException failure = new FaultException("failed to add n4");
+            FaultException.rollBackWithRetry(failure, rollback);
+            throw failure;
+        });
     }
 
     private String add(Supplier<String> addition) {
