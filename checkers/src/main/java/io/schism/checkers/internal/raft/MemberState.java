@@ -127,7 +127,10 @@ final class MemberState {
         }
     }
 
-    /** Returns a late message that may have made an incarnation forget the change at an index, or null. */
+    /**
+     * Returns a reordered message that ends before the membership change at {@code index} but was delivered after it,
+     * and so may have reverted the configuration of the incarnation {@code acting}; null if there is none.
+     */
     @Nullable Traced lateMessageBefore(long index, long acting) {
         return lateMessages.stream()
                 .filter(late ->

@@ -34,7 +34,7 @@ final class FinalWatchGenerator implements Generator {
     private static final int MAX_ATTEMPTS = 20;
     private static final int ATTEMPTS_BEFORE_READS = 3;
 
-    /** The number of attempts that a rejected read counts as. It proves more than a timeout: the node lacks the revision. */
+    /** How many attempts a rejected read uses up. Unlike a timeout, it shows that the node lacks the revision. */
     private static final int COST_OF_REJECTED_READ = 6;
 
     /** How long an idle watch is polled at least: longer than the checker tolerates. */

@@ -33,7 +33,11 @@ record RelaxedHistory(Recognizable bug, RunRecord run, History relaxed) {
     /** The heap to allow for each operation when a long history is loaded and checked, in bytes. */
     private static final long HEAP_PER_OPERATION = 4_096;
 
-    /** Returns empty if no candidate relaxes the history, it does not fit in memory, or no read has to be recent. */
+    /**
+     * Relaxes the history for the first candidate that changes it. Returns empty if there is none, or if the history
+     * does not fit in memory. Also returns empty if a setting lets every read be arbitrarily stale, since no check
+     * could then detect a lost write.
+     */
     static Optional<RelaxedHistory> of(RunRecord run, HistoryArchive archive, List<Recognizable> candidates) {
         return candidates.stream()
                 .flatMap(bug -> relax(bug.signature().symptom(), run, archive).stream()

@@ -150,7 +150,7 @@ public final class SteppedNode {
             }
             case VOTE_RESPONSE -> become(message.term() > term ? Role.FOLLOWER : role, message.term());
             case APPEND_RESPONSE, HEARTBEAT_RESPONSE, SNAPSHOT_RESPONSE -> {
-                // A term has one leader, so a leader that responds without a later term answers an earlier leader.
+                // A leader also responds when it rejects a stale leader's message. Only a higher term deposes it.
                 boolean stillLeads = leads() && message.term() <= term;
                 // A response without an index may only tell a stale leader about the later term.
                 if (!stillLeads
