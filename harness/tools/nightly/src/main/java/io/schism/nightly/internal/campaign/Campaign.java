@@ -99,7 +99,7 @@ public final class Campaign {
                 keep,
                 progress,
                 clock,
-                CampaignTarget::of);
+                TargetResolver::resolve);
     }
 
     private Campaign(
@@ -207,7 +207,7 @@ public final class Campaign {
                         Long.MAX_VALUE,
                         progress,
                         System::nanoTime,
-                        CampaignTarget::preview)
+                        TargetResolver::preview)
                 .plan();
     }
 

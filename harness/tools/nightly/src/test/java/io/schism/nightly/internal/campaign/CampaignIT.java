@@ -203,7 +203,7 @@ class CampaignIT {
         Files.writeString(
                 matrix, "targets: [{system: ratis}, {system: ratis, set: {read: logged}}]\nworkloads: [lease, set]\n");
         Matrix parsedMatrix = MatrixFile.read(Plugins.installed(), matrix);
-        List<CampaignTarget> targets = CampaignTarget.of(parsedMatrix, lines::add);
+        List<CampaignTarget> targets = TargetResolver.resolve(parsedMatrix, lines::add);
 
         assertThat(parsedMatrix.untested(targets, List.of()))
                 .startsWith("listed in the matrix but not tested: ratis 3.3.0, local; ratis 3.3.0 read=logged, local;"
@@ -253,7 +253,7 @@ class CampaignIT {
         assertThat(marker).doesNotExist();
 
         Files.writeString(matrix, "targets: [{system: etcd, version: " + program + "}]\n");
-        var unused = CampaignTarget.of(MatrixFile.read(Plugins.installed(), matrix), line -> {});
+        var unused = TargetResolver.resolve(MatrixFile.read(Plugins.installed(), matrix), line -> {});
         assertThat(marker).as("a real campaign probes the program").exists();
     }
 
@@ -463,13 +463,13 @@ class CampaignIT {
         MatrixOptions named =
                 new MatrixOptions(Optional.of(matrix), unnamed.system(), unnamed.binary(), Optional.of("our-fork"));
 
-        assertThat(CampaignTarget.preview(unnamed.read(Plugins.installed()), lines::add))
+        assertThat(TargetResolver.preview(unnamed.read(Plugins.installed()), lines::add))
                 .extracting(
                         CampaignTarget::name,
                         target -> target.option("--binary").orElseThrow())
                 .containsExactly(tuple("etcd custom, local", "/builds/7/etcd"));
         assertThat(named.read(Plugins.installed()).faults()).containsExactly("kill", "pause");
-        assertThat(CampaignTarget.preview(named.read(Plugins.installed()), lines::add))
+        assertThat(TargetResolver.preview(named.read(Plugins.installed()), lines::add))
                 .extracting(CampaignTarget::name)
                 .containsExactly("our-fork, local");
     }

@@ -55,7 +55,7 @@ class MatrixTest {
     void passesOptionsToRunsWithoutOpeningTheComposeFile() throws IOException {
         Matrix matrix = read("targets: [{system: etcd, compose: absent.yaml, time-limit: 7s}]");
 
-        CampaignTarget target = CampaignTarget.preview(matrix, line -> {}).get(0);
+        CampaignTarget target = TargetResolver.preview(matrix, line -> {}).get(0);
 
         assertThat(target.name()).isEqualTo("etcd, docker absent.yaml");
         assertThat(target.faults()).contains("service:kill");
@@ -112,7 +112,7 @@ class MatrixTest {
     void reportsLineOfInvalidTarget(String text, String expectedMessage) throws IOException {
         Matrix matrix = read(text.replace("\\n", "\n"));
 
-        assertThatThrownBy(() -> CampaignTarget.of(matrix, line -> {}))
+        assertThatThrownBy(() -> TargetResolver.resolve(matrix, line -> {}))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageContaining("nightly.yaml, line " + expectedMessage);
     }
@@ -121,7 +121,7 @@ class MatrixTest {
     void acceptsAvailableVersion() throws IOException {
         Matrix matrix = read("targets: [{system: ratis, version: 3.3.0}]\nfaults: [kill]\n");
 
-        assertThat(CampaignTarget.of(matrix, line -> {}))
+        assertThat(TargetResolver.resolve(matrix, line -> {}))
                 .extracting(CampaignTarget::name)
                 .containsExactly("ratis 3.3.0, local");
     }
