@@ -34,15 +34,14 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Attributes each violation of a run to a known bug, or to none. A violation is attributed only if the version is
- * affected, the settings match, and the bug's {@link BugMatcher} explains it. This includes the violations that a checker counts
- * but does not list. The run's label is confirmed only if known bugs explain all of them; otherwise the run at most
- * resembles a bug.
+ * affected, the settings match, and the bug's {@link BugMatcher} explains it. This includes the violations that a
+ * checker counts but does not list. The run's label is confirmed only if known bugs explain all of them; otherwise the
+ * run at most resembles a bug.
  */
 public final class Recognition {
     /** Further violations of one kind are {@linkplain Failure#notExamined not examined}. */
@@ -121,52 +120,6 @@ public final class Recognition {
         return matchers.computeIfAbsent(bug.id(), id -> new BugMatcher(bug, run));
     }
 
-    /**
-     * One invalid check of a checker, which may combine several.
-     *
-     * @param checker the name of the workload's checker
-     * @param index the position among the checker's {@linkplain Failure#invalidChecks invalid checks}
-     */
-    private record Check(String checker, int index, CheckResult result) {
-        static List<Check> in(CheckResult run) {
-            return Failure.invalidParts(run).stream().flatMap(Check::of).toList();
-        }
-
-        private static Stream<Check> of(CheckResult part) {
-            List<CheckResult> checks = Failure.invalidChecks(part);
-            return IntStream.range(0, checks.size()).mapToObj(i -> new Check(part.checker(), i, checks.get(i)));
-        }
-
-        /** Returns the same check in another result of the checker; empty if it is not invalid there. */
-        Optional<Check> within(CheckResult other) {
-            return of(other)
-                    .filter(check -> check.index == index
-                            && check.result.verdict() == Verdict.INVALID
-                            && (check.result.equals(other)
-                                    || check.result.checker().equals(result.checker())))
-                    .map(check -> new Check(checker, index, check.result))
-                    .findFirst();
-        }
-
-        List<Failure> failures() {
-            return Failure.of(checker, result);
-        }
-
-        Optional<CheckResult.Counts> counts() {
-            return result.details(CheckResult.Counts.class);
-        }
-
-        Optional<Linearizable.Details> linearizability() {
-            return result.details(Linearizable.Details.class);
-        }
-
-        long invalidKeyCount() {
-            return linearizability()
-                    .flatMap(Linearizable.Details::invalidKeyCount)
-                    .orElse(1L);
-        }
-    }
-
     /** Names every known bug among the failures. If a violation remains unexplained, the label describes that one. */
     private Optional<BugLabel> label(List<Failure> failures, List<Recognizable> bugs, CheckResult result) {
         List<Failure> violations =
@@ -213,7 +166,7 @@ public final class Recognition {
     private Optional<List<Failure>> attributeWith(
             RelaxedHistory history, CheckResult part, List<Recognizable> candidates) {
         Check first = Check.of(part).findFirst().orElseThrow();
-        if (history.isSetting() && isLinearizability(first) && !run.isExcerpt()) {
+        if (history.isSetting() && first.isLinearizability() && !run.isExcerpt()) {
             return Optional.empty(); // attributed key by key, which keeps the recorded operations in the messages
         }
         List<Recognizable> others = candidates.stream()
@@ -239,7 +192,7 @@ public final class Recognition {
                         .toList();
             }
         }
-        if (isLinearizability(part)) {
+        if (part.isLinearizability()) {
             try {
                 return explained(part, run.history(), candidates).orElseGet(() -> attributeKeys(part, candidates));
             } catch (BudgetMeter.BudgetExceededException e) {
@@ -253,7 +206,8 @@ public final class Recognition {
                     : unexplained;
         }
         List<Failure> listed = attributeEach(part, unexplained, candidates);
-        if (showsAll(part) || listed.stream().allMatch(failure -> failure.bug().isEmpty())) {
+        if (part.listsAllViolations()
+                || listed.stream().allMatch(failure -> failure.bug().isEmpty())) {
             return listed;
         }
         try {
@@ -337,8 +291,8 @@ public final class Recognition {
                 .flatMap(Linearizable.Details::invalidKeys)
                 .orElse(List.of());
         if (invalid == 1 || run.isExcerpt() || keys.isEmpty()) {
-            return withUnexamined(
-                    invalid == 1 ? behindKnownBug(part, run.history(), candidates) : byCause(part), part, invalid - 1);
+            return part.withUnexamined(
+                    invalid == 1 ? behindKnownBug(part, run.history(), candidates) : byCause(part), invalid - 1);
         }
         List<Failure> failures = new ArrayList<>();
         long examined = 0;
@@ -354,7 +308,7 @@ public final class Recognition {
                         .orElseGet(() -> behindKnownBug(alone.get(), history, candidates)));
             }
         }
-        return withUnexamined(failures, part, invalid - examined);
+        return part.withUnexamined(failures, invalid - examined);
     }
 
     /**
@@ -384,14 +338,6 @@ public final class Recognition {
         return byCause(part);
     }
 
-    /** Adds the keys that could not be examined as unexplained, and merges failures of the same kind. */
-    private static List<Failure> withUnexamined(List<Failure> failures, Check part, long keys) {
-        Failure first = part.failures().get(0);
-        Failure unexamined = new Failure(first.checker(), first.anomaly(), "", keys, first.message());
-        return Failure.merge(
-                Stream.concat(failures.stream(), Stream.of(unexamined)).filter(failure -> failure.count() > 0));
-    }
-
     /**
      * Appends the cause to the anomaly of a linearizability violation. They all have the same anomaly, which would make
      * a stale read and a lost write look alike.
@@ -405,10 +351,6 @@ public final class Recognition {
         return part.failures().stream()
                 .map(each -> new Failure(each.checker(), each.anomaly() + cause, "", each.count(), each.message()))
                 .toList();
-    }
-
-    private static boolean isLinearizability(Check part) {
-        return part.linearizability().isPresent();
     }
 
     /** Returns the bug that a run with an unexplained violation resembles, preferring one that affects its version. */
@@ -434,7 +376,7 @@ public final class Recognition {
         try {
             return Check.in(result).stream()
                     .filter(part -> !part.checker().equals(Assessment.LIMITS))
-                    .map(part -> isLinearizability(part)
+                    .map(part -> part.isLinearizability()
                             ? missingInLinearizability(symptom, part, run.history())
                             : missingInEach(symptom, part))
                     .flatMap(Optional::stream)
@@ -468,12 +410,6 @@ public final class Recognition {
                         part.checker(),
                         name -> run.isExcerpt() ? recheckArchive(part, limits) : recheck(part, run.history(), limits))
                 .flatMap(part::within);
-    }
-
-    private static boolean showsAll(Check part) {
-        return part.counts()
-                .filter(counts -> counts.total() == part.result().evidence().size())
-                .isPresent();
     }
 
     /**
