@@ -49,9 +49,7 @@ class LongRunRecognitionTest extends RecognitionFixture {
         };
 
         assertThat(failures("etcd", ETCD)).containsExactly("12 lease-expired-early etcd-leases-after-pause");
-        assertThat(reads)
-                .as("one window for all violations, one recheck, and its evidence")
-                .hasSize(3);
+        assertThat(reads).as("one read serves the recheck and every window").containsExactly(0L);
     }
 
     @Test

@@ -5,6 +5,7 @@ import io.schism.checkers.Evidence;
 import io.schism.checkers.history.History;
 import io.schism.checkers.history.HistoryArchive;
 import io.schism.checkers.history.Operation;
+import io.schism.results.RunRecord;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -28,6 +29,9 @@ public final class Excerpt {
 
     private static final int MAX_WINDOWS = 5;
     private static final long BACKGROUND_LEADS = 10;
+
+    /** The heap to allow for each operation when a long history is loaded and checked, in bytes. */
+    private static final long HEAP_PER_OPERATION = 4_096;
 
     private Excerpt() {}
 
@@ -94,6 +98,20 @@ public final class Excerpt {
     /** Reads the {@value #LEAD} operations before an index. */
     public static History before(HistoryArchive archive, long index) {
         return read(archive, Long.MAX_VALUE, List.of(), new TreeMap<>(Map.of(index - LEAD, index)));
+    }
+
+    /** Returns all of a run's history; empty if it does not fit in memory, or a segment was deleted. */
+    static Optional<History> wholeHistory(RunRecord run, HistoryArchive archive) {
+        if (!run.isExcerpt()) {
+            return Optional.of(run.history());
+        }
+        long size = run.activity().size();
+        if (size > Runtime.getRuntime().maxMemory() / HEAP_PER_OPERATION) {
+            return Optional.empty();
+        }
+        List<Operation> operations = new ArrayList<>();
+        archive.read(0, size, operations::add);
+        return operations.size() == size ? Optional.of(History.of(operations)) : Optional.empty();
     }
 
     private static History read(

@@ -85,7 +85,7 @@ public final class Recognition {
         if (result == null || result.verdict() != Verdict.INVALID) {
             return Classification.NONE;
         }
-        Recognition recognition = new Recognition(run, archive, bugs, checkers, budget);
+        Recognition recognition = new Recognition(run, cached(run, result, archive), bugs, checkers, budget);
         List<Recognizable> configured = bugs.recognizableBugs().stream()
                 .filter(bug -> bug.signature().matchesSettings(run.info()))
                 .toList();
@@ -104,6 +104,18 @@ public final class Recognition {
                 tooOften.or(() -> recognition.label(failures, configured, result))
                         .map(bugs::withStandaloneReproduction),
                 Causes.ofFirst(run, bugs));
+    }
+
+    /**
+     * Loads a long history if a checker has not listed all of its violations. It would otherwise be parsed once to list
+     * them, and again around each.
+     */
+    private static HistoryArchive cached(RunRecord run, CheckResult result, HistoryArchive archive) {
+        boolean unlisted =
+                Check.in(result).stream().anyMatch(check -> check.counts().isPresent() && !check.listsAllViolations());
+        return run.isExcerpt() && unlisted
+                ? Excerpt.wholeHistory(run, archive).map(HistoryArchive::of).orElse(archive)
+                : archive;
     }
 
     /** Returns the label of a failure that is too frequent for the bug that it was attributed to. */

@@ -30,9 +30,6 @@ import java.util.function.Predicate;
  * @param relaxed the whole history, changed in that way
  */
 record RelaxedHistory(Recognizable bug, RunRecord run, History relaxed) {
-    /** The heap to allow for each operation when a long history is loaded and checked, in bytes. */
-    private static final long HEAP_PER_OPERATION = 4_096;
-
     /**
      * Relaxes the history for the first candidate that changes it. Returns empty if there is none, or if the history
      * does not fit in memory. Also returns empty if a setting lets every read be arbitrarily stale, since no check
@@ -47,13 +44,14 @@ record RelaxedHistory(Recognizable bug, RunRecord run, History relaxed) {
 
     private static Optional<History> relax(Symptom symptom, RunRecord run, HistoryArchive archive) {
         if (symptom.allowsAnyRead()) {
-            return wholeHistory(run, archive)
+            return Excerpt.wholeHistory(run, archive)
                     .map(history -> new StaleReads(history, symptom.oldestState(run.withHistory(history))))
                     .filter(StaleReads::anyBounded)
                     .map(StaleReads::backdated);
         }
         return symptom.corruptedCalls(run)
-                .flatMap(corrupted -> wholeHistory(run, archive).flatMap(history -> indeterminate(history, corrupted)));
+                .flatMap(corrupted ->
+                        Excerpt.wholeHistory(run, archive).flatMap(history -> indeterminate(history, corrupted)));
     }
 
     /** Makes calls indeterminate, each in a process of its own; empty if there is no such call. */
@@ -79,19 +77,6 @@ record RelaxedHistory(Recognizable bug, RunRecord run, History relaxed) {
         return Optional.of(History.of(history.operations().stream()
                 .map(operation -> replacements.getOrDefault(operation.index(), operation))
                 .toList()));
-    }
-
-    private static Optional<History> wholeHistory(RunRecord run, HistoryArchive archive) {
-        if (!run.isExcerpt()) {
-            return Optional.of(run.history());
-        }
-        long size = run.activity().size();
-        if (size > Runtime.getRuntime().maxMemory() / HEAP_PER_OPERATION) {
-            return Optional.empty();
-        }
-        List<Operation> operations = new ArrayList<>();
-        archive.read(0, size, operations::add);
-        return operations.size() == size ? Optional.of(History.of(operations)) : Optional.empty();
     }
 
     /** Returns whether the relaxation is a weaker guarantee that a setting documents, and not corruption. */
