@@ -76,9 +76,7 @@ enum OperatorSymptom implements Symptom {
         long to = Duration.ofMillis(lists.get(1).responseMs()).toNanos();
         return retunes(violation.run(), "max-learners", from, to).findAny().isPresent()
                 && violation.run().faults().stream()
-                        .anyMatch(fault -> fault.variant().equals(SurplusLearners.NAME)
-                                && fault.from() <= to
-                                && fault.endOr(Long.MAX_VALUE) >= from);
+                        .anyMatch(fault -> fault.variant().equals(SurplusLearners.NAME) && mayAct(fault, from, to));
     }
 
     /**
@@ -103,9 +101,7 @@ enum OperatorSymptom implements Symptom {
                             && renewals.stream()
                                     .filter(call -> call.start() + ttl(call.completion()) > expired)
                                     .allMatch(call -> call.start() + requested <= expired)
-                            && retunes(violation.run(), EtcdSettings.ELECTION_TIMEOUT.name(), grant.start(), expired)
-                                    .findAny()
-                                    .isPresent();
+                            && timeoutsMayDiffer(violation.run(), grant.start(), expired);
                 });
     }
 
@@ -123,6 +119,22 @@ enum OperatorSymptom implements Symptom {
                 .filter(fault -> fault.verified()
                         && fault.is(FaultPeriod.Family.RETUNE)
                         && fault.measures().containsKey(setting))
-                .filter(fault -> fault.from() <= to && fault.endOr(Long.MAX_VALUE) >= from);
+                .filter(fault -> mayAct(fault, from, to));
+    }
+
+    /** A retune that failed half-way has not recorded which settings it changed. */
+    private static boolean timeoutsMayDiffer(RunRecord run, long from, long to) {
+        return run.faults().stream()
+                .filter(fault -> fault.is(FaultPeriod.Family.RETUNE) && mayAct(fault, from, to))
+                .map(FaultPeriod::measures)
+                .anyMatch(changed -> changed.isEmpty() || changed.containsKey(EtcdSettings.ELECTION_TIMEOUT.name()));
+    }
+
+    /** An aborted injection never begins, but may have had an effect between its planned start and its rollback. */
+    private static boolean mayAct(FaultPeriod fault, long from, long to) {
+        Long planned = fault.planned();
+        return fault.begun() == null
+                ? planned != null && planned <= to && fault.lastSeen() >= from
+                : fault.from() <= to && fault.endOr(Long.MAX_VALUE) >= from;
     }
 }

@@ -76,6 +76,25 @@ class LongRunBugsTest {
     }
 
     @ParameterizedTest
+    @CsvSource({"3, 6, etcd-learner-limits-diverge", "1, 3, ''", "6, 9, ''"})
+    void anAbortedAdditionCountsUntilItsRollback(long planned, long rolledBack, String bug) {
+        faults.add(fault("retune", "revert", Map.of("max-learners", "2")));
+        faults.add(aborted("operator", SurplusLearners.NAME, planned, rolledBack));
+
+        assertThat(reverted("a, b")).isEqualTo(bug);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"6, 5, etcd-lease-ends-early-in-retune", "1, 5, ''", "6, 3, ''"})
+    void anAbortedRetuneCountsUntilItsRollback(long rolledBack, long expiredAt, String bug) {
+        faults.add(aborted("retune", "revert", 0, rolledBack));
+        call(2, "grant", Map.of("seconds", 2L), Operation.Type.OK, Map.of("at", 1L, "lease", 7L, "seconds", 5L));
+        call(expiredAt, "changes", Map.of("from", 1L), Operation.Type.OK, Map.of());
+
+        assertThat(bug("3.7.5", "lease-expired-early", new NoDetails())).isEqualTo(bug);
+    }
+
+    @ParameterizedTest
     @CsvSource({
         "election-timeout, 5, 5, etcd-lease-ends-early-in-retune",
         "election-timeout, 5, 3, ''",
@@ -164,6 +183,26 @@ class LongRunBugsTest {
                 List.of(),
                 measures,
                 0);
+    }
+
+    private static FaultPeriod aborted(String family, String variant, long plannedSecond, long rolledBackSecond) {
+        return new FaultPeriod(
+                2,
+                family,
+                variant,
+                "",
+                List.of(),
+                plannedSecond * SECOND,
+                null,
+                null,
+                null,
+                "",
+                "",
+                null,
+                List.of(),
+                List.of(),
+                Map.of(),
+                rolledBackSecond * SECOND);
     }
 
     private String bug(String version, String anomaly, Record details) {
