@@ -111,8 +111,8 @@ public final class Recognition {
      * them, and again around each.
      */
     private static HistoryArchive cached(RunRecord run, CheckResult result, HistoryArchive archive) {
-        boolean unlisted =
-                Check.in(result).stream().anyMatch(check -> check.counts().isPresent() && !check.listsAllViolations());
+        boolean unlisted = InvalidCheck.in(result).stream()
+                .anyMatch(check -> check.counts().isPresent() && !check.listsAllViolations());
         return run.isExcerpt() && unlisted
                 ? Excerpt.wholeHistory(run, archive).map(HistoryArchive::of).orElse(archive)
                 : archive;
@@ -172,12 +172,13 @@ public final class Recognition {
         return Failure.merge(Failure.invalidParts(result).stream()
                 .flatMap(part -> relaxed.flatMap(history -> attributeWith(history, part, candidates))
                         .map(List::stream)
-                        .orElseGet(() -> Check.of(part).flatMap(check -> attribute(check, candidates).stream()))));
+                        .orElseGet(
+                                () -> InvalidCheck.of(part).flatMap(check -> attribute(check, candidates).stream()))));
     }
 
     private Optional<List<Failure>> attributeWith(
             RelaxedHistory history, CheckResult part, List<Recognizable> candidates) {
-        Check first = Check.of(part).findFirst().orElseThrow();
+        InvalidCheck first = InvalidCheck.of(part).findFirst().orElseThrow();
         if (history.isSetting() && first.isLinearizability() && !run.isExcerpt()) {
             return Optional.empty(); // attributed key by key, which keeps the recorded operations in the messages
         }
@@ -194,7 +195,7 @@ public final class Recognition {
     }
 
     /** Returns the failures that one check found, each attributed to the first candidate that explains it. */
-    private List<Failure> attribute(Check part, List<Recognizable> candidates) {
+    private List<Failure> attribute(InvalidCheck part, List<Recognizable> candidates) {
         meter = BudgetMeter.start(budget);
         List<Failure> unexplained = part.failures();
         for (Recognizable bug : candidates) {
@@ -242,7 +243,7 @@ public final class Recognition {
     }
 
     /** Attributes the listed violations one by one. Those that are only counted, or out of time, remain unexplained. */
-    private List<Failure> attributeEach(Check part, List<Failure> totals, List<Recognizable> candidates) {
+    private List<Failure> attributeEach(InvalidCheck part, List<Failure> totals, List<Recognizable> candidates) {
         List<Failure> failures = new ArrayList<>();
         for (Failure total : totals) {
             List<Evidence> violations = part.result()
@@ -284,7 +285,7 @@ public final class Recognition {
     }
 
     /** Attributes the linearizability violations of a history to a candidate, if one explains them all. */
-    private Optional<List<Failure>> explained(Check part, History history, List<Recognizable> candidates) {
+    private Optional<List<Failure>> explained(InvalidCheck part, History history, List<Recognizable> candidates) {
         long keys = part.invalidKeyCount();
         return candidates.stream()
                 .filter(bug ->
@@ -297,7 +298,7 @@ public final class Recognition {
     }
 
     /** Classifies each key that is not linearizable on its own, because the checker shows only one of them. */
-    private List<Failure> attributeKeys(Check part, List<Recognizable> candidates) {
+    private List<Failure> attributeKeys(InvalidCheck part, List<Recognizable> candidates) {
         long invalid = part.invalidKeyCount();
         List<@Nullable Object> keys = part.linearizability()
                 .flatMap(Linearizable.Details::invalidKeys)
@@ -313,7 +314,7 @@ public final class Recognition {
             History history = History.of(run.history().operations().stream()
                     .filter(operation -> !operation.ofClient() || Objects.equals(operation.key(), key))
                     .toList());
-            Optional<Check> alone = recheck(part, history, budget).flatMap(part::within);
+            Optional<InvalidCheck> alone = recheck(part, history, budget).flatMap(part::within);
             if (alone.isPresent()) {
                 examined++;
                 failures.addAll(explained(alone.get(), history, candidates)
@@ -327,14 +328,14 @@ public final class Recognition {
      * Returns the failures of a key that no known bug explains entirely. If one explains the first violation, at which
      * the checker stopped, the next violation is reported as well, as it would be without that bug.
      */
-    private List<Failure> behindKnownBug(Check part, History history, List<Recognizable> candidates) {
+    private List<Failure> behindKnownBug(InvalidCheck part, History history, List<Recognizable> candidates) {
         for (Recognizable bug : candidates) {
             Symptom symptom = matcher(bug);
             if (run.isExcerpt() || missingInEach(symptom, part).isPresent()) {
                 continue;
             }
             StaleReads reads = new StaleReads(history, symptom.oldestState(run));
-            Optional<Check> next = recheck(part, reads.backdated(), budget)
+            Optional<InvalidCheck> next = recheck(part, reads.backdated(), budget)
                     .flatMap(backdated -> recheck(part, reads.keeping(backdated), budget))
                     .flatMap(part::within)
                     .filter(other -> !other.result()
@@ -354,7 +355,7 @@ public final class Recognition {
      * Appends the cause to the anomaly of a linearizability violation. They all have the same anomaly, which would make
      * a stale read and a lost write look alike.
      */
-    private List<Failure> byCause(Check part) {
+    private List<Failure> byCause(InvalidCheck part) {
         String cause = violations(part.result())
                 .findFirst()
                 .flatMap(Violation::cause)
@@ -386,7 +387,7 @@ public final class Recognition {
         }
         Symptom symptom = matcher(bug);
         try {
-            return Check.in(result).stream()
+            return InvalidCheck.in(result).stream()
                     .filter(part -> !part.checker().equals(Assessment.LIMITS))
                     .map(part -> part.isLinearizability()
                             ? missingInLinearizability(symptom, part, run.history())
@@ -399,7 +400,7 @@ public final class Recognition {
         }
     }
 
-    private Optional<String> missingInEach(Symptom symptom, Check part) {
+    private Optional<String> missingInEach(Symptom symptom, InvalidCheck part) {
         List<Evidence> violations = part.result().allEvidence().toList();
         if (violations.isEmpty()) {
             return Optional.of("that bug does not explain the verdict of the " + part.checker() + " checker");
@@ -415,7 +416,7 @@ public final class Recognition {
     }
 
     /** Runs a checker again, once, so that it lists up to {@link #MAX_VIOLATIONS} violations of each anomaly. */
-    private Optional<Check> withAllEvidence(Check part) {
+    private Optional<InvalidCheck> withAllEvidence(InvalidCheck part) {
         Budget limits = budget.withEvidence(MAX_VIOLATIONS);
         return rechecked
                 .computeIfAbsent(
@@ -429,7 +430,7 @@ public final class Recognition {
      * the first violation, and a later one could have another cause, so the history is rechecked with the staleness
      * that the bug allows.
      */
-    private Optional<String> missingInLinearizability(Symptom symptom, Check part, History history) {
+    private Optional<String> missingInLinearizability(Symptom symptom, InvalidCheck part, History history) {
         Optional<String> missing = symptom.allowsAnyRead() ? Optional.empty() : missingInEach(symptom, part);
         if (missing.isPresent()) {
             return missing;
@@ -452,14 +453,14 @@ public final class Recognition {
                         "the history could not be verified as linearizable apart from the stale reads of that bug");
     }
 
-    private Optional<CheckResult> recheck(Check part, History history, Budget limits) {
+    private Optional<CheckResult> recheck(InvalidCheck part, History history, Budget limits) {
         return checkerOf(part).map(checker -> checker.check(history, limits));
     }
 
     /**
      * Checks the whole history again without loading it. Returns empty if the checker or the archive cannot do that.
      */
-    private Optional<CheckResult> recheckArchive(Check part, Budget limits) {
+    private Optional<CheckResult> recheckArchive(InvalidCheck part, Budget limits) {
         if (!(checkerOf(part).orElse(null) instanceof IncrementalChecker checker)) {
             return Optional.empty();
         }
@@ -474,7 +475,7 @@ public final class Recognition {
         return next.get() == run.activity().size() ? Optional.of(check.finish()) : Optional.empty();
     }
 
-    private Optional<Checker> checkerOf(Check part) {
+    private Optional<Checker> checkerOf(InvalidCheck part) {
         return checkers.stream()
                 .filter(checker -> checker.name().equals(part.checker()))
                 .findFirst();

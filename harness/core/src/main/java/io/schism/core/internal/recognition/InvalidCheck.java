@@ -15,23 +15,23 @@ import java.util.stream.Stream;
  * @param checker the name of the workload's checker
  * @param index the position among the checker's {@linkplain Failure#invalidChecks invalid checks}
  */
-record Check(String checker, int index, CheckResult result) {
-    static List<Check> in(CheckResult run) {
-        return Failure.invalidParts(run).stream().flatMap(Check::of).toList();
+record InvalidCheck(String checker, int index, CheckResult result) {
+    static List<InvalidCheck> in(CheckResult run) {
+        return Failure.invalidParts(run).stream().flatMap(InvalidCheck::of).toList();
     }
 
-    static Stream<Check> of(CheckResult part) {
+    static Stream<InvalidCheck> of(CheckResult part) {
         List<CheckResult> checks = Failure.invalidChecks(part);
-        return IntStream.range(0, checks.size()).mapToObj(i -> new Check(part.checker(), i, checks.get(i)));
+        return IntStream.range(0, checks.size()).mapToObj(i -> new InvalidCheck(part.checker(), i, checks.get(i)));
     }
 
     /** Returns the same check in another result of the checker; empty if it is not invalid there. */
-    Optional<Check> within(CheckResult other) {
+    Optional<InvalidCheck> within(CheckResult other) {
         return of(other)
                 .filter(check -> check.index == index
                         && check.result.verdict() == Verdict.INVALID
                         && (check.result.equals(other) || check.result.checker().equals(result.checker())))
-                .map(check -> new Check(checker, index, check.result))
+                .map(check -> new InvalidCheck(checker, index, check.result))
                 .findFirst();
     }
 
