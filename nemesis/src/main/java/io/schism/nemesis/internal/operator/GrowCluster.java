@@ -24,7 +24,7 @@ import java.util.function.Supplier;
  * Without a quorum the cluster rejects membership changes, so the fault is skipped or healing is retried.
  */
 record GrowCluster(Controls controls) implements Fault {
-    /** How long to wait for other additions. It leaves most of the injection timeout for this one. */
+    /** How long to wait while another fault adds a member. Well below the timeout of an injection. */
     private static final Duration PATIENCE = Duration.ofSeconds(10);
 
     static FaultVariant variant() {

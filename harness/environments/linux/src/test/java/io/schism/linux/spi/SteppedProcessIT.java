@@ -29,7 +29,7 @@ class SteppedProcessIT {
     /** Later than the kernel's monotonic clock, so that no timed wait of the JVM ends. */
     private static final long CLOCK_NANOS = Duration.ofDays(20_000).toNanos();
 
-    /** The look that follows a request races with the wake-up of the process on another core. */
+    /** The idle check after each request races with the wake-up of the process on another core. */
     @Test
     void isIdleOnlyOnceItHasResponded(@TempDir Path directory) throws IOException {
         SteppedProcess.unsupportedReason().ifPresent(Assumptions::abort);

@@ -122,7 +122,10 @@ enum OperatorSymptom implements Symptom {
                 .filter(fault -> mayAct(fault, from, to));
     }
 
-    /** A retune that failed half-way has not recorded which settings it changed. */
+    /**
+     * Returns whether a retune may have given the members different election timeouts during an interval. A failed
+     * retune does not record which settings it changed, so it counts too.
+     */
     private static boolean timeoutsMayDiffer(RunRecord run, long from, long to) {
         return run.faults().stream()
                 .filter(fault -> fault.is(FaultPeriod.Family.RETUNE) && mayAct(fault, from, to))

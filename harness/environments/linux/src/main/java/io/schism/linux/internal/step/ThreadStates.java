@@ -124,7 +124,7 @@ public final class ThreadStates implements AutoCloseable {
         }
     }
 
-    /** The state follows the thread's name, which is in parentheses and may contain some. */
+    /** Parses {@code TID (NAME) STATE} from {@code stat}. The name may itself contain parentheses. */
     private boolean isRunnable(Task thread) {
         try {
             String start = new String(buffer, 0, Math.max(0, readStart(thread.stat)), StandardCharsets.ISO_8859_1);
