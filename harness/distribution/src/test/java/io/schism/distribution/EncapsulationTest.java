@@ -14,10 +14,7 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/**
- * Checks the compiled classes for uses of {@code internal} that need no import, and that {@link PackageLayoutTest}
- * therefore cannot see: chained calls, and the signatures of the API.
- */
+/** Checks that {@code internal} packages stay within their module, and that the API exposes only API types. */
 class EncapsulationTest {
     @Test
     void noClassUsesTheInternalsOfAnotherModule() {

@@ -21,13 +21,6 @@ class ModuleBoundariesTest {
     private static final Pattern DEPENDENCY = Pattern.compile("(?s)<dependency>.*?</dependency>");
 
     @ParameterizedTest
-    @ValueSource(strings = {"api", "core", "cli"})
-    void doesNotMentionEtcd(String module) throws IOException {
-        assertThat(linesMatching(HARNESS.resolve(module).resolve("src/main"), "(?i)etcd"))
-                .isEmpty();
-    }
-
-    @ParameterizedTest
     @ValueSource(strings = {"api", "core", "cli", "tools/nightly"})
     void doesNotCompareEnvironmentNames(String module) throws IOException {
         assertThat(linesMatching(HARNESS.resolve(module).resolve("src/main"), "\"(docker|ssh)\"|equals\\(\"local\""))

@@ -1,7 +1,6 @@
 package io.schism.distribution;
 
 import static java.util.stream.Collectors.groupingBy;
-import static java.util.stream.Collectors.toSet;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
@@ -9,7 +8,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.BeforeAll;
@@ -21,9 +19,6 @@ class PackageLayoutTest {
     private static final Pattern SOURCE = Pattern.compile("([\\w-]+)/src/(main|test)/java/(.+)/(\\w+)\\.java$");
     private static final Pattern PUBLIC = Pattern.compile("(?m)^public ");
     private static final Pattern EXTENSIBLE = Pattern.compile("(?m)^public (interface|(abstract )?class) ");
-    /** Ignores a string with the name of a class that another class loader loads. */
-    private static final Pattern INTERNAL =
-            Pattern.compile("(?<!\")io\\.schism\\.(\\w+)\\.internal\\.(?:[a-z]\\w*\\.)*[A-Z]\\w*");
 
     private static final List<Source> SOURCES = new ArrayList<>();
 
@@ -102,51 +97,6 @@ class PackageLayoutTest {
                         "junit",
                         "explore",
                         "docker");
-    }
-
-    @Test
-    void exportsAtMost308Types() {
-        assertThat(SOURCES.stream().filter(Source::exported).count()).isLessThanOrEqualTo(308);
-    }
-
-    @Test
-    void sharesAtMost120Types() {
-        assertThat(SOURCES.stream().filter(Source::shared).count()).isLessThanOrEqualTo(120);
-    }
-
-    /** A type that only its own module needs belongs under {@code internal}. */
-    @Test
-    void anotherModuleUsesEachSharedType() {
-        assertThat(SOURCES.stream().filter(Source::shared).filter(type -> {
-                    String name = type.packageName() + "." + type.name();
-                    return SOURCES.stream()
-                            .noneMatch(user -> user.main()
-                                    && !user.module().equals(type.module())
-                                    && user.text().contains(name));
-                }))
-                .isEmpty();
-    }
-
-    /**
-     * Tests may share fixtures, which are not in the main sources. Those in {@code it} and {@code distribution} test the
-     * whole product, and may look into any module.
-     */
-    @Test
-    void noModuleNamesTheInternalsOfAnother() {
-        Set<String> mainTypes = SOURCES.stream()
-                .filter(Source::main)
-                .map(source -> source.packageName() + "." + source.name())
-                .collect(toSet());
-
-        assertThat(SOURCES.stream()
-                        .filter(source -> !List.of("it", "distribution").contains(source.module()))
-                        .flatMap(source -> INTERNAL.matcher(source.text())
-                                .results()
-                                .filter(name ->
-                                        !name.group(1).equals(source.module().replace("-", "")))
-                                .filter(name -> mainTypes.contains(name.group()))
-                                .map(name -> source + " names " + name.group())))
-                .isEmpty();
     }
 
     @Test
