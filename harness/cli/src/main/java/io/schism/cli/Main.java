@@ -11,9 +11,11 @@ import io.schism.core.spi.jvm.Heap;
 import io.schism.core.spi.plugin.Plugins;
 import io.schism.nemesis.schedule.Durations;
 import io.schism.results.spi.store.RunStoreException;
+import java.io.OutputStream;
+import java.io.OutputStreamWriter;
 import java.io.PrintWriter;
 import java.lang.management.ManagementFactory;
-import java.nio.charset.Charset;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -98,14 +100,22 @@ public final class Main implements Runnable, Subcommand.Root {
 
         int exit = ExitCode.HARNESS.number();
         try {
-            exit = commandLineFor(List.of(arguments)).execute(arguments);
+            exit = commandLineFor(List.of(arguments))
+                    .setOut(utf8(System.out))
+                    .setErr(utf8(System.err))
+                    .execute(arguments);
         } catch (RuntimeException | Error e) {
-            reportCrash(e, new PrintWriter(System.err, true, Charset.defaultCharset()));
+            reportCrash(e, utf8(System.err));
         } finally {
             // Always exit explicitly. An uncaught error would make the JVM exit with 1, the exit code of an invalid
             // verdict.
             System.exit(exit);
         }
+    }
+
+    /** Without a locale, the default charset of JDK 17 is ASCII, which would corrupt keys and values in the output. */
+    private static PrintWriter utf8(OutputStream stream) {
+        return new PrintWriter(new OutputStreamWriter(stream, StandardCharsets.UTF_8), true);
     }
 
     /** Returns the command-line parser with all subcommands. Tests replace its output writers. */

@@ -17,6 +17,7 @@ import io.schism.core.spi.options.RunConfiguration;
 import io.schism.core.spi.run.TestRun;
 import io.schism.core.spi.verdict.RunOutcome;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -41,7 +42,9 @@ class RunExtensionIT {
         RunOutcome outcome = prepare(NoAlerts.class, AlertOnDetach.class).execute();
 
         assertThat(outcome.result().verdict()).isEqualTo(Verdict.INVALID);
-        assertThat(outcome.directory().resolve("verdict.json")).content().contains("no-alerts");
+        assertThat(outcome.directory().resolve("verdict.json"))
+                .content(StandardCharsets.UTF_8)
+                .contains("no-alerts");
     }
 
     @Test

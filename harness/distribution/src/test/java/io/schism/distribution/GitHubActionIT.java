@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
@@ -68,7 +69,7 @@ class GitHubActionIT {
     @Test
     void installsTheCurrentVersionByDefault() {
         assertThat(Path.of("../../pom.xml"))
-                .content()
+                .content(StandardCharsets.UTF_8)
                 .contains("<version>" + context.get("inputs.version") + "</version>");
     }
 

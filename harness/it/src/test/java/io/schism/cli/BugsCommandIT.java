@@ -7,6 +7,7 @@ import io.schism.cli.spi.console.ExitCode;
 import io.schism.linux.Requires;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -35,7 +36,7 @@ class BugsCommandIT {
 
         assertThat(bugs.waitFor(180, TimeUnit.SECONDS)).isTrue();
         assertThat(bugs.exitValue()).isEqualTo(ExitCode.UNKNOWN.number());
-        assertThat(log).content().contains("stopped; the current run is not counted");
+        assertThat(log).content(StandardCharsets.UTF_8).contains("stopped; the current run is not counted");
         assertThat(countHistories(runs)).isEqualTo(1);
     }
 

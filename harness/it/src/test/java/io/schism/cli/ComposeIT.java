@@ -12,6 +12,7 @@ import io.schism.docker.internal.image.LocalImages;
 import io.schism.linux.Requires;
 import io.schism.process.spi.SearchPath;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -54,7 +55,7 @@ class ComposeIT {
         assertThat(result.output()).contains("n1 is etcd1:2379", "3 injected, 3 verified, 3 healed");
         assertThat(result.output().contains("not available: Raft rules")).isEqualTo(engine == Engine.ISOLATED);
         assertThat(run().resolve("raft.jsonl.gz").toFile().exists()).isEqualTo(engine == Engine.LOCAL);
-        assertThat(run().resolve("roles.jsonl")).content().contains("leader");
+        assertThat(run().resolve("roles.jsonl")).content(StandardCharsets.UTF_8).contains("leader");
         assertThat(result.exit()).as(result.output()).isZero();
     }
 
@@ -98,7 +99,9 @@ class ComposeIT {
                 .allMatch(line -> line.matches(".*(access to node data|membership:grow).*"));
         assertThat(result.output()).contains("INVALID").containsPattern("Raft rule \\S+-synced");
         assertThat(result.exit()).as(result.output()).isEqualTo(1);
-        assertThat(run().resolve("run.json")).content().containsPattern("\"election-timeout\" *: \"1500ms\"");
+        assertThat(run().resolve("run.json"))
+                .content(StandardCharsets.UTF_8)
+                .containsPattern("\"election-timeout\" *: \"1500ms\"");
     }
 
     @ParameterizedTest

@@ -6,6 +6,7 @@ import io.schism.docker.internal.RequiresDocker;
 import io.schism.ssh.internal.TestMachines;
 import java.io.File;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
@@ -147,7 +148,10 @@ class CustomSystemIT {
                 "--runs",
                 runs.toString());
 
-        assertThat(runs.resolve("latest/faults.jsonl")).as(output).content().contains("was paused 5 of 5 times");
+        assertThat(runs.resolve("latest/faults.jsonl"))
+                .as(output)
+                .content(StandardCharsets.UTF_8)
+                .contains("was paused 5 of 5 times");
     }
 
     @Test

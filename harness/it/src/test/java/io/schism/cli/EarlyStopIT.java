@@ -6,6 +6,7 @@ import io.schism.api.Await;
 import io.schism.cli.spi.console.ExitCode;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -111,7 +112,7 @@ class EarlyStopIT {
     private void assertEndsAsUnknown(String reason) throws Exception {
         assertThat(process.waitFor()).as(output()).isEqualTo(ExitCode.UNKNOWN.number());
         Path run = directory.resolve("runs/latest");
-        assertThat(run.resolve("verdict.json")).content().contains(reason);
+        assertThat(run.resolve("verdict.json")).content(StandardCharsets.UTF_8).contains(reason);
         assertThat(run.resolve("report.html")).isNotEmptyFile();
         assertThat(run.resolve("data")).doesNotExist();
     }

@@ -6,6 +6,7 @@ import io.schism.cli.spi.console.ExitCode;
 import io.schism.process.spi.JvmOptions;
 import java.io.File;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -87,7 +88,9 @@ class LauncherIT {
 
         assertThat(result.exit()).as(result.output()).isZero();
         assertThat(result.output()).contains("-XX:+UseG1GC", "-XX:TieredStopAtLevel=1");
-        assertThat(home.resolve(SHIPPED)).content().contains(JvmOptions.ALLOW_NATIVE_ACCESS, JvmOptions.ALLOW_UNSAFE);
+        assertThat(home.resolve(SHIPPED))
+                .content(StandardCharsets.UTF_8)
+                .contains(JvmOptions.ALLOW_NATIVE_ACCESS, JvmOptions.ALLOW_UNSAFE);
     }
 
     @Test

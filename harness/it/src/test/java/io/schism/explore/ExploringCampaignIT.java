@@ -7,6 +7,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import io.schism.cli.CommandRun;
 import io.schism.linux.Requires;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
@@ -48,9 +49,15 @@ class ExploringCampaignIT {
                 .get("failures");
         JsonNode failure = failures.get(0);
         String reproducer = failure.get("report").asText().replace("report.html", "reproducer.schedule");
-        assertThat(campaign.resolve("campaign.html")).content().contains("href=\"" + reproducer + "\"");
-        assertThat(campaign.resolve("summary.md")).content().contains(" replay ", reproducer);
-        assertThat(campaign.resolve("junit.xml")).content().contains("explore: safety", reproducer);
+        assertThat(campaign.resolve("campaign.html"))
+                .content(StandardCharsets.UTF_8)
+                .contains("href=\"" + reproducer + "\"");
+        assertThat(campaign.resolve("summary.md"))
+                .content(StandardCharsets.UTF_8)
+                .contains(" replay ", reproducer);
+        assertThat(campaign.resolve("junit.xml"))
+                .content(StandardCharsets.UTF_8)
+                .contains("explore: safety", reproducer);
 
         String replay = failure.get("repeat").asText().replaceFirst(".* replay ", "replay ");
         CommandRun replayed = CommandRun.of((replay + " --runs=" + directory).split(" "));

@@ -10,6 +10,7 @@ import io.schism.etcd.internal.NeedsEtcd;
 import io.schism.linux.Requires;
 import io.schism.nemesis.Polling;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -145,7 +146,7 @@ class LockStepIT {
 
         assertThat(result.get("elections").asInt()).isEqualTo(1);
         assertThat(Path.of(result.get("directory").asText(), "nodes/n5/output.log"))
-                .content()
+                .content(StandardCharsets.UTF_8)
                 .contains("applied incoming Raft snapshot");
     }
 
@@ -187,14 +188,14 @@ class LockStepIT {
         String replay = "replay ../../docs/found/etcd-resurrected-entries.schedule --binary 3.7";
 
         assertThat(Path.of(run(0, replay).get("directory").asText(), "verdict.json"))
-                .content()
+                .content(StandardCharsets.UTF_8)
                 .contains("known: etcd-resurrected-entries");
         assertThat(Path.of(
                         run(0, replay + " --set snapshot-threshold=100")
                                 .get("directory")
                                 .asText(),
                         "verdict.json"))
-                .content()
+                .content(StandardCharsets.UTF_8)
                 .doesNotContain("etcd-resurrected-entries");
     }
 
@@ -231,7 +232,7 @@ class LockStepIT {
         JsonNode result = run(0, "replay " + schedule("voters=3", steps) + options);
 
         assertThat(Path.of(result.get("directory").asText(), "verdict.json"))
-                .content()
+                .content(StandardCharsets.UTF_8)
                 .contains("leader-completeness", "etcd-resurrected-entries decided an election");
     }
 

@@ -38,6 +38,7 @@ import io.schism.results.spi.store.RoleLog;
 import io.schism.results.spi.store.RunDirectory;
 import io.schism.results.spi.store.RunStore;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -340,7 +341,7 @@ class RecognitionTest extends RecognitionFixture {
                         Optional.of(new BugLabel("some-bug", true, "it fits", "upgrade", "", false)),
                         Optional.empty()),
                 false);
-        assertThat(run.verdictFile()).content().contains("knownBug", "some-bug");
+        assertThat(run.verdictFile()).content(StandardCharsets.UTF_8).contains("knownBug", "some-bug");
         assertThat(CampaignRun.Explanation.of(run).bug()).isEqualTo("some-bug");
 
         run.writeVerdict(

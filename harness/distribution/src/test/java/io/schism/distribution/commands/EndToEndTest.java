@@ -8,6 +8,7 @@ import io.schism.cli.CommandRun;
 import io.schism.cli.PublishedSchemas;
 import io.schism.cli.spi.console.ExitCode;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -32,8 +33,12 @@ class EndToEndTest {
                 "--nodes 3 --set read=logged --faults partition@one --fault-interval 1s --rate 100");
 
         Path directory = assertVerdict(run, ExitCode.VALID, "valid");
-        assertThat(directory.resolve("faults.jsonl")).content().contains("\"partition\"", "\"verified\"");
-        assertThat(directory.resolve("run.json")).content().contains("\"--seed\", \"7\"");
+        assertThat(directory.resolve("faults.jsonl"))
+                .content(StandardCharsets.UTF_8)
+                .contains("\"partition\"", "\"verified\"");
+        assertThat(directory.resolve("run.json"))
+                .content(StandardCharsets.UTF_8)
+                .contains("\"--seed\", \"7\"");
     }
 
     /** The seeded bug: a transfer reads and then writes without a transaction, so concurrent transfers collide. */
@@ -46,7 +51,7 @@ class EndToEndTest {
 
         Path directory = assertVerdict(run, ExitCode.INVALID, "invalid");
         assertThat(directory.resolve("verdict.json"))
-                .content()
+                .content(StandardCharsets.UTF_8)
                 .contains("Inconsistent totals", "the longest outage was");
     }
 

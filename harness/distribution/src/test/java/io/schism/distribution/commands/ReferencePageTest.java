@@ -8,6 +8,7 @@ import io.schism.distribution.reference.ElectionPlot;
 import io.schism.distribution.reference.LessonPages;
 import io.schism.distribution.reference.ReferencePage;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
@@ -42,7 +43,7 @@ class ReferencePageTest {
         assertThat(DOCS.resolve(file))
                 .as("docs/%s is out of date: run scripts/generate-docs", file)
                 .exists()
-                .content()
+                .content(StandardCharsets.UTF_8)
                 .isEqualTo(PAGES.get(file));
     }
 

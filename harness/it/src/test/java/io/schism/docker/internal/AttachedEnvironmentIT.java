@@ -17,6 +17,7 @@ import io.schism.nemesis.control.Node;
 import io.schism.nemesis.control.ProcessControl.State;
 import java.io.IOException;
 import java.net.URI;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -118,7 +119,9 @@ class AttachedEnvironmentIT {
             assertThat(paths(cut, OTHER)).isZero();
             assertThat(paths(Node.CLIENTS, cut)).isZero();
             assertThat(partition.affected()).isPositive();
-            assertThat(directory.resolve("fault-gaps.log")).content().contains(cut + " restarted");
+            assertThat(directory.resolve("fault-gaps.log"))
+                    .content(StandardCharsets.UTF_8)
+                    .contains(cut + " restarted");
         }
         Await.until(
                 "the partition heals",

@@ -86,7 +86,8 @@ class PrometheusIT {
         try (Stream<Path> files = Files.walk(directory.resolve("tune"))) {
             assertThat(files.filter(Files::isRegularFile))
                     .isNotEmpty()
-                    .allSatisfy(file -> assertThat(file).content().doesNotContain("hunter2"));
+                    .allSatisfy(file ->
+                            assertThat(file).content(StandardCharsets.UTF_8).doesNotContain("hunter2"));
         }
         assertThat(CommandRun.of("tune", "--from-prometheus=" + url(PROMETHEUS), "--selector=job='other'")
                         .err())

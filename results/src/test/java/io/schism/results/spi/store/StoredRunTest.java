@@ -24,6 +24,7 @@ import io.schism.results.RunInfo;
 import io.schism.results.internal.store.ObservationLog;
 import java.io.IOException;
 import java.net.URISyntaxException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -208,11 +209,12 @@ class StoredRunTest {
         copy.writeVerdict(run.readVerdict().orElseThrow(), run.readNotes(), Classification.NONE, false);
 
         assertThat(copy.infoFile())
+                .usingCharset(StandardCharsets.UTF_8)
                 .hasContent(Files.readString(run.infoFile()).replaceFirst("\n", "\n  \"formatVersion\" : 1,\n"));
         assertThat(copy.readVerdict()).isEqualTo(run.readVerdict());
         assertThat(copy.readNotes()).isEqualTo(run.readNotes());
         assertThat(copy.verdictFile())
-                .content()
+                .content(StandardCharsets.UTF_8)
                 .contains("\"formatVersion\" : 1", "\"message\"")
                 .doesNotContain("contradicted_at", "\"contradiction\"");
     }

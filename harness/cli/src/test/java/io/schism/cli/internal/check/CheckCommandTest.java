@@ -15,6 +15,7 @@ import io.schism.results.spi.store.RunStore;
 import io.schism.workloads.Workload;
 import io.schism.workloads.catalog.Workloads;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -342,7 +343,10 @@ class CheckCommandTest {
 
         assertThat(divergedRun.exit()).isEqualTo(1);
         assertThat(divergedRun.out()).contains("Replicas diverged at revision 9: the state hashes differ, n1 vs. n2");
-        assertThat(page).content().contains("replicas-diverged").doesNotContain("Operations as a table");
+        assertThat(page)
+                .content(StandardCharsets.UTF_8)
+                .contains("replicas-diverged")
+                .doesNotContain("Operations as a table");
         assertThat(corruptRun.exit()).isEqualTo(64);
         assertThat(corruptRun.err()).contains("replicas.jsonl, line 1").hasLineCount(1);
     }
@@ -354,12 +358,16 @@ class CheckCommandTest {
                 CommandRun.of("check", invalidFile, "--workload", "unique-ids", "--report", page.toString());
 
         assertThat(fileCheck.exit()).isEqualTo(1);
-        assertThat(page).content().contains("<html", "Duplicate ID: generate", "returned 1, which", "--report");
+        assertThat(page)
+                .content(StandardCharsets.UTF_8)
+                .contains("<html", "Duplicate ID: generate", "returned 1, which", "--report");
         CommandRun runCheck =
                 CommandRun.of("check", run("unique-ids", INVALID_HISTORY).toString(), "--report", page.toString());
 
         assertThat(runCheck.exit()).isEqualTo(1);
-        assertThat(page).content().contains("<html", "Duplicate ID: generate", "returned 1, which");
+        assertThat(page)
+                .content(StandardCharsets.UTF_8)
+                .contains("<html", "Duplicate ID: generate", "returned 1, which");
     }
 
     private Path run(String workload, String history) throws IOException {

@@ -10,6 +10,7 @@ import io.schism.checkers.history.HistoryReader;
 import io.schism.checkers.history.Operation;
 import java.io.BufferedReader;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -133,7 +134,7 @@ class RecorderTest {
                 .redirectError(ProcessBuilder.Redirect.INHERIT)
                 .start();
         String last = "";
-        try (BufferedReader reader = victim.inputReader()) {
+        try (BufferedReader reader = victim.inputReader(StandardCharsets.UTF_8)) {
             int lines = 0;
             for (String line = reader.readLine(); line != null; line = reader.readLine()) {
                 last = line;

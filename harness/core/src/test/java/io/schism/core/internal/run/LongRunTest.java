@@ -15,6 +15,7 @@ import io.schism.nemesis.Polling;
 import io.schism.results.spi.store.HistoryFiles.Segment;
 import io.schism.results.spi.store.RunDirectory;
 import io.schism.results.spi.store.RunStore;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -46,7 +47,7 @@ class LongRunTest {
         assertThat(outcome.record().history().operations())
                 .extracting(Operation::value)
                 .contains(-1L);
-        assertThat(directory.reportFile()).content().contains("only around the violation");
+        assertThat(directory.reportFile()).content(StandardCharsets.UTF_8).contains("only around the violation");
     }
 
     @Test

@@ -12,6 +12,7 @@ import io.schism.core.internal.recording.StallDetector;
 import io.schism.core.spi.verdict.RunOutcome;
 import io.schism.results.spi.store.RunDirectory;
 import io.schism.results.spi.store.RunStore;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -68,7 +69,9 @@ class StallTest {
                 .extracting(FaultPeriod::begun, FaultPeriod::healed)
                 .containsExactly(tuple(0L, 20 * SECOND));
         assertThat(outcome.record().notes()).singleElement().asString().startsWith("the harness stalled for 20");
-        assertThat(directory.path().resolve("report.html")).content().contains("harness stall of 20");
+        assertThat(directory.path().resolve("report.html"))
+                .content(StandardCharsets.UTF_8)
+                .contains("harness stall of 20");
         assertThat(directory.readPlan().faults()).isEmpty();
         assertThat(directory.readFaults()).isEmpty();
     }

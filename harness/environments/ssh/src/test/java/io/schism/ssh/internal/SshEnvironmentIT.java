@@ -22,6 +22,7 @@ import io.schism.nemesis.control.ProcessControl.State;
 import io.schism.nemesis.control.ProcessExit;
 import io.schism.process.spi.SearchPath;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -291,7 +292,7 @@ final class SshEnvironmentIT {
                 .redirectErrorStream(true)
                 .start();
         try {
-            assertThat(busy.inputReader().readLine()).isEqualTo("up");
+            assertThat(busy.inputReader(StandardCharsets.UTF_8).readLine()).isEqualTo("up");
             assertThatThrownBy(() -> environment("m2"))
                     .hasMessageContaining("m2: port " + SshMachine.PEER_PORT + " is already in use");
         } finally {

@@ -13,6 +13,7 @@ import io.schism.etcd.internal.NeedsEtcd;
 import io.schism.results.Failure;
 import io.schism.results.internal.metrics.Aggregates;
 import io.schism.results.spi.store.RunStore;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -68,7 +69,7 @@ class CompatibleServersIT {
 
         assertThat(outcome.result().verdict()).as(outcome.result().reason()).isEqualTo(Verdict.VALID);
         assertThat(outcome.directory().resolve("nodes/n1/grpc-proxy.log"))
-                .content()
+                .content(StandardCharsets.UTF_8)
                 .contains("gRPC proxy");
     }
 

@@ -9,6 +9,7 @@ import io.schism.core.spi.verdict.RunOutcome;
 import io.schism.linux.Requires;
 import io.schism.results.Failure;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -67,7 +68,11 @@ class CrashIT {
 
         assertThat(run.failedFast()).isTrue();
         assertThat(Failure.in(outcome.result())).extracting(Failure::anomaly).containsExactly(anomaly);
-        assertThat(outcome.directory().resolve("verdict.json")).content().contains("\"systemFailure\" : \"crash\"");
-        assertThat(outcome.directory().resolve("report.html")).content().contains("System failure: Crash");
+        assertThat(outcome.directory().resolve("verdict.json"))
+                .content(StandardCharsets.UTF_8)
+                .contains("\"systemFailure\" : \"crash\"");
+        assertThat(outcome.directory().resolve("report.html"))
+                .content(StandardCharsets.UTF_8)
+                .contains("System failure: Crash");
     }
 }

@@ -12,6 +12,7 @@ import io.schism.core.spi.run.TestRun;
 import io.schism.core.spi.verdict.RunOutcome;
 import io.schism.linux.Requires;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -72,7 +73,9 @@ class MaelstromRunIT {
         RunOutcome outcome = run(EXAMPLES.resolve("broadcast.py").toString(), "", "broadcast");
 
         assertThat(outcome.result().verdict()).isEqualTo(Verdict.VALID);
-        assertThat(outcome.directory().resolve("messages.jsonl")).content().contains("\"gossip\"", "\"topology_ok\"");
+        assertThat(outcome.directory().resolve("messages.jsonl"))
+                .content(StandardCharsets.UTF_8)
+                .contains("\"gossip\"", "\"topology_ok\"");
     }
 
     @Test
@@ -100,8 +103,12 @@ class MaelstromRunIT {
 
         assertThat(outcome.result().verdict()).isEqualTo(Verdict.VALID);
         assertThat(outcome.record().notes()).anyMatch(note -> note.contains(error));
-        assertThat(outcome.directory().resolve("verdict.json")).content().contains(error);
-        assertThat(outcome.directory().resolve("report.html")).content().contains(error);
+        assertThat(outcome.directory().resolve("verdict.json"))
+                .content(StandardCharsets.UTF_8)
+                .contains(error);
+        assertThat(outcome.directory().resolve("report.html"))
+                .content(StandardCharsets.UTF_8)
+                .contains(error);
         assertThat(run("python3", program.toString(), "echo").record().notes())
                 .noneMatch(note -> note.contains("uncaught"));
     }

@@ -11,6 +11,7 @@ import io.schism.process.spi.JvmOptions;
 import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -102,7 +103,9 @@ class KubernetesCampaignIT {
                         assertThat(run.arguments()).startsWith("--plugin", "plugin");
                         assertThat(campaign.path().resolve(run.directory()).resolve("report.html"))
                                 .exists();
-                        assertThat(campaign.page()).content().contains(run.directory() + "/report.html");
+                        assertThat(campaign.page())
+                                .content(StandardCharsets.UTF_8)
+                                .contains(run.directory() + "/report.html");
                     });
             assertThat(directory.resolve("runs/shards"))
                     .as("both shards have finished: %s", output())

@@ -8,6 +8,7 @@ import io.schism.process.spi.SearchPath;
 import io.schism.process.spi.Subprocess;
 import java.io.BufferedReader;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -65,7 +66,7 @@ final class OneNodeCluster implements AutoCloseable {
         boolean ready = false;
         try {
             HarnessImages.writeContext(SearchPath.findAnywhere("etcd").orElseThrow(), context);
-            BufferedReader output = cluster.script.inputReader();
+            BufferedReader output = cluster.script.inputReader(StandardCharsets.UTF_8);
             List<String> lines = new ArrayList<>();
             for (String line = output.readLine(); line != null; line = output.readLine()) {
                 if (line.equals("ready")) {

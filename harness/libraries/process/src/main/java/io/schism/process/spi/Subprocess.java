@@ -4,7 +4,7 @@ import io.schism.nemesis.spi.thread.DaemonThread;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
-import java.nio.charset.Charset;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -52,7 +52,7 @@ public final class Subprocess {
         CompletableFuture<Result> result = new CompletableFuture<>();
         var unused = DaemonThread.start("schism-subprocess", () -> {
             try (InputStream stream = process.getInputStream()) {
-                String output = new String(stream.readNBytes(MAX_OUTPUT_BYTES), Charset.defaultCharset());
+                String output = new String(stream.readNBytes(MAX_OUTPUT_BYTES), StandardCharsets.UTF_8);
                 stream.transferTo(OutputStream.nullOutputStream());
                 result.complete(new Result(process.waitFor(), output));
             } catch (IOException | InterruptedException e) {

@@ -21,6 +21,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.MappedByteBuffer;
 import java.nio.channels.FileChannel;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
@@ -282,7 +283,7 @@ final class NodeDisksIT {
                 .redirectError(ProcessBuilder.Redirect.INHERIT)
                 .start();
 
-        assertThat(process.inputReader().lines()).containsExactly("mounted", "2", "written");
+        assertThat(process.inputReader(StandardCharsets.UTF_8).lines()).containsExactly("mounted", "2", "written");
     }
 
     private List<String> killableHarness() {
@@ -391,13 +392,13 @@ final class NodeDisksIT {
         Process harness = new ProcessBuilder(killableHarness())
                 .redirectError(ProcessBuilder.Redirect.INHERIT)
                 .start();
-        assertThat(harness.inputReader().readLine()).isEqualTo("mounted");
+        assertThat(harness.inputReader(StandardCharsets.UTF_8).readLine()).isEqualTo("mounted");
         List<ProcessHandle> servers = harness.descendants().toList();
         assertThat(servers).isNotEmpty();
         assertThat(FuseMounts.all()).anyMatch(mount -> mount.startsWith(run));
 
         Process held = new ProcessBuilder("mkdir", run.resolve("disks/n1/held").toString()).start();
-        assertThat(harness.inputReader().readLine()).isEqualTo("held");
+        assertThat(harness.inputReader(StandardCharsets.UTF_8).readLine()).isEqualTo("held");
 
         harness.destroyForcibly().waitFor();
 

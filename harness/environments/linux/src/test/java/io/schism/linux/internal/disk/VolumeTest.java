@@ -83,7 +83,7 @@ final class VolumeTest {
 
         Loss loss = volume.loseUnsynced(share);
 
-        assertThat(root.resolve("vote")).hasContent(content);
+        assertThat(root.resolve("vote")).usingCharset(StandardCharsets.UTF_8).hasContent(content);
         assertThat(loss.undone())
                 .isEqualTo(
                         List.of("rename of vote.tmp to vote", "removal of log").subList(2 - undone, 2));

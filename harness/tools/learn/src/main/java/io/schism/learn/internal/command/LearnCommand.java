@@ -22,7 +22,7 @@ import java.io.IOException;
 import java.io.InputStreamReader;
 import java.io.PrintWriter;
 import java.io.UncheckedIOException;
-import java.nio.charset.Charset;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -304,8 +304,7 @@ public final class LearnCommand extends Subcommand {
 
     /** Prints the lesson to the terminal and reads the learner's choices. */
     private final class Console implements Playthrough.Learner {
-        private final BufferedReader in =
-                new BufferedReader(new InputStreamReader(System.in, Charset.defaultCharset()));
+        private final BufferedReader in = new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));
         private final Phrases phrases;
         private final PrintWriter out;
 

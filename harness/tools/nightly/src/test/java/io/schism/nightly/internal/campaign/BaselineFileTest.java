@@ -7,6 +7,7 @@ import io.schism.core.spi.plugin.Plugins;
 import io.schism.core.spi.verdict.Baseline;
 import io.schism.nightly.internal.report.CampaignDirectory;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -55,7 +56,7 @@ class BaselineFileTest {
         BaselineFile.add(file, List.of(entry), Map.of("012345e7", "set: lost on ratis 3.3, local"));
 
         assertThat(load().entries()).containsExactly(entry);
-        assertThat(file).content().contains("failure: \"set: lost on ratis 3.3, local\"");
+        assertThat(file).content(StandardCharsets.UTF_8).contains("failure: \"set: lost on ratis 3.3, local\"");
     }
 
     @Test
@@ -76,7 +77,7 @@ class BaselineFileTest {
 
         BaselineFile.add(file, List.of(entry("00000001"), entry("some-bug"), entry("abcdef12")), Map.of());
 
-        assertThat(file).hasContent("""
+        assertThat(file).usingCharset(StandardCharsets.UTF_8).hasContent("""
                 # ours
                 - id: "00000001"
                   reason: "new"
@@ -101,7 +102,7 @@ class BaselineFileTest {
                     .isThrownBy(() -> BaselineFile.add(file, List.of(entry(id)), Map.of()))
                     .withMessageContaining("by hand");
         }
-        assertThat(file).hasContent(text);
+        assertThat(file).usingCharset(StandardCharsets.UTF_8).hasContent(text);
     }
 
     @Test

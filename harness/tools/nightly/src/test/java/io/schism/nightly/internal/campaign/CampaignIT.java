@@ -15,6 +15,7 @@ import io.schism.results.spi.store.Json;
 import io.schism.results.spi.store.RunStore;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
@@ -78,8 +79,12 @@ class CampaignIT {
         CampaignReport report = fullCampaign(FAKE_SCHISM.formatted("valid", "invalid"), BUDGET);
 
         assertThat(report.verdict()).as("%s %s", report.reason(), lines).isEqualTo(Verdict.VALID);
-        assertThat(directory().path().resolve("campaign.html")).content().contains("Passing workloads", "store");
-        assertThat(directory().path().resolve("junit.xml")).content().contains("failures=\"0\" errors=\"0\"");
+        assertThat(directory().path().resolve("campaign.html"))
+                .content(StandardCharsets.UTF_8)
+                .contains("Passing workloads", "store");
+        assertThat(directory().path().resolve("junit.xml"))
+                .content(StandardCharsets.UTF_8)
+                .contains("failures=\"0\" errors=\"0\"");
         assertThat(lines)
                 .as("the canary is not reported as a failure")
                 .noneMatch(line -> line.contains("invalid"))
@@ -95,9 +100,11 @@ class CampaignIT {
                 .startsWith("the campaign was stopped after ")
                 .contains("no failures in 2 runs");
         assertThat(directory().path().resolve("junit.xml"))
-                .content()
+                .content(StandardCharsets.UTF_8)
                 .contains("errors=\"1\"", "the campaign was stopped");
-        assertThat(directory().path().resolve("metrics.prom")).content().contains("schism_campaign_verdict 2\n");
+        assertThat(directory().path().resolve("metrics.prom"))
+                .content(StandardCharsets.UTF_8)
+                .contains("schism_campaign_verdict 2\n");
 
         assertThat(fullCampaign(FAKE_SCHISM.formatted("valid", "invalid"), BUDGET.multipliedBy(2))
                         .verdict())
@@ -295,7 +302,7 @@ class CampaignIT {
                 .asString()
                 .matches("skipped explore on etcd .*, lock-step: no lock-step here");
         assertThat(directory().runs()).hasSize(9).noneMatch(CampaignRun::exploration);
-        assertThat(directory().page()).content().contains("no lock-step here");
+        assertThat(directory().page()).content(StandardCharsets.UTF_8).contains("no lock-step here");
     }
 
     @Test
@@ -417,7 +424,9 @@ class CampaignIT {
                 .hasSize(3)
                 .allMatch(
                         run -> run.canary() != String.join(" ", run.arguments()).contains("--max-p99 2s"));
-        assertThat(directory().page()).content().contains("no limit was exceeded", "not selected in nightly.yaml");
+        assertThat(directory().page())
+                .content(StandardCharsets.UTF_8)
+                .contains("no limit was exceeded", "not selected in nightly.yaml");
     }
 
     @Test

@@ -9,6 +9,7 @@ import io.schism.nightly.internal.report.CampaignDirectory;
 import io.schism.nightly.internal.report.CampaignReport;
 import io.schism.nightly.internal.report.CampaignRun;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -40,7 +41,9 @@ class MergedCampaignTest {
         assertThat(report.verdict()).as(report.reason()).isEqualTo(Verdict.VALID);
         assertThat(merged().runs()).hasSize(4);
         assertThat(merged().path().resolve("part-2/runs/set/b/report.html")).hasContent("of b");
-        assertThat(merged().path().resolve("campaign.html")).content().contains("part-2/runs/set/b/report.html");
+        assertThat(merged().path().resolve("campaign.html"))
+                .content(StandardCharsets.UTF_8)
+                .contains("part-2/runs/set/b/report.html");
     }
 
     @Test

@@ -6,6 +6,7 @@ import io.schism.core.spi.plugin.Plugins;
 import io.schism.results.spi.store.Json;
 import io.schism.results.spi.store.RunStore;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -193,7 +194,7 @@ class ShrinkTest {
 
     private void edit(String name, String text, String replacement) throws IOException {
         Path file = scripted.run.resolve(name);
-        assertThat(file).content().contains(text);
+        assertThat(file).content(StandardCharsets.UTF_8).contains(text);
         Files.writeString(file, Files.readString(file).replace(text, replacement));
     }
 

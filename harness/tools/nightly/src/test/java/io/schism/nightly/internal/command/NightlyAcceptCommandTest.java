@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.schism.cli.CommandRun;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.stream.Stream;
@@ -54,7 +55,10 @@ class NightlyAcceptCommandTest {
     @Test
     void boundsWhatAnEntryAccepts() {
         accept("ceeb4b8d --reason x");
-        assertThat(baseline).content().as("a fingerprint expires by default").contains("until: ");
+        assertThat(baseline)
+                .content(StandardCharsets.UTF_8)
+                .as("a fingerprint expires by default")
+                .contains("until: ");
 
         accept("etcd-leases-after-pause --reason x --max-violations 2");
         assertThat(merge("--baseline", baseline.toString()).out()).contains("2 violations in 1 run", "\nVALID");

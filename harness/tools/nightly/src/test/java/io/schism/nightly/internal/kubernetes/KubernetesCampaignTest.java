@@ -12,6 +12,7 @@ import io.schism.nightly.internal.campaign.RemoteShards;
 import io.schism.nightly.internal.report.CampaignDirectory;
 import io.schism.nightly.internal.report.CampaignReport;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -70,7 +71,7 @@ class KubernetesCampaignTest {
         failure("*'can-i delete'* | *exec*) echo no; exit 1 ;;", "{}", "{}")
                 .hasMessageStartingWith(
                         "you may not delete jobs.batch, create pods/exec in namespace ci of context staging; ");
-        assertThat(directory.resolve("calls")).content().doesNotContain("--filename");
+        assertThat(directory.resolve("calls")).content(StandardCharsets.UTF_8).doesNotContain("--filename");
     }
 
     @Test
@@ -119,7 +120,9 @@ class KubernetesCampaignTest {
     void removesJobWhenStopped() throws IOException {
         assertThat(run(kubectl("", "{}", "{}"), true)).isEmpty();
 
-        assertThat(directory.resolve("calls")).content().contains("--context=staging --namespace=ci delete jobs");
+        assertThat(directory.resolve("calls"))
+                .content(StandardCharsets.UTF_8)
+                .contains("--context=staging --namespace=ci delete jobs");
         assertNothingIsLeft();
     }
 
@@ -130,7 +133,7 @@ class KubernetesCampaignTest {
 
         run(kubectl("", "{}", "{}"), true);
 
-        assertThat(directory.resolve("calls")).content().doesNotContain("--filename");
+        assertThat(directory.resolve("calls")).content(StandardCharsets.UTF_8).doesNotContain("--filename");
         assertNothingIsLeft();
     }
 

@@ -17,6 +17,7 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.channels.Channels;
 import java.nio.channels.Pipe;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
@@ -77,7 +78,9 @@ class ShardClientTest {
         assertThat(lines).contains("skipped docker: no engine", "[1] output of evicted", "[2] output of other");
         assertThat(evicted.resolve("released")).hasContent("70");
         assertThat(replacement.resolve("released")).hasContent("0");
-        assertThat(replacement.resolve("start.json")).content().contains("--shard=1/2");
+        assertThat(replacement.resolve("start.json"))
+                .content(StandardCharsets.UTF_8)
+                .contains("--shard=1/2");
         assertThat(shards.shard(1).runs()).extracting(CampaignRun::number).containsExactly(0, 1, 3);
         CampaignReport report = shards.merge(Map.of());
         assertThat(report.verdict()).as(report.reason()).isEqualTo(Verdict.VALID);

@@ -59,7 +59,9 @@ class SimulateCommandTest {
 
         assertThat(run.exit()).isZero();
         assertThat(run.out()).startsWith("{\"simulated\":true");
-        assertThat(page).content().contains("Simulated, not measured", "data-cluster", "\"leader\"");
+        assertThat(page)
+                .content(StandardCharsets.UTF_8)
+                .contains("Simulated, not measured", "data-cluster", "\"leader\"");
     }
 
     @ParameterizedTest
@@ -135,6 +137,6 @@ class SimulateCommandTest {
                 .redirectOutput(outputFile.toFile())
                 .start();
         assertThat(example.waitFor(100, TimeUnit.SECONDS)).isTrue();
-        assertThat(outputFile).content().startsWith(expectedOutput.group(1));
+        assertThat(outputFile).content(StandardCharsets.UTF_8).startsWith(expectedOutput.group(1));
     }
 }
