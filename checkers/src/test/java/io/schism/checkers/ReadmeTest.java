@@ -57,7 +57,7 @@ class ReadmeTest {
                         directory + System.getProperty("path.separator") + classPath,
                         "Example",
                         history.toString()))
-                .redirectErrorStream(true)
+                .redirectError(ProcessBuilder.Redirect.INHERIT)
                 .start();
         String output;
         try (InputStream out = process.getInputStream()) {

@@ -1,5 +1,6 @@
 package io.schism.cli;
 
+import io.schism.process.spi.JvmOptions;
 import io.schism.process.spi.Subprocess;
 import java.io.File;
 import java.io.IOException;
@@ -39,7 +40,7 @@ public record CommandRun(int exit, String out, String err) {
         ProcessBuilder builder =
                 new ProcessBuilder(java, "-XX:TieredStopAtLevel=1", "-cp", classPath, Main.class.getName());
         builder.command().addAll(List.of(arguments));
-        builder.environment().remove("JAVA_TOOL_OPTIONS");
+        JvmOptions.withoutInherited(builder);
         return Subprocess.run(Duration.ofMinutes(2), builder.redirectErrorStream(true));
     }
 }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.schism.api.Await;
 import io.schism.cli.spi.console.ExitCode;
+import io.schism.process.spi.JvmOptions;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
@@ -99,7 +100,7 @@ class EarlyStopIT {
         command.addAll(List.of("-cp", System.getProperty("java.class.path"), FailureInjector.class.getName(), failure));
         command.addAll(List.of("test --system solo --nodes 1 --faults none --rate 20 --time-limit 10m".split(" ")));
         command.addAll(List.of("--runs", directory.resolve("runs").toString()));
-        process = new ProcessBuilder(command)
+        process = JvmOptions.withoutInherited(new ProcessBuilder(command))
                 .redirectErrorStream(true)
                 .redirectOutput(directory.resolve("output.log").toFile())
                 .start();

@@ -60,7 +60,7 @@ public final class ForkedJvm {
                 System.getProperty("java.class.path"),
                 Main.class.getName()));
         command.addAll(List.of(arguments));
-        ProcessBuilder processBuilder = new ProcessBuilder(command);
+        ProcessBuilder processBuilder = JvmOptions.withoutInherited(new ProcessBuilder(command));
         processBuilder.environment().putAll(environment);
         return processBuilder;
     }

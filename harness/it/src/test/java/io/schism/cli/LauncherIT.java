@@ -213,7 +213,7 @@ class LauncherIT {
             throws Exception {
         List<String> command = new ArrayList<>(List.of(script.toString()));
         command.addAll(List.of(arguments));
-        ProcessBuilder launcher = new ProcessBuilder(command);
+        ProcessBuilder launcher = JvmOptions.withoutInherited(new ProcessBuilder(command));
         launcher.environment().remove("SCHISM_JAVA_OPTS");
         launcher.environment().put("JAVA_HOME", System.getProperty("java.home"));
         launcher.environment().put("XDG_CACHE_HOME", home.resolve("cache").toString());

@@ -10,7 +10,8 @@ import java.util.function.Consumer;
  * Describes how to start the process of a node.
  *
  * @param command the program and its arguments
- * @param environment variables to add to the inherited environment
+ * @param environment variables to add to the inherited environment, which lacks the proxy settings and the JVM options
+ *     of the harness, such as {@code JAVA_TOOL_OPTIONS}
  * @param files local files that the process reads; containers get copies at the same paths
  * @param stdioHandler a handler that takes over stdin, stdout and stderr once the process has started, and must read
  *     both outputs to EOF. If empty, stdin is closed and the output goes to the log. Supported only for local nodes.

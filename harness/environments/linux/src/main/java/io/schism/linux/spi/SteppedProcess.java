@@ -5,6 +5,7 @@ import io.schism.linux.internal.clock.FrozenClock;
 import io.schism.linux.internal.step.ThreadStates;
 import io.schism.linux.internal.step.Tracer;
 import io.schism.linux.internal.step.Tracer.Event;
+import io.schism.process.spi.JvmOptions;
 import io.schism.process.spi.Shell;
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -106,6 +107,7 @@ public final class SteppedProcess implements AutoCloseable {
                 .directory(directory.toFile())
                 .redirectError(ProcessBuilder.Redirect.DISCARD);
         Shell.withoutProxies(builder.environment());
+        JvmOptions.withoutInherited(builder);
         builder.environment().putAll(launch.environment());
         Process shell;
         Tracer.setTimerSlack(TIMER_SLACK);

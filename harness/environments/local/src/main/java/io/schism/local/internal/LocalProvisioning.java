@@ -7,6 +7,7 @@ import io.schism.api.spi.tap.Tappable;
 import io.schism.nemesis.FaultException;
 import io.schism.nemesis.control.Node;
 import io.schism.nemesis.control.ProcessControl.State;
+import io.schism.process.spi.JvmOptions;
 import io.schism.process.spi.Shell;
 import io.schism.process.spi.Subprocess;
 import java.io.IOException;
@@ -78,6 +79,7 @@ final class LocalProvisioning implements Provisioning {
         List<String> arguments = command.apply(file.toString());
         ProcessBuilder builder = new ProcessBuilder(arguments).redirectErrorStream(true);
         Shell.withoutProxies(builder.environment());
+        JvmOptions.withoutInherited(builder);
         try {
             Subprocess.Result result = Subprocess.run(COMMAND_TIMEOUT, builder);
             String text = result.output().strip();

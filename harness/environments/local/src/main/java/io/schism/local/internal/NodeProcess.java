@@ -146,6 +146,7 @@ final class NodeProcess {
             builder.redirectErrorStream(true).redirectOutput(ProcessBuilder.Redirect.appendTo(log.toFile()));
         }
         Shell.withoutProxies(builder.environment());
+        JvmOptions.withoutInherited(builder);
         builder.environment().putAll(launch.environment());
         Process started = null;
         try {

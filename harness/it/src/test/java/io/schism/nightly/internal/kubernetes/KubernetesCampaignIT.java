@@ -148,7 +148,7 @@ class KubernetesCampaignIT {
                         + " --namespace " + NAMESPACE + " --pod-cpu 500m --pod-memory 3Gi --matrix nightly.yaml"
                         + " --name evicted --seed 1 --max-runs 3 --budget 11m")
                 .split(" ")));
-        ProcessBuilder builder = new ProcessBuilder(command)
+        ProcessBuilder builder = JvmOptions.withoutInherited(new ProcessBuilder(command))
                 .directory(directory.toFile())
                 .redirectErrorStream(true)
                 .redirectOutput(ProcessBuilder.Redirect.appendTo(

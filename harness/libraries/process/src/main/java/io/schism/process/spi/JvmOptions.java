@@ -20,7 +20,20 @@ public final class JvmOptions {
      */
     public static final String ALLOW_UNSAFE = "-Dsun.misc.unsafe.memory.access=allow";
 
+    private static final List<String> VARIABLES = List.of("JAVA_TOOL_OPTIONS", "JDK_JAVA_OPTIONS", "_JAVA_OPTIONS");
+
     private JvmOptions() {}
+
+    /**
+     * Removes the environment variables from which a JVM takes options, such as {@code JAVA_TOOL_OPTIONS}. A child JVM
+     * announces them in its output, and does not start if they conflict with its own collector or heap size.
+     *
+     * @return {@code builder}
+     */
+    public static ProcessBuilder withoutInherited(ProcessBuilder builder) {
+        VARIABLES.forEach(builder.environment()::remove);
+        return builder;
+    }
 
     /**
      * Adds the launcher's class-data archive to a command for this machine. The archive is valid only for the harness's

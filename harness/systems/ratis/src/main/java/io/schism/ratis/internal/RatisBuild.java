@@ -1,6 +1,7 @@
 package io.schism.ratis.internal;
 
 import io.schism.api.environment.EnvironmentException;
+import io.schism.process.spi.JvmOptions;
 import io.schism.process.spi.Sha256;
 import io.schism.process.spi.Subprocess;
 import io.schism.ratis.internal.node.Rehearsal;
@@ -135,6 +136,7 @@ record RatisBuild(String version, String sha256, boolean isRelease, List<Path> j
                 command.addAll(List.of("-XX:ArchiveClassesAtExit=" + archive, "-Xlog:cds*=off"));
                 command.addAll(List.of(Rehearsal.class.getName(), scratch.toString()));
                 ProcessBuilder builder = new ProcessBuilder(command).redirectErrorStream(true);
+                JvmOptions.withoutInherited(builder);
                 builder.environment().put("CLASSPATH", classPath);
                 Subprocess.Result result = Subprocess.run(LINK_TIMEOUT, builder);
                 // A JVM that only cannot write the archive has no such line.

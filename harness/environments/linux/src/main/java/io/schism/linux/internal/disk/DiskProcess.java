@@ -63,6 +63,7 @@ public final class DiskProcess implements AutoCloseable {
         command.addAll(disks);
         ProcessBuilder builder =
                 new ProcessBuilder(command).redirectError(ProcessBuilder.Redirect.appendTo(log.toFile()));
+        JvmOptions.withoutInherited(builder);
         builder.environment().put("CLASSPATH", System.getProperty("java.class.path"));
         try {
             process = new LineProcess(builder);

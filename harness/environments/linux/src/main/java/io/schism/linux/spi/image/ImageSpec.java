@@ -6,6 +6,7 @@ import io.schism.api.spi.file.ScratchFiles;
 import io.schism.api.system.Database;
 import io.schism.api.system.Packaged;
 import io.schism.api.system.Packaging;
+import io.schism.process.spi.JvmOptions;
 import io.schism.process.spi.Subprocess;
 import io.schism.results.spi.file.DirectoryTree;
 import java.io.File;
@@ -292,7 +293,8 @@ public final class ImageSpec {
     /** Runs a command and returns its combined stdout and stderr. */
     private static String output(String... command) {
         try {
-            Subprocess.Result result = Subprocess.run(PROGRAM_TIMEOUT, command);
+            ProcessBuilder builder = new ProcessBuilder(command).redirectErrorStream(true);
+            Subprocess.Result result = Subprocess.run(PROGRAM_TIMEOUT, JvmOptions.withoutInherited(builder));
             if (result.exitCode() != 0) {
                 throw new EnvironmentException(String.join(" ", command) + " failed: "
                         + result.output().strip());

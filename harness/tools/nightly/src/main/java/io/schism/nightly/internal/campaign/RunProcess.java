@@ -6,6 +6,7 @@ import io.schism.checkers.Verdict;
 import io.schism.core.spi.verdict.StoredRun;
 import io.schism.nemesis.schedule.Durations;
 import io.schism.nightly.internal.report.CampaignRun;
+import io.schism.process.spi.JvmOptions;
 import io.schism.results.spi.store.AtomicFile;
 import io.schism.results.spi.store.Json;
 import io.schism.results.spi.store.JsonLines;
@@ -194,7 +195,7 @@ public final class RunProcess {
     private StartedRun start(List<String> command) {
         try {
             Files.createDirectories(baseDirectory);
-            child = new ProcessBuilder(command)
+            child = JvmOptions.withoutInherited(new ProcessBuilder(command))
                     .redirectOutput(out().toFile())
                     .redirectError(err().toFile())
                     .redirectInput(ProcessBuilder.Redirect.from(new File("/dev/null")))

@@ -3,6 +3,7 @@ package io.schism.nightly.internal.kubernetes;
 import io.schism.api.environment.EnvironmentException;
 import io.schism.nemesis.Polling;
 import io.schism.nemesis.spi.thread.DaemonThread;
+import io.schism.process.spi.JvmOptions;
 import io.schism.results.spi.store.AtomicFile;
 import io.schism.results.spi.store.Json;
 import java.io.BufferedReader;
@@ -79,7 +80,7 @@ public final class PodAgent {
         command.addAll(Json.read(Files.readString(directory.start()), Start.class)
                 .orElseThrow(() -> new IOException(directory.start() + " is corrupt"))
                 .arguments());
-        Process shard = new ProcessBuilder(command)
+        Process shard = JvmOptions.withoutInherited(new ProcessBuilder(command))
                 .directory(directory.root().toFile())
                 .redirectErrorStream(true)
                 .start();

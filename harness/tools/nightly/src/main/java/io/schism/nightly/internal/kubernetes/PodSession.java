@@ -7,6 +7,7 @@ import io.schism.nightly.internal.kubernetes.PodProtocol.Kind;
 import io.schism.nightly.internal.kubernetes.PodProtocol.Message;
 import io.schism.nightly.internal.kubernetes.PodProtocol.Stamp;
 import io.schism.nightly.internal.report.CampaignDirectory;
+import io.schism.process.spi.JvmOptions;
 import io.schism.process.spi.Subprocess;
 import io.schism.results.spi.store.AtomicFile;
 import io.schism.results.spi.store.Json;
@@ -81,7 +82,9 @@ public final class PodSession {
         command.addAll(arguments);
         Subprocess.Result result = Subprocess.run(
                 PROBE_TIMEOUT,
-                new ProcessBuilder(command).directory(directory.root().toFile()).redirectErrorStream(true));
+                JvmOptions.withoutInherited(new ProcessBuilder(command))
+                        .directory(directory.root().toFile())
+                        .redirectErrorStream(true));
         Path plan = directory.root().resolve(PodDirectory.PROBED_PLAN);
         wire.send(Kind.PROBED, result.exitCode(), result.output(), Files.exists(plan) ? Files.readString(plan) : "");
     }

@@ -133,7 +133,7 @@ class SimulateCommandTest {
         Path outputFile = directory.resolve("printed");
         Process example = new ProcessBuilder(
                         Path.of(System.getProperty("java.home"), "bin", "java").toString(), "-cp", classPath, "Example")
-                .redirectErrorStream(true)
+                .redirectError(ProcessBuilder.Redirect.INHERIT)
                 .redirectOutput(outputFile.toFile())
                 .start();
         assertThat(example.waitFor(100, TimeUnit.SECONDS)).isTrue();
