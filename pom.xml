@@ -48,7 +48,9 @@
     <bouncycastle.version>1.87</bouncycastle.version>
     <!-- Overrides the version that gRPC brings, which has published advisories. -->
     <netty.version>4.1.141.Final</netty.version>
-    <jnr-ffi.version>2.2.16</jnr-ffi.version>
+    <jnr-ffi.version>2.3.7</jnr-ffi.version>
+    <!-- Lock-step can rewrite only the class-file versions that ASM knows. -->
+    <asm.version>9.11.1</asm.version>
     <commons-compress.version>1.28.0</commons-compress.version>
     <picocli.version>4.7.7</picocli.version>
     <jackson.version>2.22.4</jackson.version>
@@ -88,6 +90,13 @@
         <groupId>io.netty</groupId>
         <artifactId>netty-bom</artifactId>
         <version>${netty.version}</version>
+        <type>pom</type>
+        <scope>import</scope>
+      </dependency>
+      <dependency>
+        <groupId>org.ow2.asm</groupId>
+        <artifactId>asm-bom</artifactId>
+        <version>${asm.version}</version>
         <type>pom</type>
         <scope>import</scope>
       </dependency>

@@ -55,8 +55,6 @@
     <dependency>
       <groupId>org.ow2.asm</groupId>
       <artifactId>asm</artifactId>
-      <!-- The version that jnr-ffi brings, with its other modules of ASM. -->
-      <version>9.2</version>
     </dependency>
     <dependency>
       <groupId>info.picocli</groupId>

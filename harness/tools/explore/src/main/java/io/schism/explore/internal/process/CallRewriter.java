@@ -2,7 +2,6 @@ package io.schism.explore.internal.process;
 
 import io.schism.api.system.EmbeddedNode;
 import java.lang.reflect.Method;
-import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -13,6 +12,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.objectweb.asm.ClassReader;
 import org.objectweb.asm.ClassVisitor;
@@ -42,7 +42,6 @@ final class CallRewriter {
             "java/nio/channels/FileChannel.open",
             "java/nio/file/Files.newByteChannel",
             "java/nio/file/Files.newOutputStream");
-    private static final int MAJOR_VERSION_OFFSET = 6;
 
     private final String nodeClass;
     private final Function<String, Optional<byte[]>> classFiles;
@@ -96,20 +95,10 @@ final class CallRewriter {
     }
 
     byte[] rewrite(byte[] classFile) {
-        short version = ByteBuffer.wrap(classFile).getShort(MAJOR_VERSION_OFFSET);
-        ClassReader reader = read(classFile);
+        ClassReader reader = new ClassReader(classFile);
         ClassWriter writer = new ClassWriter(reader, 0);
         reader.accept(new ClassRewrite(writer), 0);
-        return ByteBuffer.wrap(writer.toByteArray())
-                .putShort(MAJOR_VERSION_OFFSET, version)
-                .array();
-    }
-
-    /** ASM rejects versions that are newer than itself, although their instructions are the same. */
-    private static ClassReader read(byte[] classFile) {
-        ByteBuffer bytes = ByteBuffer.wrap(classFile);
-        bytes.putShort(MAJOR_VERSION_OFFSET, (short) Math.min(Opcodes.V17, bytes.getShort(MAJOR_VERSION_OFFSET)));
-        return new ClassReader(classFile);
+        return writer.toByteArray();
     }
 
     /** Returns a type and all that it extends or implements. */
@@ -119,12 +108,22 @@ final class CallRewriter {
             return known;
         }
         Set<String> all = new HashSet<>(List.of(type));
-        classFiles.apply(type).map(CallRewriter::read).ifPresent(reader -> {
-            Optional.ofNullable(reader.getSuperName()).ifPresent(parent -> all.addAll(supertypes(parent)));
-            Arrays.stream(reader.getInterfaces()).forEach(parent -> all.addAll(supertypes(parent)));
-        });
+        directSupertypes(type).forEach(parent -> all.addAll(supertypes(parent)));
         supertypes.put(type, all);
         return all;
+    }
+
+    /** Inspects the JDK's types by reflection, because the running JDK may be newer than ASM. */
+    private Stream<String> directSupertypes(String type) {
+        try {
+            Class<?> platform = Class.forName(type.replace('/', '.'), false, ClassLoader.getPlatformClassLoader());
+            return Stream.concat(Stream.ofNullable(platform.getSuperclass()), Stream.of(platform.getInterfaces()))
+                    .map(Type::getInternalName);
+        } catch (ClassNotFoundException notInPlatform) {
+            return classFiles.apply(type).map(ClassReader::new).stream()
+                    .flatMap(reader ->
+                            Stream.concat(Stream.ofNullable(reader.getSuperName()), Stream.of(reader.getInterfaces())));
+        }
     }
 
     private Optional<Replacement> find(boolean isStatic, String owner, String name, String descriptor) {
