@@ -21,6 +21,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A child-first class loader for plug-ins, which may need other library versions than Schism. Schism's own classes are
@@ -194,6 +195,15 @@ public final class PluginClassLoader extends URLClassLoader {
             }
             return loaded;
         }
+    }
+
+    /** Searches in the order of {@link #loadClass}, because lock-step reads the plug-in's classes as resources. */
+    @Override
+    public @Nullable URL getResource(String name) {
+        boolean parentFirst = name.startsWith(SCHISM_PACKAGE.replace('.', '/'))
+                || getPlatformClassLoader().getResource(name) != null;
+        URL own = parentFirst ? null : findResource(name);
+        return own == null ? super.getResource(name) : own;
     }
 
     /**
