@@ -2,6 +2,7 @@ package io.schism.explore.internal.command;
 
 import io.schism.api.system.DatabaseProvider;
 import io.schism.api.system.LockStep;
+import io.schism.cli.Main;
 import io.schism.cli.spi.console.BaselineReader;
 import io.schism.cli.spi.console.ExitCode;
 import io.schism.cli.spi.console.Subcommand;
@@ -95,7 +96,11 @@ abstract class LockStepCommand extends Subcommand {
 
     /** Returns the command that replays a schedule on the same build. */
     final String replayCommand(Path schedule) {
-        List<String> arguments = new ArrayList<>(List.of("replay", schedule.toString()));
+        List<String> arguments = new ArrayList<>();
+        if (spec.root().userObject() instanceof Main main) {
+            arguments.addAll(main.globalOptions());
+        }
+        arguments.addAll(List.of("replay", schedule.toString()));
         Optional.ofNullable(binary).ifPresent(program -> arguments.addAll(List.of("--binary", program)));
         settings.forEach((name, value) -> arguments.addAll(List.of("--set", name + "=" + value)));
         return CommandLine.schism(arguments);
