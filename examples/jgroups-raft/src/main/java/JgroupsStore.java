@@ -5,6 +5,7 @@ import io.schism.api.process.ProcessNode;
 import io.schism.api.process.StateMachineCluster;
 import io.schism.api.system.ElectionTimeout;
 import io.schism.api.system.EmbeddedLibrary;
+import io.schism.api.system.NodeIsolation;
 import io.schism.checkers.raft.Quorums;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -74,6 +75,12 @@ public class JgroupsStore extends StateMachineCluster implements ElectionTimeout
     @Override
     public Class<EmbeddedJgroups> nodeClass() {
         return EmbeddedJgroups.class;
+    }
+
+    /** JGroups supports several channels in one JVM, and its messages are not serializable. */
+    @Override
+    public NodeIsolation isolation() {
+        return NodeIsolation.NEVER;
     }
 
     @Override

@@ -12,6 +12,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -31,6 +32,7 @@ class RatisLockStepIT {
     Path directory;
 
     @Test
+    @Tag("smoke")
     void findsAStaleReadFromATest() {
         Explorer explorer = explorer().nodes(3).seed(1).set("read", "stale").shrinkLimit(Duration.ZERO);
 
@@ -40,6 +42,7 @@ class RatisLockStepIT {
     }
 
     @Test
+    @Tag("smoke")
     void aStaleReadNeedsTheSettingThatAllowsIt() throws IOException {
         Path schedule = schedule("voters=3", WRITE_AT_A_QUORUM + "read n3\ncrash n1\ncrash n2\nheal");
 
@@ -49,6 +52,7 @@ class RatisLockStepIT {
     }
 
     @Test
+    @Tag("smoke")
     void losesAWriteInAPowerFailureOnlyIfItWasAcknowledgedBeforeItsSync() throws IOException {
         Requires.fuse();
         Path schedule = schedule("voters=1 disks=on", "hold-sync n1\nwrite n1\npower n1\nheal");

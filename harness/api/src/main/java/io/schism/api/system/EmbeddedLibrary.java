@@ -29,6 +29,11 @@ public interface EmbeddedLibrary extends DatabaseProvider, LockStep {
         return false;
     }
 
+    /** Returns when nodes get class loaders of their own. The default is {@link NodeIsolation#ON_FAILURE}. */
+    default NodeIsolation isolation() {
+        return NodeIsolation.ON_FAILURE;
+    }
+
     /** Returns how the library forms quorums. By default, they are majorities of the latest configuration in the log. */
     default Quorums quorums() {
         return Quorums.majorities(Quorums.Changes.ON_APPEND);

@@ -9,6 +9,7 @@ import java.lang.annotation.Retention;
 import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
@@ -23,15 +24,19 @@ import java.util.concurrent.CompletableFuture;
  * and time passes only in steps. Every method is called on such a thread, and may block.
  *
  * <p>A crash stops all threads where they are, without running any {@code catch} or {@code finally} block, and closes
- * the node's files without flushing them. Static fields are shared with other nodes, and survive. A node must open no
- * socket. A node that was added, or whose removal was requested, may leave the cluster by calling {@link System#exit}
- * with 0, and may then be started again. Any other exit counts as a crash.
+ * the node's files without flushing them. Static fields may be shared with other nodes, and survive a crash; see {@link
+ * NodeIsolation}. A node must open no socket. A node that was added, or whose removal was requested, may leave the
+ * cluster by calling {@link System#exit} with 0, and may then be started again. Any other exit counts as a crash.
  */
 public interface EmbeddedNode extends Replicator {
     /** Starts the member, and recovers whatever is in its data directory. An exception counts as a crash. */
     void start(Context context) throws Exception;
 
-    /** Hands the library a message that a peer passed to {@link Context#send}. An exception is logged. */
+    /**
+     * Hands the library a message from a peer. An exception is logged.
+     *
+     * @param message what the peer passed to {@link Context#send}, or a {@link Call} if it used {@link Context#call}
+     */
     void receive(String from, Object message) throws Exception;
 
     /** Returns the state machine that this member replicates. */
@@ -46,6 +51,21 @@ public interface EmbeddedNode extends Replicator {
      * @param request a request that the system {@linkplain EmbeddedLibrary#supports supports}; never a read or a write
      */
     CompletableFuture<?> administer(Request request) throws Exception;
+
+    /** An incoming {@linkplain Context#call remote procedure call}. Use it only on the node's own threads. */
+    interface Call {
+        /** Returns the caller's request. */
+        Object request();
+
+        /** Returns what the request means for the rules of Raft, as the caller described it. */
+        Optional<RaftMessage> raft();
+
+        /**
+         * Sends the response, whose kind is that of the request followed by {@code -response}. The caller ignores it
+         * after a timeout or a restart.
+         */
+        void respond(Object response, Optional<RaftMessage> raft);
+    }
 
     /** What Schism provides to a node. Use it only on the node's own threads. */
     interface Context {
@@ -69,10 +89,20 @@ public interface EmbeddedNode extends Replicator {
          * Sends a message, which Schism may deliver late, out of order or never.
          *
          * @param kind names the message in schedules, such as {@code vote-response}; lowercase letters and dashes
-         * @param message what the receiver gets; it is not copied, so it must not change afterwards
+         * @param message what the receiver gets. It must not change afterwards. To be copied between {@linkplain
+         *     NodeIsolation isolated} nodes, it must consist of serializable objects and records.
          * @param raft what the message means for the rules of Raft, or empty if they do not concern it
          */
         void send(String to, String kind, Object message, Optional<RaftMessage> raft);
+
+        /**
+         * Makes a remote procedure call. The request and the response are messages as for {@link #send}.
+         *
+         * @param timeout measured on this node's clock
+         * @return the response; fails with a {@link java.util.concurrent.TimeoutException} if none arrives in time
+         */
+        CompletableFuture<Object> call(
+                String to, String kind, Object request, Optional<RaftMessage> raft, Duration timeout);
 
         /**
          * Reports the configuration that the node uses, to be compared with that of its peers. Optional. Call it only

@@ -27,6 +27,11 @@ public interface EmbeddedServers extends LockStep.Servers {
         return description();
     }
 
+    /** Returns when nodes get class loaders of their own. The default is {@link NodeIsolation#ON_FAILURE}. */
+    default NodeIsolation isolation() {
+        return NodeIsolation.ON_FAILURE;
+    }
+
     /** Returns whether {@link EmbeddedNode#administer} accepts such a request. */
     boolean supports(Request request);
 

@@ -70,8 +70,8 @@ final class LibraryServers implements EmbeddedServers, RaftProtocol.Decoder {
     }
 
     @Override
-    public boolean usesDisks() {
-        return false;
+    public NodeIsolation isolation() {
+        return library.isolation();
     }
 
     @Override

@@ -48,11 +48,6 @@ public interface LockStep {
             return false;
         }
 
-        /** Returns whether episodes also run on Schism's disks, which needs a decoder of the servers' log files. */
-        default boolean usesDisks() {
-            return true;
-        }
-
         /** Returns the driver of a new cluster. */
         Driver drive(List<Node> voters, Host host) throws IOException;
     }

@@ -148,6 +148,16 @@ public final class Programs {
         }
     }
 
+    public static void catchesEverything(Path data) {
+        while (true) {
+            try {
+                Thread.sleep(1_000);
+            } catch (Throwable e) {
+                say("caught");
+            }
+        }
+    }
+
     public static void exits(Path data) {
         try {
             Runtime.getRuntime().halt(74);

@@ -88,8 +88,18 @@ public final class SteppedProcess implements AutoCloseable {
     }
 
     /**
-     * Starts a program. Its preallocation of files fails as unsupported, because that would take longer than many
-     * steps, and fill the memory if the files are on a tmpfs.
+     * Makes the preallocation of files fail as unsupported in the calling thread and all that it starts, because it would
+     * take longer than many steps, and fill the memory on a tmpfs. Irreversible. Does nothing on an unsupported machine.
+     */
+    public static void rejectPreallocation() {
+        if (!PREPARED.get() && unsupportedReason().isEmpty()) {
+            Tracer.rejectPreallocation();
+            PREPARED.set(true);
+        }
+    }
+
+    /**
+     * Starts a program, which {@linkplain #rejectPreallocation cannot preallocate files}.
      *
      * @param directory the working directory
      * @param log the file to which its output is appended
@@ -97,10 +107,7 @@ public final class SteppedProcess implements AutoCloseable {
      * @throws IOException if it cannot be started or traced; nothing is left behind
      */
     public static SteppedProcess start(LaunchSpec launch, Path directory, Path log, long nanos) throws IOException {
-        if (!PREPARED.get()) {
-            Tracer.rejectPreallocation();
-            PREPARED.set(true);
-        }
+        rejectPreallocation();
         List<String> arguments = new ArrayList<>(List.of("schism-step", log.toString()));
         arguments.addAll(launch.command());
         ProcessBuilder builder = SHELL.prepare(SCRIPT, arguments)

@@ -4,6 +4,7 @@ import io.schism.api.environment.NodeConfig;
 import io.schism.api.system.EmbeddedNode;
 import io.schism.api.system.EmbeddedServers;
 import io.schism.api.system.LockStep.Request;
+import io.schism.api.system.NodeIsolation;
 import io.schism.api.system.Settings;
 import io.schism.checkers.raft.RaftRule.Deviation;
 import io.schism.nemesis.control.Node;
@@ -68,6 +69,12 @@ final class SteppedRatis implements EmbeddedServers {
     @Override
     public List<Path> classPath() {
         return system.build().jars();
+    }
+
+    /** Ratis supports several servers in one JVM, and lock-step gives each its own workers of a static thread pool. */
+    @Override
+    public NodeIsolation isolation() {
+        return NodeIsolation.NEVER;
     }
 
     @Override

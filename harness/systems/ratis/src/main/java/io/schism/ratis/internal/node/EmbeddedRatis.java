@@ -7,6 +7,7 @@ import io.schism.ratis.internal.raft.RatisDecoder;
 import io.schism.ratis.internal.store.Reply;
 import io.schism.statemachine.KeyValueStateMachine;
 import java.io.IOException;
+import java.lang.reflect.Field;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -87,6 +88,7 @@ public final class EmbeddedRatis implements EmbeddedNode {
     public void start(Context newContext) throws IOException {
         context = newContext;
         SYSTEM_PROPERTIES.forEach(System::setProperty);
+        forgetBatchedLogMessages();
         List<String> arguments =
                 new ArrayList<>(context.setting(ARGUMENTS).lines().toList());
         arguments.addAll(List.of(
@@ -110,6 +112,19 @@ public final class EmbeddedRatis implements EmbeddedNode {
         local = new LocalServer(server, stateMachine, options.read());
         server.start();
         division = server.getDivision(RatisConfiguration.GROUP);
+    }
+
+    /** Ratis batches repeated log messages in a static map. Those of a crashed server never expire, and retain it. */
+    private static void forgetBatchedLogMessages() {
+        try {
+            Field cache = Class.forName("org.apache.ratis.util.BatchLogger").getDeclaredField("LOG_CACHE");
+            cache.setAccessible(true);
+            if (cache.get(null) instanceof Map<?, ?> batches) {
+                batches.clear();
+            }
+        } catch (ReflectiveOperationException e) {
+            // In a build without that map, renewing the class loader bounds any such leak.
+        }
     }
 
     private static String address(String node) {

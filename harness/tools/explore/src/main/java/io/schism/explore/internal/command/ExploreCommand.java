@@ -127,6 +127,9 @@ public final class ExploreCommand extends LockStepCommand {
         if (result.found().isEmpty() && totals.episodes() > 0) {
             printThoroughness(result);
         }
+        if (result.unconfirmed() > 0) {
+            row("unknown", Formats.count(result.unconfirmed(), "failure") + " could not be confirmed");
+        }
         printCounts("known", totals.deviations(), "violation");
         printCounts("accepted", result.accepted(), "episode");
         for (Decision decision : outcome.verdict().rejected()) {
@@ -205,6 +208,7 @@ public final class ExploreCommand extends LockStepCommand {
             Map<String, Long> cases,
             Map<String, Long> deviations,
             Map<String, Long> accepted,
+            int unconfirmed,
             @Nullable String disksUnsupportedReason,
             List<Decision> rejected,
             @Nullable String reproducer,
@@ -228,6 +232,7 @@ public final class ExploreCommand extends LockStepCommand {
                     result.totals().cases(),
                     result.totals().deviations(),
                     result.accepted(),
+                    result.unconfirmed(),
                     result.disksUnsupportedReason().orElse(null),
                     outcome.verdict().rejected(),
                     saved.map(found -> found.file().toString()).orElse(null),

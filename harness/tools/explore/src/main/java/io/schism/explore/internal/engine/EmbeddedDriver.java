@@ -12,6 +12,7 @@ import io.schism.checkers.raft.RaftMessage;
 import io.schism.checkers.replay.KeyRange;
 import io.schism.checkers.replay.StoreRequest;
 import io.schism.checkers.replay.StoreResponse;
+import io.schism.explore.internal.process.BlockingCalls;
 import io.schism.explore.internal.process.RewritingLoader;
 import io.schism.explore.internal.process.VirtualProcess;
 import io.schism.nemesis.control.Node;
@@ -21,6 +22,7 @@ import io.schism.workloads.client.RevisionedStore;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -31,6 +33,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -44,18 +47,37 @@ final class EmbeddedDriver implements LockStep.Driver {
     private final EmbeddedServers servers;
     private final List<String> voters;
     private final SteppedCluster cluster;
-    private final ClassLoader loader;
+    private final NodeLoaders loaders;
+    private final ClassLoading loading;
+
+    /** Whether each node has its own classes, so that messages must be copied. */
+    private final boolean isolated;
+
     private final Map<Node, Member> members = new HashMap<>();
     private final List<VirtualProcess> processes = new ArrayList<>();
 
     /** A mistake in the node's class, which must not count against the library. */
     private Optional<String> mistake = Optional.empty();
 
-    EmbeddedDriver(EmbeddedServers servers, List<Node> voters, SteppedCluster cluster) {
+    /** The payload of a message: its body, and what the receiver does with it. */
+    private record Envelope(Object body, Handler handler) {}
+
+    private interface Handler {
+        void handle(Member receiver, Object body) throws Exception;
+    }
+
+    EmbeddedDriver(
+            EmbeddedServers servers,
+            List<Node> voters,
+            SteppedCluster cluster,
+            NodeLoaders loaders,
+            ClassLoading loading) {
         this.servers = servers;
         this.voters = voters.stream().map(Node::name).toList();
         this.cluster = cluster;
-        loader = RewritingLoader.of(servers.nodeClass(), servers.classPath());
+        this.loaders = loaders;
+        this.loading = loading;
+        isolated = loading.isolates(servers);
     }
 
     @Override
@@ -66,8 +88,9 @@ final class EmbeddedDriver implements LockStep.Driver {
     @Override
     public boolean start(Node node, List<Node> running) throws IOException {
         Files.createDirectories(cluster.dataDirectory(node));
-        Member member =
-                new Member(node, cluster.launch(node, loader, servers.tick().dividedBy(4)));
+        RewritingLoader loader = loaders.next(servers, loading);
+        Member member = new Member(
+                node, loader, cluster.launch(node, loader, servers.tick().dividedBy(4)));
         members.put(node, member);
         processes.add(member.process);
         member.process.spawn("main", member::start);
@@ -104,8 +127,7 @@ final class EmbeddedDriver implements LockStep.Driver {
     @Override
     public void deliver(Message message) {
         Member member = member(message.to());
-        member.process.spawn(
-                "network", () -> member.started().receive(message.from().name(), message.payload()));
+        member.process.spawn("network", () -> member.receive((Envelope) message.payload()));
     }
 
     @Override
@@ -121,6 +143,7 @@ final class EmbeddedDriver implements LockStep.Driver {
             try {
                 result = new Response(Optional.empty(), member.execute(request));
             } catch (Exception e) {
+                member.process.abortIfOutOfMemory(e);
                 result = new Response(Optional.of(e.toString()), List.of());
             }
             response.accept(result);
@@ -142,8 +165,12 @@ final class EmbeddedDriver implements LockStep.Driver {
 
     @Override
     public void close() throws IOException {
-        for (VirtualProcess process : processes) {
-            process.dispose();
+        try {
+            for (VirtualProcess process : processes) {
+                process.dispose();
+            }
+        } finally {
+            loaders.endEpisode();
         }
     }
 
@@ -160,11 +187,13 @@ final class EmbeddedDriver implements LockStep.Driver {
     /** One run of a node. Its methods run on the node's threads. */
     private final class Member implements EmbeddedNode.Context {
         private final Node node;
+        private final ClassLoader loader;
         private final VirtualProcess process;
         private @Nullable EmbeddedNode started;
         private List<Object> lastReport = List.of();
 
-        Member(Node node, VirtualProcess process) {
+        Member(Node node, ClassLoader loader, VirtualProcess process) {
+            this.loader = loader;
             this.node = node;
             this.process = process;
         }
@@ -182,6 +211,7 @@ final class EmbeddedDriver implements LockStep.Driver {
                 mistake = Optional.of("cannot be loaded (" + rootCause(e)
                         + "); it needs a public constructor without parameters, and compatible jars");
             } catch (Exception e) {
+                process.abortIfOutOfMemory(e);
                 process.log().print("Exception in thread \"main\" ");
                 e.printStackTrace(process.log());
                 process.exit(1);
@@ -254,6 +284,40 @@ final class EmbeddedDriver implements LockStep.Driver {
 
         @Override
         public void send(String to, String kind, Object message, Optional<RaftMessage> raft) {
+            send(to, kind, message, raft, (receiver, body) -> receiver.started().receive(name(), body));
+        }
+
+        @Override
+        public CompletableFuture<Object> call(
+                String to, String kind, Object request, Optional<RaftMessage> raft, Duration timeout) {
+            CompletableFuture<Object> result = new CompletableFuture<>();
+            send(
+                    to,
+                    kind,
+                    request,
+                    raft,
+                    (callee, body) ->
+                            callee.started().receive(name(), new IncomingCall(this, callee, kind, body, raft, result)));
+            return BlockingCalls.orTimeout(result, TimeUnit.NANOSECONDS.convert(timeout), TimeUnit.NANOSECONDS);
+        }
+
+        void receive(Envelope envelope) throws Exception {
+            Object body;
+            try {
+                body = isolated ? MessageCopy.read((byte[]) envelope.body(), loader) : envelope.body();
+            } catch (IOException | ClassNotFoundException | RuntimeException e) {
+                cannotCopy(e);
+                return;
+            }
+            envelope.handler().handle(this, body);
+        }
+
+        private void cannotCopy(Exception cause) {
+            mistake = Optional.of("sent a message that cannot be copied to an isolated node (" + cause
+                    + "); send bytes, records or serializable objects");
+        }
+
+        private void send(String to, String kind, Object message, Optional<RaftMessage> raft, Handler handler) {
             if (!KIND.matcher(kind).matches()) {
                 mistake = Optional.of("sent a message of kind " + kind + "; use lowercase letters and dashes");
             } else if (cluster.nodes().stream()
@@ -261,7 +325,12 @@ final class EmbeddedDriver implements LockStep.Driver {
                     && !voters.contains(to)) {
                 mistake = Optional.of("sent a message to " + to + "; use the name of a node, such as n1");
             } else {
-                cluster.sent(new Message(kind, node, new Node(to), raft, message));
+                try {
+                    Object body = isolated ? MessageCopy.write(message) : message;
+                    cluster.sent(new Message(kind, node, new Node(to), raft, new Envelope(body, handler)));
+                } catch (IOException | RuntimeException e) {
+                    cannotCopy(e);
+                }
             }
         }
 
@@ -278,6 +347,25 @@ final class EmbeddedDriver implements LockStep.Driver {
         @Override
         public void closeOnCrash(AutoCloseable resource) {
             process.own(resource);
+        }
+    }
+
+    private record IncomingCall(
+            Member caller,
+            Member callee,
+            String kind,
+            Object request,
+            Optional<RaftMessage> raft,
+            CompletableFuture<Object> result)
+            implements EmbeddedNode.Call {
+        @Override
+        public void respond(Object response, Optional<RaftMessage> meaning) {
+            callee.send(caller.name(), kind + "-response", response, meaning, (receiver, body) -> {
+                // After a restart, the caller's name belongs to another process.
+                if (receiver.equals(caller)) {
+                    result.complete(body);
+                }
+            });
         }
     }
 }

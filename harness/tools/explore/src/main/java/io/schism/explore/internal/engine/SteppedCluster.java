@@ -12,6 +12,7 @@ import io.schism.checkers.raft.RaftMessage.MessageType;
 import io.schism.core.spi.protocol.DiskEvents;
 import io.schism.explore.internal.engine.SteppedClients.Invocation;
 import io.schism.explore.internal.process.ControlledProcess;
+import io.schism.explore.internal.process.RewritingLoader;
 import io.schism.explore.internal.process.VirtualProcess;
 import io.schism.explore.internal.schedule.ClusterShape;
 import io.schism.linux.spi.SteppedProcess;
@@ -59,6 +60,7 @@ final class SteppedCluster implements LockStep.Host, AutoCloseable {
     final List<Incident.Failed> failures = new ArrayList<>();
 
     private final Workspace workspace;
+    private final ClassLoading loading;
     private final boolean onDisks;
     private final List<Node> voters;
     private final LockStep.Driver driver;
@@ -73,7 +75,9 @@ final class SteppedCluster implements LockStep.Host, AutoCloseable {
     private final Map<Invocation, LockStep.Response> responses =
             new TreeMap<>(Comparator.comparingInt(call -> call.process));
 
-    SteppedCluster(LockStep.Servers servers, ClusterShape shape, Workspace workspace) throws IOException {
+    SteppedCluster(LockStep.Servers servers, ClusterShape shape, Workspace workspace, ClassLoading loading)
+            throws IOException {
+        this.loading = loading;
         this.workspace = workspace;
         onDisks = shape.disks();
         if (onDisks) {
@@ -133,7 +137,7 @@ final class SteppedCluster implements LockStep.Host, AutoCloseable {
     }
 
     /** Creates the process of an embedded node. See {@link VirtualProcess#VirtualProcess} for the slack. */
-    VirtualProcess launch(Node name, ClassLoader loader, Duration slack) throws IOException {
+    VirtualProcess launch(Node name, RewritingLoader loader, Duration slack) throws IOException {
         SteppedNode node = starting(name);
         VirtualProcess process = new VirtualProcess(
                 loader, workspace.log(name), node.clock, slack, onDisks ? node.gate::enter : () -> () -> true);
@@ -143,7 +147,8 @@ final class SteppedCluster implements LockStep.Host, AutoCloseable {
 
     @Override
     public LockStep.Driver embed(EmbeddedServers servers, List<Node> voters) {
-        return new EmbeddedDriver(servers, voters, this);
+        SteppedProcess.rejectPreallocation();
+        return new EmbeddedDriver(servers, voters, this, workspace.loaders, loading);
     }
 
     private SteppedNode starting(Node name) throws IOException {
@@ -266,6 +271,10 @@ final class SteppedCluster implements LockStep.Host, AutoCloseable {
         sent.sort(Comparator.comparing((Message message) -> message.to().name()).thenComparing(Message::kind));
         for (Message message : sent) {
             messages.add(message, log.sent(message));
+            if (message.raft().isEmpty() && !find(message.from()).orElseThrow().leads()) {
+                // A follower's message without a description may forward its open reads to the leader.
+                clients.askedForReadIndex(message.from());
+            }
             message.raft().ifPresent(raft -> {
                 SteppedNode sender = find(message.from()).orElseThrow();
                 SteppedNode.RaftState before = sender.state();

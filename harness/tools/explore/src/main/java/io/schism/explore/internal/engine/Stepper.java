@@ -23,6 +23,8 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CancellationException;
+import java.util.function.BooleanSupplier;
 
 /**
  * Runs one episode: sets up a new cluster, and then applies the steps that a {@link Script} chooses. All calls must come
@@ -40,6 +42,7 @@ public final class Stepper {
 
     private final SteppedCluster cluster;
     private final ClusterShape shape;
+    private final BooleanSupplier proceed;
     private final Duration tick;
     private final long electionTicks;
     private final boolean skipsMissedTicks;
@@ -60,7 +63,8 @@ public final class Stepper {
         }
     }
 
-    private Stepper(SteppedCluster cluster, LockStep.Servers servers, ClusterShape shape) {
+    private Stepper(SteppedCluster cluster, LockStep.Servers servers, ClusterShape shape, BooleanSupplier proceed) {
+        this.proceed = proceed;
         this.cluster = cluster;
         this.shape = shape;
         tick = servers.tick();
@@ -71,13 +75,21 @@ public final class Stepper {
     /**
      * Runs and checks an episode. No process or file is left afterwards.
      *
+     * @param proceed is asked before each step, including those of the setup and within {@code heal}
+     * @throws CancellationException if {@code proceed} returns false
      * @throws IOException if the harness or the machine fails, or the servers do not form a cluster; the message is one
      *     line
      */
-    public static Episode run(LockStep.Servers servers, ClusterShape shape, Workspace workspace, Script script)
+    public static Episode run(
+            LockStep.Servers servers,
+            ClusterShape shape,
+            Workspace workspace,
+            Script script,
+            ClassLoading loading,
+            BooleanSupplier proceed)
             throws IOException {
-        try (SteppedCluster cluster = new SteppedCluster(servers, shape, workspace)) {
-            Stepper stepper = new Stepper(cluster, servers, shape);
+        try (SteppedCluster cluster = new SteppedCluster(servers, shape, workspace, loading)) {
+            Stepper stepper = new Stepper(cluster, servers, shape, proceed);
             if (stepper.setUp()) {
                 script.play(stepper);
                 return stepper.check();
@@ -214,6 +226,9 @@ public final class Stepper {
 
     /** Applies a step as a part of the current one, and returns whether it applied. */
     boolean perform(ScheduleStep step) throws IOException {
+        if (!proceed.getAsBoolean()) {
+            throw new CancellationException();
+        }
         boolean applied = !ended() && dispatch(step);
         if (applied) {
             counts.merge(step.kind(), 1L, Long::sum);

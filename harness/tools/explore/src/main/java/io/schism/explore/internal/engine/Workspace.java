@@ -18,6 +18,8 @@ import org.jspecify.annotations.Nullable;
 public final class Workspace implements AutoCloseable {
     private static final List<Node> NODES = ClusterShape.nodes(ScheduleStep.MAX_NODES);
 
+    final NodeLoaders loaders = new NodeLoaders();
+
     private final Path root;
     private final @Nullable NodeDisks disks;
     private final Tappable.Journal journal;
@@ -40,9 +42,12 @@ public final class Workspace implements AutoCloseable {
 
     /** Returns why episodes cannot run on disks here, or empty if they can. */
     public Optional<String> disksUnsupportedReason() {
-        return disks == null
-                ? Optional.of("the system has no decoder of its log files")
-                : disks.lossUnsupportedReason();
+        return disks == null ? Optional.of("no disks were requested") : disks.lossUnsupportedReason();
+    }
+
+    /** Discards the classes of embedded nodes, with their static fields, after the current episode. Thread-safe. */
+    public void renewClasses() {
+        loaders.renew();
     }
 
     NodeDisks disks() throws IOException {
@@ -88,6 +93,7 @@ public final class Workspace implements AutoCloseable {
 
     @Override
     public void close() throws IOException {
+        loaders.close();
         if (disks != null) {
             disks.close();
         }

@@ -26,7 +26,8 @@ import org.objectweb.asm.Type;
 /**
  * Rewrites a class so that it runs in a {@link VirtualProcess}. It redirects the calls that a method {@link Replaces}
  * or that the node {@linkplain EmbeddedNode.Intercepts intercepts}, the monitors, the thread pools and the standard
- * output, and counts the iterations of loops. No branch changes, so the stack map frames stay valid. Thread-safe.
+ * output, counts the iterations of loops, and guards catch blocks. No branch changes, so the stack map frames stay
+ * valid. Thread-safe.
  */
 final class CallRewriter {
     private static final String THREAD = "java/lang/Thread";
@@ -37,7 +38,11 @@ final class CallRewriter {
             Set.of("java/util/concurrent/ThreadPoolExecutor", "java/util/concurrent/ScheduledThreadPoolExecutor");
     private static final Set<String> STAGES =
             Set.of("java/util/concurrent/CompletableFuture", "java/util/concurrent/CompletionStage");
-    private static final Set<String> FILES = Set.of("java/io/FileOutputStream", "java/io/RandomAccessFile");
+
+    /** The types whose instances would outlive their process; see {@link SystemCalls#created}. */
+    private static final Set<String> RESOURCES =
+            Set.of("java/io/FileOutputStream", "java/io/RandomAccessFile", "java/util/Timer", "java/lang/ThreadGroup");
+
     private static final Set<String> FILE_FACTORIES = Set.of(
             "java/nio/channels/FileChannel.open",
             "java/nio/file/Files.newByteChannel",
@@ -165,7 +170,52 @@ final class CallRewriter {
                             signature,
                             exceptions),
                     className);
+            next = new CatchBlocks(next, version);
             return locks ? new SynchronizedBody(next, className, (access & Opcodes.ACC_STATIC) != 0, version) : next;
+        }
+    }
+
+    /** Calls {@link ThreadCalls#caught} at the start of each catch block. Finally blocks are left to release their locks. */
+    private static final class CatchBlocks extends MethodVisitor {
+        private final Set<Label> handlers = new HashSet<>();
+        private final boolean hasFrames;
+        private boolean atHandler;
+
+        CatchBlocks(MethodVisitor next, int version) {
+            super(Opcodes.ASM9, next);
+            hasFrames = version >= Opcodes.V1_6;
+        }
+
+        @Override
+        public void visitTryCatchBlock(Label start, Label end, Label handler, @Nullable String type) {
+            if (type != null) {
+                handlers.add(handler);
+            }
+            super.visitTryCatchBlock(start, end, handler, type);
+        }
+
+        @Override
+        public void visitLabel(Label label) {
+            super.visitLabel(label);
+            atHandler = handlers.contains(label);
+            if (!hasFrames) {
+                guard();
+            }
+        }
+
+        /** A handler's frame must precede its first instruction. */
+        @Override
+        public void visitFrame(int type, int localCount, Object[] locals, int stackCount, Object[] stack) {
+            super.visitFrame(type, localCount, locals, stackCount, stack);
+            guard();
+        }
+
+        private void guard() {
+            if (atHandler) {
+                atHandler = false;
+                super.visitInsn(Opcodes.DUP);
+                super.visitMethodInsn(Opcodes.INVOKESTATIC, THREAD_CALLS, "caught", "(Ljava/lang/Throwable;)V", false);
+            }
         }
     }
 
@@ -225,8 +275,8 @@ final class CallRewriter {
     private final class Calls extends MethodVisitor {
         private final String className;
 
-        /** The files that have been allocated and not initialized. Any other initialization is that of a subclass. */
-        private int newFiles;
+        /** The resources that are allocated but not initialized. Any other initialization is that of a subclass. */
+        private int newResources;
 
         private final Set<Label> passed = new HashSet<>();
 
@@ -276,7 +326,7 @@ final class CallRewriter {
 
         @Override
         public void visitTypeInsn(int opcode, String type) {
-            newFiles += opcode == Opcodes.NEW && FILES.contains(type) ? 1 : 0;
+            newResources += opcode == Opcodes.NEW && RESOURCES.contains(type) ? 1 : 0;
             super.visitTypeInsn(opcode, opcode == Opcodes.NEW ? pool(type) : type);
         }
 
@@ -300,7 +350,7 @@ final class CallRewriter {
                 super.visitMethodInsn(
                         opcode, opcode == Opcodes.INVOKESPECIAL ? pool(owner) : owner, name, descriptor, isInterface);
                 if (opcode == Opcodes.INVOKESTATIC && FILE_FACTORIES.contains(owner + "." + name)) {
-                    opened();
+                    created();
                 }
             }
         }
@@ -311,15 +361,15 @@ final class CallRewriter {
                 call(SYSTEM_CALLS, "seed", "()J");
             }
             super.visitMethodInsn(Opcodes.INVOKESPECIAL, pool(owner), "<init>", unseeded ? "(J)V" : descriptor, false);
-            if (newFiles > 0 && FILES.contains(owner)) {
-                newFiles--;
-                opened();
+            if (newResources > 0 && RESOURCES.contains(owner)) {
+                newResources--;
+                created();
             }
         }
 
-        private void opened() {
+        private void created() {
             super.visitInsn(Opcodes.DUP);
-            call(SYSTEM_CALLS, "opened", "(Ljava/lang/AutoCloseable;)V");
+            call(SYSTEM_CALLS, "created", "(Ljava/lang/Object;)V");
         }
 
         private void replace(Replacement replacement, Type expected) {

@@ -1,39 +1,23 @@
 package io.schism.explore.internal.process;
 
 import java.util.Arrays;
-import java.util.Deque;
 import java.util.Optional;
-import java.util.concurrent.ConcurrentLinkedDeque;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 
 /** A pooled thread that runs one {@link Strand} at a time, from its beginning to its end. */
 final class Carrier extends Thread {
-    /** Each engine thread has its own pool, whose threads inherit the processor that it is pinned to. */
-    static final ThreadLocal<Deque<Carrier>> POOL = ThreadLocal.withInitial(ConcurrentLinkedDeque::new);
-
-    private static final long KEEP_ALIVE_NANOS = TimeUnit.SECONDS.toNanos(10);
-
     /** Published by {@link #hasTurn}. */
-    @Nullable Strand strand;
+    @Nullable
+    Strand strand;
 
-    private final Deque<Carrier> pool;
+    private final CarrierPool pool;
     private volatile boolean hasTurn;
 
-    private Carrier(Deque<Carrier> pool) {
+    Carrier(CarrierPool pool) {
         super(null, null, "schism-node", 0, false);
         this.pool = pool;
         setDaemon(true);
-    }
-
-    static Carrier idleIn(Deque<Carrier> pool) {
-        Carrier carrier = pool.pollFirst();
-        if (carrier == null) {
-            carrier = new Carrier(pool);
-            carrier.start();
-        }
-        return carrier;
     }
 
     /** Returns the innermost frame outside the JDK of a strand that has the turn and does not pass it on. */
@@ -49,7 +33,8 @@ final class Carrier extends Thread {
                 .findFirst();
     }
 
-    void resume(Strand next) {
+    /** Gives the turn to a strand on this thread. Null ends the thread, which must be idle. */
+    void resume(@Nullable Strand next) {
         strand = next;
         hasTurn = true;
         LockSupport.unpark(this);
@@ -65,32 +50,29 @@ final class Carrier extends Thread {
 
     @Override
     public void run() {
-        while (awaitStrand()) {
-            Strand first = Strand.require();
-            setContextClassLoader(first.process.loader);
-            Strand next = first.run(this);
-            // A strand that has not begun needs no switch of threads.
-            while (next != null && !next.begun()) {
-                strand = next;
-                next = next.run(this);
+        for (awaitTurn(); strand != null; awaitTurn()) {
+            VirtualProcess process = strand.process;
+            try {
+                runStrands(strand);
+            } catch (RuntimeException | Error e) {
+                // Otherwise the turn would be lost, and the engine would wait for it.
+                process.abort(e);
+                process.passTurn(null);
+                return;
             }
-            strand = null;
-            setContextClassLoader(null);
-            pool.addFirst(this);
-            first.process.passTurn(next);
         }
     }
 
-    /** Returns false if this carrier has not been needed for a while, and has left the pool. */
-    private boolean awaitStrand() {
-        long start = System.nanoTime();
-        while (!hasTurn && System.nanoTime() - start < KEEP_ALIVE_NANOS) {
-            LockSupport.parkNanos(KEEP_ALIVE_NANOS);
+    private void runStrands(Strand first) {
+        setContextClassLoader(first.process.loader);
+        Strand next = first.run(this);
+        // A strand that has not begun needs no switch of threads.
+        while (next != null && !next.begun()) {
+            strand = next;
+            next = next.run(this);
         }
-        if (!hasTurn && pool.remove(this)) {
-            return false;
-        }
-        awaitTurn();
-        return true;
+        strand = null;
+        pool.release(this);
+        first.process.passTurn(next);
     }
 }

@@ -8,31 +8,32 @@ import java.net.URL;
 import java.net.URLClassLoader;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Deque;
 import java.util.Enumeration;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentLinkedDeque;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Loads a node's class and all that it uses anew, through a {@link CallRewriter}. The jars stay as they are. The JDK and
  * the types that a node exchanges with Schism are shared.
+ *
+ * <p>Monitors exclude only the strands of one process, so episodes that run in parallel must not share a loader.
  */
-public final class RewritingLoader extends ClassLoader {
+public final class RewritingLoader extends ClassLoader implements AutoCloseable {
     private static final List<String> SHARED = Stream.of(
                     "api", "checkers", "nemesis", "workloads", "results", "statemachine", "explore.internal.process")
             .map(name -> "io.schism." + name + ".")
             .toList();
 
-    /** Monitors exclude only the strands of one process, so episodes that run in parallel must share no static field. */
-    private static final ThreadLocal<Map<Source, RewritingLoader>> OF_THREAD = ThreadLocal.withInitial(HashMap::new);
-
     private static final Map<Source, Library> LIBRARIES = new ConcurrentHashMap<>();
 
     private final Library library;
+    private final Deque<AutoCloseable> resources = new ConcurrentLinkedDeque<>();
 
     private record Source(Class<?> nodeClass, List<Path> classPath) {}
 
@@ -57,7 +58,8 @@ public final class RewritingLoader extends ClassLoader {
             rewriter = new CallRewriter(source.nodeClass(), this::classFile);
         }
 
-        @Nullable URL resource(String name) {
+        @Nullable
+        URL resource(String name) {
             URL url = preferred.findResource(name);
             return url == null ? fallback.getResource(name) : url;
         }
@@ -75,18 +77,31 @@ public final class RewritingLoader extends ClassLoader {
         }
     }
 
-    private RewritingLoader(Source source) {
-        super("lock-step", getPlatformClassLoader());
-        library = LIBRARIES.computeIfAbsent(source, Library::new);
-    }
-
     /**
-     * Returns the calling thread's loader, which stays warm from one episode to the next.
+     * Creates a loader whose classes have not been initialized yet.
      *
      * @param classPath takes precedence over the class path of the node's class
      */
-    public static ClassLoader of(Class<?> nodeClass, List<Path> classPath) {
-        return OF_THREAD.get().computeIfAbsent(new Source(nodeClass, classPath), RewritingLoader::new);
+    public RewritingLoader(Class<?> nodeClass, List<Path> classPath) {
+        super("lock-step", getPlatformClassLoader());
+        library = LIBRARIES.computeIfAbsent(new Source(nodeClass, classPath), Library::new);
+    }
+
+    /** Closes a resource with this loader, because a static field may hold it beyond the end of its process. */
+    void own(AutoCloseable resource) {
+        resources.push(resource);
+    }
+
+    /** Releases what the classes have left outside their processes, which must have been disposed. Idempotent. */
+    @Override
+    public void close() {
+        while (!resources.isEmpty()) {
+            try {
+                resources.pop().close();
+            } catch (Exception e) {
+                // The library may have released it already.
+            }
+        }
     }
 
     @Override
@@ -94,11 +109,17 @@ public final class RewritingLoader extends ClassLoader {
         if (SHARED.stream().anyMatch(name::startsWith)) {
             return RewritingLoader.class.getClassLoader().loadClass(name);
         }
-        byte[] bytes = library.rewritten
-                .computeIfAbsent(
-                        name.replace('.', '/'), path -> library.classFile(path).map(library.rewriter::rewrite))
-                .orElseThrow(() -> new ClassNotFoundException(name));
-        return defineClass(name, bytes, 0, bytes.length);
+        try {
+            byte[] bytes = library.rewritten
+                    .computeIfAbsent(
+                            name.replace('.', '/'),
+                            path -> library.classFile(path).map(library.rewriter::rewrite))
+                    .orElseThrow(() -> new ClassNotFoundException(name));
+            return defineClass(name, bytes, 0, bytes.length);
+        } catch (IllegalArgumentException e) {
+            // A node that throws an exception at its start has crashed, but this is a limit of ASM.
+            throw new LinkageError("cannot rewrite " + name, e);
+        }
     }
 
     @Override

@@ -19,8 +19,8 @@ final class Strand {
     /** How far such a strand runs in each later step, in which it can notice that its wait is over. */
     private static final int ITERATIONS_PER_STEP = 10_000;
 
-    /** A strand that catches this many of the errors that unwind it is left blocked. */
-    private static final int MAX_UNWINDINGS = 100;
+    /** A strand that survives this many errors, as by a {@code continue} in a finally block, is left blocked. */
+    private static final int MAX_UNWINDINGS = 1_000;
 
     final VirtualProcess process;
     final Thread identity;
@@ -29,7 +29,8 @@ final class Strand {
     final List<Object> monitors = new ArrayList<>();
 
     /** The monitor that it has released to wait for a notification. */
-    @Nullable Object released;
+    @Nullable
+    Object released;
 
     boolean notified;
     boolean interrupted;
@@ -99,13 +100,14 @@ final class Strand {
 
     void resume() {
         if (carrier == null) {
-            carrier = Carrier.idleIn(process.carriers);
+            carrier = process.carriers.take();
         }
         carrier.resume(this);
     }
 
     /** Runs the task to its end, and returns the strand whose turn it is then. */
-    @Nullable Strand run(Carrier on) {
+    @Nullable
+    Strand run(Carrier on) {
         carrier = on;
         try {
             task.run();
@@ -116,8 +118,17 @@ final class Strand {
         return process.next();
     }
 
+    /** Keeps a catch block from hiding exhausted memory, or from keeping a disposed process alive. */
+    void caught(Throwable thrown) {
+        process.abortIfOutOfMemory(thrown);
+        if (process.unwinding() && ++unwindings < MAX_UNWINDINGS) {
+            throw new Unwinding();
+        }
+    }
+
     /** Logs an uncaught exception, as the JVM does. */
     void report(Throwable uncaught) {
+        process.abortIfOutOfMemory(uncaught);
         if (!process.unwinding()) {
             process.log().print("Exception in thread \"" + identity.getName() + "\" ");
             uncaught.printStackTrace(process.log());

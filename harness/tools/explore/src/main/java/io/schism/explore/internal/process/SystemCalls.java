@@ -1,16 +1,19 @@
 package io.schism.explore.internal.process;
 
+import java.io.File;
 import java.io.FileDescriptor;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.PrintStream;
 import java.nio.channels.FileChannel;
+import java.nio.file.Files;
 import java.time.Clock;
 import java.time.Instant;
 import java.time.ZoneId;
 import java.time.ZoneOffset;
 import java.util.Random;
 import java.util.SplittableRandom;
+import java.util.Timer;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.random.RandomGenerator;
@@ -169,11 +172,31 @@ public final class SystemCalls {
     @Replaces
     public static void unregisterMBean(MBeanServer server, ObjectName name) {}
 
-    /** Receives each file that is opened for writing. */
-    public static void opened(AutoCloseable file) {
-        if (Strand.current() != null) {
-            process().own(file);
+    /** Receives each file that is opened for writing, each timer and each thread group. */
+    public static void created(Object resource) {
+        if (Strand.current() == null) {
+            return;
         }
+        if (resource instanceof AutoCloseable file) {
+            process().own(file);
+        } else if (resource instanceof Timer timer) {
+            // Its tasks run on strands. Its real thread would only keep the class loader alive.
+            timer.cancel();
+        } else if (resource instanceof ThreadGroup group) {
+            process().loader.own(() -> destroy(group));
+        }
+    }
+
+    /** Before Java 19, a thread group stays reachable from its parent until it is destroyed. */
+    @SuppressWarnings("removal")
+    private static void destroy(ThreadGroup group) {
+        group.destroy();
+    }
+
+    /** Deletes the file with the class loader, because each loader extracts its own copy of a native library. */
+    @Replaces
+    public static void deleteOnExit(File file) {
+        process().loader.own(() -> Files.deleteIfExists(file.toPath()));
     }
 
     @Replaces

@@ -130,6 +130,14 @@ public final class ThreadCalls {
         }
     }
 
+    /** Begins every catch block. */
+    public static void caught(Throwable thrown) {
+        Strand strand = Strand.current();
+        if (strand != null) {
+            strand.caught(thrown);
+        }
+    }
+
     /** Begins a synchronized block or method. A real monitor would block its carrier without passing the turn. */
     public static void enterMonitor(Object monitor) {
         Strand strand = Strand.current();

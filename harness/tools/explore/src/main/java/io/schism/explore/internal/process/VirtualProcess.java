@@ -10,7 +10,6 @@ import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.Deque;
 import java.util.HashMap;
 import java.util.IdentityHashMap;
 import java.util.List;
@@ -40,8 +39,8 @@ public final class VirtualProcess implements ControlledProcess {
     /** Far more than any reaction needs, so the strands are waking each other without end. */
     private static final int MAX_TURNS = 50_000;
 
-    final ClassLoader loader;
-    final Deque<Carrier> carriers = Carrier.POOL.get();
+    final RewritingLoader loader;
+    final CarrierPool carriers = new CarrierPool();
     final Supplier<BooleanSupplier> syncGate;
     final Map<String, String> properties = new HashMap<>();
     final IdentityHashMap<Thread, Strand> threads = new IdentityHashMap<>();
@@ -73,6 +72,7 @@ public final class VirtualProcess implements ControlledProcess {
     private OptionalInt exitStatus = OptionalInt.empty();
     private volatile State state = State.RUNNING;
     private volatile boolean busy;
+    private volatile @Nullable Throwable abortCause;
 
     private enum State {
         RUNNING,
@@ -96,7 +96,7 @@ public final class VirtualProcess implements ControlledProcess {
      * @param syncGate is called before each sync, and returns the condition under which the sync may proceed
      */
     public VirtualProcess(
-            ClassLoader loader, Path logFile, long nanos, Duration slack, Supplier<BooleanSupplier> syncGate) {
+            RewritingLoader loader, Path logFile, long nanos, Duration slack, Supplier<BooleanSupplier> syncGate) {
         this.loader = loader;
         this.logFile = logFile;
         this.slack = slack.toNanos();
@@ -131,12 +131,28 @@ public final class VirtualProcess implements ControlledProcess {
         await(() -> false);
     }
 
+    /** Stops the process for a reason that does not count against the node. Allocates nothing. */
+    void abort(Throwable cause) {
+        if (state == State.RUNNING) {
+            abortCause = cause;
+            state = State.STOPPED;
+        }
+    }
+
+    /** The heap is shared, so the node that fails to allocate need not be the one that filled it. */
+    public void abortIfOutOfMemory(Throwable thrown) {
+        if (thrown instanceof OutOfMemoryError || thrown.getCause() instanceof OutOfMemoryError) {
+            abort(thrown);
+        }
+    }
+
     /** Sets the object that the node's interceptors receive. */
     public void setNode(Object node) {
         this.node = node;
     }
 
-    @Nullable Object node() {
+    @Nullable
+    Object node() {
         return node;
     }
 
@@ -170,7 +186,8 @@ public final class VirtualProcess implements ControlledProcess {
     }
 
     /** Removes and returns the strand whose turn it is, or returns null if it is the engine's. */
-    @Nullable Strand next() {
+    @Nullable
+    Strand next() {
         if (unwinding()) {
             waiting.removeIf(strand -> !strand.begun());
             return waiting.isEmpty() ? null : waiting.remove(0);
@@ -210,6 +227,9 @@ public final class VirtualProcess implements ControlledProcess {
         inputs++;
         turns = 0;
         runStrands();
+        if (abortCause != null) {
+            throw new IOException("a thread failed with " + abortCause, abortCause);
+        }
         if (turns >= MAX_TURNS) {
             throw new IOException("its threads kept waking each other; lock-step needs a node that waits for input");
         }
@@ -269,6 +289,12 @@ public final class VirtualProcess implements ControlledProcess {
             state = State.UNWINDING;
             runStrands();
             kill();
+            // A static field of the library may still refer to this process.
+            threads.clear();
+            alarms.clear();
+            attachments.clear();
+            node = null;
         }
+        carriers.clear();
     }
 }

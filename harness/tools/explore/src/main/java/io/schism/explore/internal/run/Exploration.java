@@ -4,6 +4,7 @@ import io.schism.checkers.CheckResult;
 import io.schism.checkers.Verdict;
 import io.schism.checkers.spi.Formats;
 import io.schism.checkers.spi.raft.ProtocolReport;
+import io.schism.core.spi.jvm.Heap;
 import io.schism.core.spi.verdict.Baseline.Decision;
 import io.schism.core.spi.verdict.RunOutcome;
 import io.schism.core.spi.verdict.RunVerdict;
@@ -17,6 +18,7 @@ import io.schism.explore.internal.search.ScheduleShrinker;
 import io.schism.explore.internal.search.SearchTotals;
 import io.schism.results.Failure;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -32,12 +34,15 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
 /**
- * One run of {@code explore}, in call order: search, shrink, confirm, look for harm, conclude. {@link #stop} and {@link
+ * One run of {@code explore}, in call order: search, confirm, shrink, look for harm, conclude. {@link #stop} and {@link
  * #status} are thread-safe.
  */
 public final class Exploration {
     /** How often the shrunk schedule is replayed. */
-    private static final int CONFIRMATIONS = 3;
+    private static final int REPLAYS = 3;
+
+    /** After this many unconfirmed failures, sharing classes between episodes costs more time than it saves. */
+    private static final int MAX_UNCONFIRMED = 2;
 
     private final LockStepTarget target;
     private final Options options;
@@ -53,6 +58,10 @@ public final class Exploration {
     private final Map<String, Saved> others = new LinkedHashMap<>();
 
     private Duration searchTime = Duration.ZERO;
+
+    /** Why each unconfirmed failure leaves the run unknown. */
+    private final List<String> unconfirmed = new ArrayList<>();
+
     private volatile boolean stopped;
     private volatile String phase = "starting";
 
@@ -90,6 +99,7 @@ public final class Exploration {
      *
      * @param others the schedules of further known bugs that the baseline does not accept, by the bug's name
      * @param accepted in how many episodes the baseline accepted a failure, by its id
+     * @param unconfirmed how many failures did not recur with fresh classes
      * @param disksUnsupportedReason why no episode had disks, if none could
      */
     public record Result(
@@ -99,6 +109,7 @@ public final class Exploration {
             Optional<Found> found,
             Map<String, Saved> others,
             Map<String, Long> accepted,
+            int unconfirmed,
             Optional<String> disksUnsupportedReason) {}
 
     /** Creates a search. {@code progress} receives one-line messages. */
@@ -129,49 +140,50 @@ public final class Exploration {
                 .map(target::over)
                 .distinct()
                 .toList();
-        try (EpisodePool pool = new EpisodePool(
-                target.lockStep(), target.program(), Runtime.getRuntime().availableProcessors())) {
-            variants.forEach(pool::servers);
-            var servers = pool.servers(variants.get(0));
-            LockStepRun run = new LockStepRun(target, "explore", options.seed(), pool, variants.get(0));
-            Optional<String> problem = Optional.empty();
-            try {
-                pool.open(
-                        servers.usesDisks() ? Optional.of(servers.raftDecoder().files()) : Optional.empty());
-                RandomSearch search = new RandomSearch(pool, options.seed());
-                Optional<Hit> hit = search(search, variants, run).or(this::firstKnown);
-                if (hit.isPresent()) {
-                    investigate(hit.get(), search, pool, run);
-                    known.remove(hit.get().failure().bug());
-                    saveOthers(pool, run);
-                }
-            } catch (IOException e) {
-                problem = Optional.of(String.valueOf(e.getMessage()));
-                if (found.isEmpty() && firstKnown().isPresent()) {
-                    keepUnshrunk(firstKnown().get(), run);
-                }
+        EpisodePool pool = new EpisodePool(
+                target.lockStep(), target.program(), Runtime.getRuntime().availableProcessors());
+        variants.forEach(pool::servers);
+        LockStepRun run = new LockStepRun(target, "explore", options.seed(), pool, variants.get(0));
+        Optional<String> problem = Optional.empty();
+        // Closing the pool frees the nodes' memory, which concluding may need.
+        try (pool) {
+            pool.open(Optional.of(pool.servers(variants.get(0)).raftDecoder().files()));
+            RandomSearch search = new RandomSearch(pool, options.seed());
+            Optional<Hit> hit = search(search, variants, pool, run).or(this::firstKnown);
+            if (hit.isPresent()) {
+                known.remove(hit.get().failure().bug());
+                Duration share = options.shrinkLimit().dividedBy(known.isEmpty() ? 1 : 2);
+                investigate(hit.get(), share, search, pool, run);
+                saveOthers(share, pool, run);
             }
-            List<String> notes = new ArrayList<>(List.of(Replaying.TIME_NOTE));
-            CheckResult result;
-            if (found.isPresent()) {
-                result = shown.orElseThrow().result();
-                problem.ifPresent(reason -> notes.add("the failure was not examined to the end: " + reason));
-            } else {
-                result = resultOfAllEpisodes(problem);
-                notes.add("The files show only the last episode without a failure.");
+        } catch (IOException | OutOfMemoryError e) {
+            problem = Optional.of(Heap.exhaustion(e).orElse(String.valueOf(e.getMessage())));
+            if (found.isEmpty() && firstKnown().isPresent()) {
+                keepUnshrunk(firstKnown().get(), run);
             }
-            return new Result(
-                    run.conclude(shown, result, notes),
-                    totals,
-                    searchTime,
-                    found,
-                    others,
-                    accepted,
-                    pool.disksUnsupportedReason());
         }
+        List<String> notes = new ArrayList<>(List.of(Replaying.TIME_NOTE));
+        CheckResult result;
+        if (found.isPresent()) {
+            result = shown.orElseThrow().result();
+            problem.ifPresent(reason -> notes.add("the failure was not examined to the end: " + reason));
+        } else {
+            result = resultOfAllEpisodes(problem);
+            notes.add("The files show only the last episode without a failure.");
+        }
+        return new Result(
+                run.conclude(shown, result, notes),
+                totals,
+                searchTime,
+                found,
+                others,
+                accepted,
+                unconfirmed.size(),
+                pool.disksUnsupportedReason());
     }
 
-    private Optional<Hit> search(RandomSearch search, List<Map<String, String>> variants, LockStepRun run)
+    private Optional<Hit> search(
+            RandomSearch search, List<Map<String, String>> variants, EpisodePool pool, LockStepRun run)
             throws IOException {
         phase = "searching";
         long start = System.nanoTime();
@@ -180,15 +192,18 @@ public final class Exploration {
             return search.explore(
                     options.voters(),
                     variants,
-                    episode -> newFailure(episode, run),
+                    episode -> examine(episode, pool, run),
                     () -> inTime.getAsBoolean() || (totals.episodes() == 0 && !stopped));
         } finally {
             searchTime = Duration.ofNanos(System.nanoTime() - start);
         }
     }
 
-    /** Returns the earliest failure of an episode that the baseline does not accept. A known bug must not hide a new one, so it ends no search, and is reported only if nothing else is found. */
-    private Optional<Failure> newFailure(Episode episode, LockStepRun run) {
+    /**
+     * Returns the earliest failure of an episode that the baseline does not accept. A known bug must not hide a new one, so
+     * it ends no search, and is reported only if nothing else is found.
+     */
+    private Optional<Hit> examine(Episode episode, EpisodePool pool, LockStepRun run) throws IOException {
         totals.add(episode);
         if (episode.result().verdict() != Verdict.INVALID) {
             shown = Optional.of(episode);
@@ -200,55 +215,106 @@ public final class Exploration {
                 .map(Decision::failure)
                 .sorted(Comparator.comparingInt(episode::stepOf))
                 .toList();
-        rejected.stream()
-                .filter(failure -> !failure.bug().isEmpty())
-                .forEach(failure -> known.putIfAbsent(failure.bug(), new Hit(episode, failure)));
-        return rejected.stream().filter(failure -> failure.bug().isEmpty()).findFirst();
+        for (Failure failure : rejected) {
+            Hit hit = new Hit(episode, failure);
+            if (failure.bug().isEmpty()) {
+                return confirm(hit, pool, run) ? Optional.of(hit) : Optional.empty();
+            } else if (!known.isEmpty() || confirm(hit, pool, run)) {
+                // Only the first known bug can decide the verdict.
+                known.putIfAbsent(failure.bug(), hit);
+            }
+        }
+        return Optional.empty();
+    }
+
+    /** Returns whether a failure is the system's own, rather than an effect of static fields that its nodes shared. */
+    private boolean confirm(Hit hit, EpisodePool pool, LockStepRun run) throws IOException {
+
+        phase = "confirming " + hit.failure().anomaly();
+        // Saved first, so that it survives whatever happens to this process.
+        Path file = save(
+                        run,
+                        "unconfirmed-" + (unconfirmed.size() + 1),
+                        hit,
+                        hit.episode().lines().size())
+                .file();
+        boolean confirmed = recurs(hit, pool);
+        phase = "searching";
+        if (confirmed) {
+            Files.delete(file);
+            return true;
+        }
+        unconfirmed.add(
+                stopped
+                        ? "the search was stopped before it had confirmed a failure; replay " + file
+                        : "the failure in " + file
+                                + " did not recur with fresh class loaders; if the nodes share static state, such as an executor, give each its own, or return NodeIsolation.ALWAYS from isolation()");
+        if (unconfirmed.size() < MAX_UNCONFIRMED) {
+            pool.renewClasses();
+        } else {
+            pool.stopSharingClasses();
+        }
+        return false;
+    }
+
+    /** Replays a failure with fresh classes, unless its nodes had their own. No time limit ends that replay. */
+    private boolean recurs(Hit hit, EpisodePool pool) throws IOException {
+        Episode episode = hit.episode();
+        return !pool.mayShareClasses(episode.shape())
+                || pool.runFresh(episode.shape(), Stepper.Script.of(episode.steps()), () -> !stopped)
+                        .flatMap(hit::in)
+                        .isPresent();
     }
 
     private Optional<Hit> firstKnown() {
         return known.values().stream().findFirst();
     }
 
-    /** Shrinks and saves the known bugs that are not the failure of the run. Together they get one more shrink limit. */
-    private void saveOthers(EpisodePool pool, LockStepRun run) throws IOException {
+    /** Shrinks and saves the known bugs that are not the failure of the run. */
+    private void saveOthers(Duration limit, EpisodePool pool, LockStepRun run) throws IOException {
         for (Hit hit : known.values()) {
             phase = "shrinking " + hit.failure().bug();
-            Hit shrunk = ScheduleShrinker.shrink(
-                    pool, hit, within(options.shrinkLimit().dividedBy(known.size())));
+            Hit shrunk = ScheduleShrinker.shrink(pool, hit, within(limit.dividedBy(known.size())));
             others.put(
                     hit.failure().bug(),
                     save(run, hit.failure().bug(), shrunk, hit.episode().lines().size()));
         }
     }
 
-    private void investigate(Hit original, RandomSearch search, EpisodePool pool, LockStepRun run) throws IOException {
-        BooleanSupplier inTime = within(options.shrinkLimit());
+    private void investigate(Hit original, Duration limit, RandomSearch search, EpisodePool pool, LockStepRun run)
+            throws IOException {
+        BooleanSupplier inTime = within(limit);
         int length = original.episode().lines().size();
         keepUnshrunk(original, run);
         progress.accept("found " + original.failure().anomaly() + " after "
                 + Formats.count(totals.episodes(), "episode") + "; shrinking " + Formats.count(length, "step"));
-
         phase = "shrinking";
-        Hit shortest = ScheduleShrinker.shrink(
-                pool, original, within(options.shrinkLimit().multipliedBy(3).dividedBy(4)));
-        // Shrinking keeps only the anomaly, so it can end at a failure that the baseline accepts.
-        Hit shrunk = run.verdictOf(shortest.episode()).rejected().isEmpty() ? original : shortest;
+        Hit shrunk = ScheduleShrinker.shrink(
+                pool, original, within(limit.multipliedBy(3).dividedBy(4)));
+        // Shrinking keeps only the anomaly, so it can end at a failure that the baseline accepts, or that needs shared
+        // classes.
+        if (run.verdictOf(shrunk.episode()).rejected().isEmpty()
+                || (!shrunk.equals(original) && !recurs(shrunk, pool))) {
+            shrunk = original;
+        }
         Saved reproducer = save(run, "reproducer", shrunk, length);
         keep(shrunk, new Found(reproducer, List.of(), Optional.empty()));
-        List<Boolean> confirmed = confirm(shrunk, pool);
-        keep(shrunk, new Found(reproducer, confirmed, Optional.empty()));
-
+        List<Boolean> replays = replay(shrunk, pool, inTime);
+        keep(shrunk, new Found(reproducer, replays, Optional.empty()));
         if (shrunk.failure().checker().equals(ProtocolReport.NAME)) {
             phase = "looking for harm";
-            BooleanSupplier briefly = within(options.shrinkLimit().dividedBy(4));
+            BooleanSupplier briefly = within(limit.dividedBy(4));
             Optional<Hit> harm = search.extend(shrunk.episode(), () -> briefly.getAsBoolean() && inTime.getAsBoolean());
             if (harm.isPresent()) {
                 int harmLength = harm.get().episode().lines().size();
-                BooleanSupplier rest = within(options.shrinkLimit().dividedBy(4));
+                BooleanSupplier rest = within(limit.dividedBy(4));
                 Hit shrunkHarm =
                         ScheduleShrinker.shrink(pool, harm.get(), () -> rest.getAsBoolean() && inTime.getAsBoolean());
-                keep(shrunk, new Found(reproducer, confirmed, Optional.of(save(run, "harm", shrunkHarm, harmLength))));
+                if (recurs(shrunkHarm, pool)) {
+                    keep(
+                            shrunk,
+                            new Found(reproducer, replays, Optional.of(save(run, "harm", shrunkHarm, harmLength))));
+                }
             }
         }
     }
@@ -269,13 +335,13 @@ public final class Exploration {
         return new Saved(file, hit.episode().lines().size(), originalSteps, story);
     }
 
-    private List<Boolean> confirm(Hit hit, EpisodePool pool) throws IOException {
+    private static List<Boolean> replay(Hit hit, EpisodePool pool, BooleanSupplier inTime) throws IOException {
+        Episode recorded = hit.episode();
         List<Boolean> same = new ArrayList<>();
-        for (int i = 0; i < CONFIRMATIONS && !stopped; i++) {
-            Episode replay = pool.run(
-                    hit.episode().shape(), Stepper.Script.of(hit.episode().steps()));
-            same.add(replay.find(hit.failure()).isPresent()
-                    && replay.lines().equals(hit.episode().lines()));
+        for (int i = 0; i < REPLAYS; i++) {
+            pool.run(recorded.shape(), Stepper.Script.of(recorded.steps()), inTime)
+                    .ifPresent(replay -> same.add(
+                            hit.in(replay).isPresent() && replay.lines().equals(recorded.lines())));
         }
         return same;
     }
@@ -286,7 +352,8 @@ public final class Exploration {
     }
 
     private CheckResult resultOfAllEpisodes(Optional<String> problem) {
-        Optional<String> doubt = problem.or(totals::undecided)
+        Optional<String> doubt = problem.or(() -> unconfirmed.stream().findFirst())
+                .or(totals::undecided)
                 .or(() -> stopped ? Optional.of("the search was stopped before its time limit") : Optional.empty());
         String summary = "no " + (accepted.isEmpty() && totals.deviations().isEmpty() ? "" : "new ") + "violation in "
                 + Formats.count(totals.episodes(), "episode") + ", " + Formats.count(totals.steps(), "step") + " and "

@@ -71,7 +71,7 @@ public final class InteractivePlayer {
             LockStep.Servers servers = pool.servers(all);
             pool.open(shape.disks() ? Optional.of(servers.raftDecoder().files()) : Optional.empty());
             Observer observer = new Observer(schedule.system(), servers);
-            Episode episode = pool.run(shape, cluster -> {
+            Episode episode = pool.runFresh(shape, cluster -> {
                 observer.observe(cluster);
                 for (Line line : schedule.lines()) {
                     observer.apply(cluster, line);

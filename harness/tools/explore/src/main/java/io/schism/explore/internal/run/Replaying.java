@@ -118,7 +118,7 @@ public final class Replaying {
 
     private Played play(EpisodePool pool, ClusterShape shape) throws IOException {
         List<Divergence> divergences = new ArrayList<>();
-        Episode episode = pool.run(shape, cluster -> {
+        Episode episode = pool.runFresh(shape, cluster -> {
             for (int i = 0; i < schedule.lines().size(); i++) {
                 Line expected = schedule.lines().get(i);
                 int number = i + 1;

@@ -2,7 +2,10 @@ package io.schism.explore.internal.search;
 
 import io.schism.api.system.EmbeddedServers;
 import io.schism.api.system.LockStep;
+import io.schism.api.system.NodeIsolation;
 import io.schism.api.system.SystemOptions;
+import io.schism.core.spi.jvm.Heap;
+import io.schism.explore.internal.engine.ClassLoading;
 import io.schism.explore.internal.engine.Episode;
 import io.schism.explore.internal.engine.Stepper;
 import io.schism.explore.internal.engine.Workspace;
@@ -15,12 +18,16 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BooleanSupplier;
 import java.util.regex.Pattern;
 
 /** Runs episodes of one build in parallel, each on a thread and in a workspace of its own. Thread-safe. */
@@ -32,6 +39,11 @@ public final class EpisodePool implements AutoCloseable {
     private final Map<Thread, Workspace> workspaces = new ConcurrentHashMap<>();
     private final ExecutorService threads;
     private Optional<String> disksUnsupportedReason = Optional.empty();
+    private volatile ClassLoading loading = ClassLoading.WARM;
+    private volatile boolean closed;
+
+    /** How many episodes in a row have started with a nearly full heap. */
+    private final AtomicInteger episodesUnderPressure = new AtomicInteger();
 
     /**
      * Creates a pool without starting anything.
@@ -69,17 +81,17 @@ public final class EpisodePool implements AutoCloseable {
      */
     public void open(Optional<Pattern> logFiles) throws IOException {
         // A fixed thread pool starts a new thread for each of its first tasks.
-        List<CompletableFuture<Workspace>> opening = new ArrayList<>();
+        List<Future<Workspace>> opening = new ArrayList<>();
         for (int i = 0; i < size; i++) {
             int index = i;
-            opening.add(onThread(() -> {
+            opening.add(threads.submit(() -> {
                 SteppedProcess.pinThread(index, size);
                 Workspace workspace = new Workspace(logFiles);
                 workspaces.put(Thread.currentThread(), workspace);
                 return workspace;
             }));
         }
-        for (CompletableFuture<Workspace> workspace : opening) {
+        for (Future<Workspace> workspace : opening) {
             disksUnsupportedReason = disksUnsupportedReason.or(await(workspace)::disksUnsupportedReason);
         }
     }
@@ -93,50 +105,96 @@ public final class EpisodePool implements AutoCloseable {
         return size;
     }
 
-    /** Queues an episode. Get its result with {@link #await}. */
-    CompletableFuture<Episode> submit(ClusterShape shape, Stepper.Script script) {
-        return onThread(() -> Stepper.run(
-                servers(shape.settings()),
-                shape,
-                Objects.requireNonNull(workspaces.get(Thread.currentThread())),
-                script));
+    /** Returns whether the nodes of such a cluster can share static fields with those of other episodes. */
+    public boolean mayShareClasses(ClusterShape shape) {
+        return servers(shape.settings()) instanceof EmbeddedServers embedded
+                && embedded.isolation() != NodeIsolation.ALWAYS;
     }
 
-    private interface Task<T> {
-        T run() throws IOException;
+    /** Discards the shared classes after the running episodes. */
+    public void renewClasses() {
+        workspaces.values().forEach(Workspace::renewClasses);
     }
 
-    private <T> CompletableFuture<T> onThread(Task<T> task) {
-        return CompletableFuture.supplyAsync(
-                () -> {
-                    try {
-                        return task.run();
-                    } catch (IOException e) {
-                        throw new CompletionException(e);
-                    }
-                },
-                threads);
+    /** Gives every later episode fresh classes. */
+    public void stopSharingClasses() {
+        loading = ClassLoading.FRESH;
     }
 
-    static <T> T await(CompletableFuture<T> result) throws IOException {
+    /**
+     * Queues an episode. Get its result with {@link #await}.
+     *
+     * @param proceed is asked before each step, on another thread; the result is empty once it returns false
+     */
+    Future<Optional<Episode>> submit(ClusterShape shape, Stepper.Script script, BooleanSupplier proceed) {
+        return threads.submit(() -> play(shape, script, loading, proceed));
+    }
+
+    /** Runs an episode, and returns empty if {@code proceed} abandons it. See {@link Stepper#run}. */
+    public Optional<Episode> run(ClusterShape shape, Stepper.Script script, BooleanSupplier proceed)
+            throws IOException {
+        return await(submit(shape, script, proceed));
+    }
+
+    /** Like {@link #run}, but no static field of an earlier episode can affect the result. */
+    public Optional<Episode> runFresh(ClusterShape shape, Stepper.Script script, BooleanSupplier proceed)
+            throws IOException {
+        return await(threads.submit(() -> play(shape, script, ClassLoading.FRESH, proceed)));
+    }
+
+    /** Runs an episode with fresh classes to its end. */
+    public Episode runFresh(ClusterShape shape, Stepper.Script script) throws IOException {
+        return runFresh(shape, script, () -> true).orElseThrow();
+    }
+
+    private Optional<Episode> play(
+            ClusterShape shape, Stepper.Script script, ClassLoading classes, BooleanSupplier proceed)
+            throws IOException {
+        BooleanSupplier wanted = () -> !closed && proceed.getAsBoolean();
+        if (!wanted.getAsBoolean()) {
+            return Optional.empty();
+        }
+        checkHeap();
+        Workspace workspace = Objects.requireNonNull(workspaces.get(Thread.currentThread()));
         try {
-            return result.join();
-        } catch (CompletionException e) {
-            if (e.getCause() instanceof IOException failure) {
-                throw failure;
-            }
-            throw e;
+            return Optional.of(Stepper.run(servers(shape.settings()), shape, workspace, script, classes, wanted));
+        } catch (CancellationException abandoned) {
+            return Optional.empty();
         }
     }
 
-    /** See {@link Stepper#run}. */
-    public Episode run(ClusterShape shape, Stepper.Script script) throws IOException {
-        return await(submit(shape, script));
+    /** Frees what static fields retain. If that does not help, gives up before the garbage collector thrashes. */
+    private void checkHeap() throws IOException {
+        if (!Heap.nearlyFull()) {
+            episodesUnderPressure.set(0);
+        } else if (episodesUnderPressure.incrementAndGet() <= 2 * size) {
+            renewClasses();
+        } else {
+            throw new IOException(Heap.describe("is nearly full"));
+        }
     }
 
-    /** Waits for the running episodes, and removes the workspaces. */
+    /** Waits for a task. Exhausted memory is an {@link IOException}, like any other failure of the machine. */
+    static <T> T await(Future<T> result) throws IOException {
+        try {
+            return result.get();
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new IOException("the run was interrupted", e);
+        } catch (ExecutionException e) {
+            if (Heap.exhaustion(e).isPresent() || e.getCause() instanceof OutOfMemoryError) {
+                throw new IOException(Heap.exhaustion(e).orElse(e.getMessage()), e);
+            } else if (e.getCause() instanceof IOException failure) {
+                throw failure;
+            }
+            throw new CompletionException(e.getCause());
+        }
+    }
+
+    /** Abandons the running episodes after their current step, and removes the workspaces. */
     @Override
     public void close() throws IOException {
+        closed = true;
         threads.shutdown();
         try {
             var unused = threads.awaitTermination(2, TimeUnit.MINUTES);

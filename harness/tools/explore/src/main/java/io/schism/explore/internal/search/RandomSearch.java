@@ -4,6 +4,7 @@ import io.schism.checkers.spi.raft.ProtocolReport;
 import io.schism.explore.internal.engine.Episode;
 import io.schism.explore.internal.engine.Stepper;
 import io.schism.explore.internal.schedule.ClusterShape;
+import io.schism.explore.internal.schedule.ScheduleStep;
 import io.schism.results.Failure;
 import java.io.IOException;
 import java.util.ArrayDeque;
@@ -13,7 +14,8 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Queue;
 import java.util.SplittableRandom;
-import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.random.RandomGenerator;
@@ -31,7 +33,25 @@ public final class RandomSearch {
     private final SplittableRandom seeds;
 
     /** An episode and the failure of interest in it. */
-    public record Hit(Episode episode, Failure failure) {}
+    public record Hit(Episode episode, Failure failure) {
+        /** Returns the steps up to the one that completed the failure; at least one, even if the setup suffices. */
+        public List<ScheduleStep> steps() {
+            return episode.steps().stream()
+                    .limit(Math.max(1, episode.stepOf(failure)))
+                    .toList();
+        }
+
+        /** Returns the same anomaly in another episode, if it has one. */
+        public Optional<Hit> in(Episode other) {
+            return other.find(failure).map(same -> new Hit(other, same));
+        }
+    }
+
+    /** Receives every episode of a search, in order. */
+    public interface Examiner {
+        /** Returns the failure that ends the search, if any. */
+        Optional<Hit> examine(Episode episode) throws IOException;
+    }
 
     record Draw(ClusterShape shape, Stepper.Script script) {}
 
@@ -46,17 +66,13 @@ public final class RandomSearch {
      *
      * @param voters the number of voters, or empty to draw it along with the learners
      * @param settings the combinations of settings to draw from
-     * @param examine receives every episode, and returns the failure that ends the search, if any
-     * @param proceed whether to start another episode
+     * @param proceed whether to take another step; must be thread-safe
      */
     public Optional<Hit> explore(
-            OptionalInt voters,
-            List<Map<String, String>> settings,
-            Function<Episode, Optional<Failure>> examine,
-            BooleanSupplier proceed)
+            OptionalInt voters, List<Map<String, String>> settings, Examiner examiner, BooleanSupplier proceed)
             throws IOException {
         boolean disks = pool.disksUnsupportedReason().isEmpty();
-        return search(random -> draw(random, voters, disks, settings), examine, proceed);
+        return search(random -> draw(random, voters, disks, settings), examiner, proceed);
     }
 
     static Draw draw(RandomGenerator random, OptionalInt voters, boolean disks, List<Map<String, String>> settings) {
@@ -76,7 +92,7 @@ public final class RandomSearch {
                     Stepper.Script.of(start.steps()).play(cluster);
                     Policy.play(cluster, random, cluster.length() + anyOf(EXTENSIONS, random));
                 }),
-                RandomSearch::harmIn,
+                episode -> harmIn(episode).map(harm -> new Hit(episode, harm)),
                 proceed);
     }
 
@@ -91,28 +107,26 @@ public final class RandomSearch {
         return values[random.nextInt(values.length)];
     }
 
-    private Optional<Hit> search(
-            Function<RandomGenerator, Draw> draws,
-            Function<Episode, Optional<Failure>> examine,
-            BooleanSupplier proceed)
+    private Optional<Hit> search(Function<RandomGenerator, Draw> draws, Examiner examiner, BooleanSupplier proceed)
             throws IOException {
         // More episodes than threads are queued, so that a long one does not leave the other threads idle.
-        Queue<CompletableFuture<Episode>> queued = new ArrayDeque<>();
+        Queue<Future<Optional<Episode>>> queued = new ArrayDeque<>();
+        AtomicBoolean ended = new AtomicBoolean();
         try {
             while (proceed.getAsBoolean()) {
                 while (queued.size() < 4 * pool.size()) {
                     Draw draw = draws.apply(seeds.split());
-                    queued.add(pool.submit(draw.shape(), draw.script()));
+                    queued.add(pool.submit(draw.shape(), draw.script(), () -> !ended.get() && proceed.getAsBoolean()));
                 }
-                Episode episode = EpisodePool.await(queued.remove());
-                Optional<Failure> failure = examine.apply(episode);
-                if (failure.isPresent()) {
-                    return Optional.of(new Hit(episode, failure.get()));
+                Optional<Episode> episode = EpisodePool.await(queued.remove());
+                Optional<Hit> hit = episode.isPresent() ? examiner.examine(episode.get()) : Optional.empty();
+                if (hit.isPresent()) {
+                    return hit;
                 }
             }
             return Optional.empty();
         } finally {
-            queued.forEach(episode -> episode.cancel(false));
+            ended.set(true);
         }
     }
 }

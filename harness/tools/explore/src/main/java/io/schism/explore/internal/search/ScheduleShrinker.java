@@ -8,7 +8,6 @@ import io.schism.explore.internal.schedule.StepKind;
 import io.schism.explore.internal.search.RandomSearch.Hit;
 import io.schism.explore.internal.search.ShrinkTrial.Item;
 import io.schism.nemesis.control.Node;
-import io.schism.results.Failure;
 import io.schism.results.RoleChange;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -17,7 +16,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
 import java.util.function.BiFunction;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
@@ -44,7 +43,7 @@ public final class ScheduleShrinker {
     /**
      * Returns the shortest episode found that has the same failure.
      *
-     * @param proceed whether to start another trial
+     * @param proceed whether to take another step; must be thread-safe
      */
     public static Hit shrink(EpisodePool pool, Hit hit, BooleanSupplier proceed) throws IOException {
         return new ScheduleShrinker(pool, hit, proceed).shrink();
@@ -65,14 +64,13 @@ public final class ScheduleShrinker {
         }
         // The best episode may have gone on after its failure.
         if (!best.episode().steps().equals(current.steps())) {
-            accept(pool.run(current.shape(), Stepper.Script.of(current.steps())));
+            accept(pool.run(current.shape(), Stepper.Script.of(current.steps()), proceed));
         }
         return best;
     }
 
     private static ShrinkTrial trialOf(Hit hit) {
-        // A schedule has at least one step, even if setting up the cluster suffices.
-        return ShrinkTrial.of(hit.episode(), Math.max(1, hit.episode().stepOf(hit.failure())));
+        return ShrinkTrial.of(hit.episode(), hit.steps().size());
     }
 
     /** Starts at one of the last elections, whose winner takes the place of the first leader. */
@@ -160,12 +158,12 @@ public final class ScheduleShrinker {
         int next = 0;
         while (next < trials.size() && proceed.getAsBoolean()) {
             List<Integer> indexes = new ArrayList<>();
-            List<CompletableFuture<Episode>> episodes = new ArrayList<>();
+            List<Future<Optional<Episode>>> episodes = new ArrayList<>();
             for (; next < trials.size() && episodes.size() < pool.size(); next++) {
                 ShrinkTrial trial = trials.get(next);
                 if (isPromising(trial)) {
                     indexes.add(next);
-                    episodes.add(pool.submit(trial.shape(), trial));
+                    episodes.add(pool.submit(trial.shape(), trial, proceed));
                 }
             }
             for (int i = 0; i < episodes.size(); i++) {
@@ -186,10 +184,10 @@ public final class ScheduleShrinker {
                 && tried.add(trial);
     }
 
-    private boolean accept(Episode episode) {
-        Optional<Failure> same = episode.find(best.failure());
-        same.ifPresent(failure -> {
-            best = new Hit(episode, failure);
+    private boolean accept(Optional<Episode> episode) {
+        Optional<Hit> same = episode.flatMap(best::in);
+        same.ifPresent(hit -> {
+            best = hit;
             current = trialOf(best);
         });
         return same.isPresent();

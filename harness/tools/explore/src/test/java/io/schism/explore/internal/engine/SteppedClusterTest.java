@@ -58,7 +58,9 @@ class SteppedClusterTest {
                     new Quitters(),
                     new ClusterShape(1, 0, false, Map.of()),
                     workspace,
-                    Stepper.Script.of(List.of(steps)));
+                    Stepper.Script.of(List.of(steps)),
+                    ClassLoading.WARM,
+                    () -> true);
         }
     }
 

@@ -4,13 +4,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.schism.explore.Programs;
 import java.io.IOException;
+import java.lang.ref.WeakReference;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 class VirtualProcessTest {
@@ -29,7 +32,7 @@ class VirtualProcessTest {
     }
 
     private VirtualProcess start(String program) throws IOException {
-        ClassLoader loader = RewritingLoader.of(Programs.class, List.of());
+        RewritingLoader loader = new RewritingLoader(Programs.class, List.of());
         VirtualProcess process =
                 new VirtualProcess(loader, data.resolve("log"), clock, Duration.ZERO, () -> () -> syncsProceed);
         processes.add(process);
@@ -143,5 +146,35 @@ class VirtualProcessTest {
         start("intercepted");
 
         assertThat(output()).isEqualTo("1");
+    }
+
+    @Test
+    @Timeout(60)
+    void disposingEndsAThreadThatCatchesEverything() throws Exception {
+        Set<Thread> before = Thread.getAllStackTraces().keySet();
+        VirtualProcess process = start("catchesEverything");
+        List<Thread> carriers = Thread.getAllStackTraces().keySet().stream()
+                .filter(thread -> thread instanceof Carrier && !before.contains(thread))
+                .toList();
+        assertThat(carriers).isNotEmpty();
+
+        process.dispose();
+
+        for (Thread carrier : carriers) {
+            carrier.join();
+        }
+    }
+
+    @Test
+    @Timeout(60)
+    void aDisposedProcessDoesNotRetainItsClassLoader() throws IOException {
+        WeakReference<ClassLoader> loader = new WeakReference<>(start("timers").loader);
+
+        processes.remove(0).dispose();
+
+        while (!loader.refersTo(null) && !Thread.currentThread().isInterrupted()) {
+            System.gc();
+        }
+        assertThat(loader.get()).isNull();
     }
 }

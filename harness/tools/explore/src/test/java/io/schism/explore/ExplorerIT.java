@@ -1,0 +1,76 @@
+package io.schism.explore;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import io.schism.api.system.NodeIsolation;
+import io.schism.explore.internal.engine.Workspace;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+@Tag("smoke")
+class ExplorerIT {
+    /** The first episode of this seed has writes, restarts and reads. */
+    private static final long SEED = 1;
+
+    @TempDir
+    Path directory;
+
+    private Explorer oneEpisode(NodeIsolation isolation, String flaw) {
+        return Explorer.of(new ToyStore(isolation))
+                .nodes(1)
+                .set("flaw", flaw)
+                .seed(SEED)
+                .timeLimit(Duration.ZERO)
+                .shrinkLimit(Duration.ZERO)
+                .runs(directory);
+    }
+
+    @Test
+    void doesNotBlameALibraryForAStaticExecutorThatItsNodesShared() {
+        assertThatThrownBy(oneEpisode(NodeIsolation.ON_FAILURE, "static")::explore)
+                .hasMessageStartingWith("UNKNOWN")
+                .hasMessageContainingAll("unconfirmed-1.schedule", "NodeIsolation.ALWAYS");
+        assertThat(oneEpisode(NodeIsolation.ALWAYS, "static").explore()).isDirectory();
+    }
+
+    @Test
+    void detectsARealBugBesideAStaticExecutor() {
+        Explorer explorer =
+                oneEpisode(NodeIsolation.ON_FAILURE, "static_amnesia").timeLimit(Duration.ofMinutes(5));
+
+        assertThatThrownBy(explorer::explore)
+                .hasMessageStartingWith("INVALID")
+                .hasMessageNotContaining("no write succeeded");
+    }
+
+    @Test
+    void isUnknownWhenANodeSwallowsAnOutOfMemoryError() {
+        assertThatThrownBy(oneEpisode(NodeIsolation.ON_FAILURE, "memory")::explore)
+                .hasMessageStartingWith("UNKNOWN")
+                .hasMessageContaining("-Xmx");
+    }
+
+    @Test
+    void losesUnsyncedWritesWithoutADecoderOfLogFiles() throws IOException {
+        try (Workspace workspace = new Workspace(Optional.of(Pattern.compile("log")))) {
+            assumeTrue(workspace.disksUnsupportedReason().isEmpty(), "needs FUSE");
+        }
+        Path schedule = Files.writeString(
+                directory.resolve("power.schedule"),
+                "system toy-store\ncluster voters=1 disks=on\nwrite n1\npower n1\nread n1\n");
+
+        assertThatThrownBy(() -> oneEpisode(NodeIsolation.ON_FAILURE, "nosync").replay(schedule))
+                .hasMessageStartingWith("INVALID");
+        assertThat(oneEpisode(NodeIsolation.ON_FAILURE, "none").replay(schedule))
+                .isDirectory();
+    }
+}

@@ -1,0 +1,157 @@
+package io.schism.explore;
+
+import io.schism.api.process.ProcessNode;
+import io.schism.api.process.StateMachineCluster;
+import io.schism.api.system.EmbeddedLibrary;
+import io.schism.api.system.EmbeddedNode;
+import io.schism.api.system.NodeIsolation;
+import io.schism.statemachine.KeyValueStateMachine;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.channels.FileChannel;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.time.Duration;
+import java.util.Base64;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.LinkedBlockingQueue;
+
+/** A durable store on one node, for fast tests of lock-step. The setting {@code flaw} seeds a bug or a quirk. */
+public class ToyStore extends StateMachineCluster implements EmbeddedLibrary {
+    private final NodeIsolation isolation;
+
+    public ToyStore() {
+        this(NodeIsolation.ON_FAILURE);
+    }
+
+    public ToyStore(NodeIsolation isolation) {
+        this.isolation = isolation;
+    }
+
+    @Override
+    protected List<String> command(ProcessNode node, List<ProcessNode> all) {
+        throw new UnsupportedOperationException("runs only in lock-step");
+    }
+
+    @Override
+    protected Map<String, String> settings() {
+        return Map.of("flaw", "none");
+    }
+
+    @Override
+    public Class<? extends EmbeddedNode> nodeClass() {
+        return Server.class;
+    }
+
+    @Override
+    public NodeIsolation isolation() {
+        return isolation;
+    }
+
+    @Override
+    public Duration heartbeatInterval() {
+        return Duration.ofSeconds(1);
+    }
+
+    @Override
+    public Duration electionTimeout() {
+        return heartbeatInterval();
+    }
+
+    /** Legal in a process of its own. If nodes share it, its thread ends with the node that used it first. */
+    private static final class StaticExecutor {
+        static final BlockingQueue<Runnable> TASKS = new LinkedBlockingQueue<>();
+
+        static {
+            new Thread(() -> {
+                        try {
+                            while (true) {
+                                TASKS.take().run();
+                            }
+                        } catch (InterruptedException e) {
+                            Thread.currentThread().interrupt();
+                        }
+                    })
+                    .start();
+        }
+    }
+
+    /** Appends each command to a file before it applies it. */
+    public static class Server implements EmbeddedNode {
+        private final KeyValueStateMachine store = new KeyValueStateMachine();
+        private String flaw;
+        private FileChannel log;
+        private long index;
+
+        @Override
+        public void start(Context context) throws IOException {
+            flaw = context.setting("flaw");
+            Path file = context.data().resolve("log");
+            log = FileChannel.open(file, StandardOpenOption.CREATE, StandardOpenOption.APPEND);
+            log.force(true);
+            try (FileChannel directory = FileChannel.open(context.data())) {
+                directory.force(true);
+            }
+            if (!flaw.contains("amnesia")) {
+                Files.readAllLines(file)
+                        .forEach(
+                                line -> store.apply(++index, Base64.getDecoder().decode(line)));
+            }
+        }
+
+        @Override
+        public CompletableFuture<byte[]> write(byte[] command) {
+            if (flaw.contains("memory")) {
+                try {
+                    throw new OutOfMemoryError("Java heap space");
+                } catch (Throwable swallowed) {
+                    return new CompletableFuture<>();
+                }
+            }
+            return flaw.contains("static")
+                    ? CompletableFuture.supplyAsync(() -> append(command), StaticExecutor.TASKS::add)
+                    : CompletableFuture.completedFuture(append(command));
+        }
+
+        private synchronized byte[] append(byte[] command) {
+            try {
+                log.write(StandardCharsets.UTF_8.encode(Base64.getEncoder().encodeToString(command) + "\n"));
+                if (!flaw.contains("nosync")) {
+                    log.force(true);
+                }
+            } catch (IOException e) {
+                throw new UncheckedIOException(e);
+            }
+            return store.apply(++index, command);
+        }
+
+        @Override
+        public synchronized CompletableFuture<byte[]> read(byte[] query) {
+            return CompletableFuture.completedFuture(store.read(query));
+        }
+
+        @Override
+        public void receive(String from, Object message) {}
+
+        @Override
+        public KeyValueStateMachine store() {
+            return store;
+        }
+
+        @Override
+        public Collection<String> members() {
+            return List.of("n1");
+        }
+
+        @Override
+        public CompletableFuture<?> administer(Request request) {
+            throw new UnsupportedOperationException();
+        }
+    }
+}

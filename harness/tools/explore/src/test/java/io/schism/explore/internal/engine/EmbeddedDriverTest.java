@@ -1,0 +1,102 @@
+package io.schism.explore.internal.engine;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.schism.api.system.LockStep.Request;
+import io.schism.api.system.SystemOptions;
+import io.schism.explore.ToyStore;
+import io.schism.explore.internal.schedule.ClusterShape;
+import io.schism.explore.internal.schedule.ScheduleStep;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+class EmbeddedDriverTest {
+    private static final String CALL = "add-voter n1 n2, deliver ping n1>n2, ";
+
+    /** Calls a new member, and responds to such calls. */
+    public static final class Caller extends ToyStore.Server {
+        private Context context;
+
+        private record Ping(Optional<Object> payload) {}
+
+        @Override
+        public void start(Context newContext) {
+            context = newContext;
+        }
+
+        @Override
+        public CompletableFuture<?> administer(Request request) {
+            Ping ping = new Ping(Optional.of(((Request.Add) request).learner() ? new Object() : "hello"));
+            return context.call("n2", "ping", ping, Optional.empty(), Duration.ofMillis(1_500))
+                    .whenComplete((echo, error) -> System.out.print(
+                            error == null ? ((Ping) echo).payload().orElseThrow() : "timeout"));
+        }
+
+        @Override
+        public void receive(String from, Object message) {
+            Call call = (Call) message;
+            call.respond((Ping) call.request(), Optional.empty());
+        }
+    }
+
+    private static final class Callers extends ToyStore {
+        @Override
+        public Class<Caller> nodeClass() {
+            return Caller.class;
+        }
+
+        @Override
+        public boolean supports(Request request) {
+            return true;
+        }
+    }
+
+    /** Returns what the nodes have printed. */
+    private static String play(ClassLoading loading, String steps) throws IOException {
+        try (Workspace workspace = new Workspace(Optional.empty())) {
+            Episode episode = Stepper.run(
+                    new Callers().lockStep(SystemOptions.local(Map.of(), Optional.empty())),
+                    new ClusterShape(1, 0, false, Map.of()),
+                    workspace,
+                    Stepper.Script.of(Stream.of(steps.split(", "))
+                            .map(ScheduleStep::parse)
+                            .toList()),
+                    loading,
+                    () -> true);
+            return String.join("", episode.output().values());
+        }
+    }
+
+    @ParameterizedTest
+    @EnumSource(ClassLoading.class)
+    void aCallReturnsItsResponse(ClassLoading loading) throws IOException {
+        assertThat(play(loading, CALL + "tick n1, deliver ping-response n2>n1")).isEqualTo("hello");
+    }
+
+    @Test
+    void aCallTimesOutOnTheClockOfItsCaller() throws IOException {
+        assertThat(play(ClassLoading.WARM, CALL + "tick n1, tick n1, deliver ping-response n2>n1"))
+                .isEqualTo("timeout");
+    }
+
+    @Test
+    void aRestartedCallerIgnoresTheResponse() throws IOException {
+        assertThat(play(ClassLoading.WARM, CALL + "crash n1, deliver ping-response n2>n1"))
+                .isEmpty();
+    }
+
+    @Test
+    void aMessageThatCannotBeCopiedDoesNotCountAgainstTheLibrary() {
+        assertThatThrownBy(() -> play(ClassLoading.FRESH, "add-learner n1 n2"))
+                .isInstanceOf(IOException.class)
+                .hasMessageContainingAll("cannot be copied", "java.lang.Object");
+    }
+}

@@ -1,0 +1,77 @@
+package io.schism.explore.internal.search;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.schism.explore.ToyStore;
+import io.schism.explore.internal.engine.Episode;
+import io.schism.explore.internal.engine.Stepper;
+import io.schism.explore.internal.schedule.ClusterShape;
+import io.schism.explore.internal.schedule.ScheduleStep;
+import io.schism.explore.internal.search.RandomSearch.Hit;
+import java.io.IOException;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Test;
+
+class RandomSearchTest {
+    /** Returns the episodes of a search that ends at its first failure, or after the given number. */
+    private static List<Episode> search(String flaw, long seed, int threads, int limit) throws IOException {
+        List<Episode> episodes = new CopyOnWriteArrayList<>();
+        try (EpisodePool pool = new EpisodePool(new ToyStore(), Optional.empty(), threads)) {
+            pool.open(Optional.empty());
+            new RandomSearch(pool, seed)
+                    .explore(
+                            OptionalInt.of(1),
+                            List.of(Map.of("flaw", flaw)),
+                            episode -> {
+                                episodes.add(episode);
+                                return episode.failures().stream()
+                                        .findFirst()
+                                        .map(failure -> new Hit(episode, failure));
+                            },
+                            () -> episodes.size() < limit);
+        }
+        return episodes;
+    }
+
+    @Test
+    void stopsAtASeededBugThatTheControlLacks() throws IOException {
+        List<Episode> seeded = search("amnesia", 1, 2, 50);
+
+        assertThat(seeded)
+                .filteredOn(episode -> !episode.failures().isEmpty())
+                .containsExactly(seeded.get(seeded.size() - 1));
+        assertThat(search("none", 1, 2, seeded.size()))
+                .hasSameSizeAs(seeded)
+                .allMatch(episode -> episode.failures().isEmpty());
+    }
+
+    @Test
+    void theSeedDeterminesTheEpisodesOnAnyNumberOfThreads() throws IOException {
+        var lines = search("none", 2, 1, 2).stream().map(Episode::lines).toList();
+
+        assertThat(search("none", 2, 3, 2)).map(Episode::lines).isEqualTo(lines);
+        assertThat(search("none", 3, 1, 2)).map(Episode::lines).isNotEqualTo(lines);
+    }
+
+    @Test
+    void abandonsAnEpisodeAtTheStepAfterItsLimit() throws IOException {
+        AtomicInteger applied = new AtomicInteger();
+        try (EpisodePool pool = new EpisodePool(new ToyStore(), Optional.empty(), 1)) {
+            pool.open(Optional.empty());
+            Stepper.Script ticks = cluster -> {
+                for (; applied.get() < 100; applied.incrementAndGet()) {
+                    cluster.apply(ScheduleStep.parse("tick n1"));
+                }
+            };
+
+            assertThat(pool.run(new ClusterShape(1, 0, false, Map.of()), ticks, () -> applied.get() < 5))
+                    .isEmpty();
+            assertThat(applied).hasValue(5);
+        }
+    }
+}
