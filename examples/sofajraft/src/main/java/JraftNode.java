@@ -26,6 +26,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
 
 /**
  * A node: replicates Schism's state machine with SOFAJRaft.
@@ -33,8 +34,7 @@ import java.util.function.Consumer;
  * <p>{@link JraftStore} configures it with system properties. {@code read} is {@code index} (ReadIndex, the SOFAJRaft
  * default), {@code lease} or {@code copy} (local reads, a seeded bug). {@code election-ms} is the election timeout.
  */
-public record JraftNode(Node raft, KeyValueStateMachine store) implements Replicator {
-    private static final String READ = System.getProperty("read");
+public record JraftNode(Node raft, KeyValueStateMachine store, String readMode) implements Replicator {
 
     public static void main(String[] args) throws IOException {
         KeyValueStateMachine store = new KeyValueStateMachine();
@@ -44,11 +44,12 @@ public record JraftNode(Node raft, KeyValueStateMachine store) implements Replic
                 Quorums.majorities(Quorums.Changes.ON_APPEND));
         // SOFAJRaft identifies a node by address, so bind the local port but use the advertised address as the ID.
         RpcServer peers = RaftRpcServerFactory.createRaftRpcServer(JRaftUtils.getEndPoint(System.getProperty("peers")));
-        Node raft = new RaftGroupService("store", PeerId.parsePeer(System.getProperty("id")), options(store), peers)
-                .start();
+        NodeOptions options = options(store, System::getProperty, Path.of(System.getProperty("data")));
+        options.setInitialConf(parse(System.getProperty("members")));
+        Node raft = new RaftGroupService("store", PeerId.parsePeer(System.getProperty("id")), options, peers).start();
 
         Endpoint clients = JRaftUtils.getEndPoint(System.getProperty("clients"));
-        new TcpServer(store, new JraftNode(raft, store))
+        new TcpServer(store, new JraftNode(raft, store, System.getProperty("read")))
                 .admin("members", none -> new Configuration(raft.listPeers()).toString())
                 .admin("change-members", members -> await(done -> raft.changePeers(parse(members), done)))
                 .admin(
@@ -67,7 +68,7 @@ public record JraftNode(Node raft, KeyValueStateMachine store) implements Replic
 
     @Override
     public CompletableFuture<byte[]> read(byte[] query) {
-        if (READ.equals("copy")) {
+        if (readMode.equals("copy")) {
             return CompletableFuture.completedFuture(store.read(query)); // the seeded bug: local state may be stale
         }
         CompletableFuture<byte[]> response = new CompletableFuture<>();
@@ -97,20 +98,18 @@ public record JraftNode(Node raft, KeyValueStateMachine store) implements Replic
         return KeyValueStateMachine.failure(kind, status.toString());
     }
 
-    private static NodeOptions options(KeyValueStateMachine store) {
+    static NodeOptions options(KeyValueStateMachine store, UnaryOperator<String> settings, Path data) {
         NodeOptions options = new NodeOptions();
         options.setFsm(new JraftStateMachine(store));
-        int electionTimeout = Integer.getInteger("election-ms");
+        int electionTimeout = Integer.parseInt(settings.apply("election-ms"));
         options.setElectionTimeoutMs(electionTimeout);
         options.getRaftOptions().setMaxElectionDelayMs(electionTimeout / 3);
-        if (READ.equals("lease")) {
+        if (settings.apply("read").equals("lease")) {
             options.getRaftOptions().setReadOnlyOptions(ReadOnlyOption.ReadOnlyLeaseBased);
         }
-        Path data = Path.of(System.getProperty("data"));
         options.setLogUri(data.resolve("log").toString());
         options.setRaftMetaUri(data.resolve("meta").toString());
         options.setSnapshotUri(data.resolve("snapshot").toString());
-        options.setInitialConf(parse(System.getProperty("members")));
         return options;
     }
 

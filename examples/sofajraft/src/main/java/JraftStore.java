@@ -6,6 +6,7 @@ import io.schism.api.process.Reconfigurable;
 import io.schism.api.process.SnapshotTrigger;
 import io.schism.api.process.StateMachineCluster;
 import io.schism.api.system.ElectionTimeout;
+import io.schism.api.system.EmbeddedLibrary;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -13,7 +14,7 @@ import java.util.stream.Collectors;
 
 /** Tells Schism how to start a {@link JraftNode}. The base class supplies the client. */
 public class JraftStore extends StateMachineCluster
-        implements ElectionTimeout, Reconfigurable, LeadershipTransfer, SnapshotTrigger, KnownBugs {
+        implements ElectionTimeout, Reconfigurable, LeadershipTransfer, SnapshotTrigger, KnownBugs, EmbeddedLibrary {
     private static final String SHORT_RUN =
             "--system jraft-store --set election-ms=5000 --rate 100 --time-limit 18s --plan builtin:";
 
@@ -54,7 +55,22 @@ public class JraftStore extends StateMachineCluster
         return Duration.ofMillis(Long.parseLong(setting("election-ms")));
     }
 
-    // Everything below is optional. It enables more faults, and lets Schism reproduce two known bugs.
+    // Everything below is optional. It enables lock-step and more faults, and lets Schism reproduce two known bugs.
+
+    @Override
+    public Class<EmbeddedJraft> nodeClass() {
+        return EmbeddedJraft.class;
+    }
+
+    @Override
+    public Duration heartbeatInterval() {
+        return electionTimeout().dividedBy(EmbeddedJraft.HEARTBEATS_PER_TIMEOUT).plusMillis(10);
+    }
+
+    @Override
+    public boolean supports(Request request) {
+        return !(request instanceof Request.Promote || (request instanceof Request.Add add && add.learner()));
+    }
 
     @Override
     public List<String> members(String node) {
