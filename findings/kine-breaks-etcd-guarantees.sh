@@ -1,11 +1,11 @@
 #!/usr/bin/env bash
-# kine: a racing Put is acknowledged and never written, watch progress stays behind after concurrent creates, and some
-# transactions and watches that it accepts behave differently than on etcd.
+# kine: a racing Put is acknowledged and never written, and some transactions and watches that it accepts
+# behave differently than on etcd.
 #
 # kine 0.17.8 on SQLite. See docs/found/kine-*.md. Requires Go 1.26 and access to its module proxy; building kine takes
 # several minutes, unless KINE names a binary. With ENDPOINT=host:port, it runs against that server instead. An empty
 # etcd is the control: it prints 0 for every check, and "this has changed".
-# Observed: 57 of 200 acknowledged puts were never written, and progress was stuck after the third burst.
+# Observed: 57 of 200 acknowledged puts were never written.
 set -euo pipefail
 version=0.17.8
 work=$(mktemp -d)
@@ -19,7 +19,6 @@ import (
 	"fmt"
 	"os"
 	"sync"
-	"time"
 
 	etcd "go.etcd.io/etcd/client/v3"
 )
@@ -56,31 +55,6 @@ func lostPuts(c *etcd.Client) (lost int) {
 	return lost
 }
 
-// Returns the first burst after which three seconds of progress requests do not reach the newest revision, or 0.
-func stuckProgress(c *etcd.Client) int {
-	watch := c.Watch(ctx, "quiet", etcd.WithProgressNotify())
-	for burst := 1; burst <= 300; burst++ {
-		concurrently(8, func(i int) { must(c.Put(ctx, fmt.Sprint("new", burst, "-", i), "x")) })
-		newest := must(c.Get(ctx, "quiet")).Header.Revision
-		for progress, start := int64(0), time.Now(); progress < newest; {
-			if time.Since(start) > 3*time.Second {
-				if progress == 0 {
-					break // no notification at all, which may be a slow machine
-				}
-				fmt.Println("  progress stays at", progress, "while reads return", newest)
-				return burst
-			}
-			_ = c.RequestProgress(ctx)
-			select {
-			case response := <-watch:
-				progress = response.Header.Revision
-			case <-time.After(50 * time.Millisecond):
-			}
-		}
-	}
-	return 0
-}
-
 func guarded(c *etcd.Client, key string, revision int64, write etcd.Op) *etcd.TxnResponse {
 	return must(c.Txn(ctx).If(etcd.Compare(etcd.ModRevision(key), "=", revision)).Then(write).Else(etcd.OpGet(key)).Commit())
 }
@@ -114,7 +88,6 @@ func main() {
 	check("a watch with NOPUT delivered a put", (<-deletions).Events[0].Type == etcd.EventTypePut)
 
 	report("acknowledged puts of 200 that were never written", lostPuts(c))
-	report("the burst after which progress was stuck", stuckProgress(c))
 	if !all {
 		fmt.Println("this has changed")
 		os.Exit(1)

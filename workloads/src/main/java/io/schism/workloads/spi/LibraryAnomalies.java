@@ -30,9 +30,6 @@ public final class LibraryAnomalies {
      */
     public record Resumption(long failing, Optional<String> resumedAt) {}
 
-    /** The details of a keep-alive's violation: whether the application had closed an earlier keep-alive of the lease. */
-    public record Succession(boolean closedPredecessor) {}
-
     /** When the appends of a violation were in flight, in nanoseconds since the start of the run. */
     public record InFlight(long fromNanos, long toNanos) {}
 }

@@ -393,7 +393,6 @@ class RecognitionTest extends RecognitionFixture {
                         "etcd-rejected-update-applied",
                         "etcd-learner-limits-diverge",
                         "etcd-false-corruption-alarm",
-                        "etcd-dead-learner-promoted",
                         "etcd-lease-ends-early-in-retune",
                         "etcd-sorted-stream",
                         "etcd-unpinned-stream",

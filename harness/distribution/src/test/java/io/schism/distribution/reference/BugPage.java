@@ -56,10 +56,6 @@ final class BugPage {
 
                 The periodic check raises `CORRUPT` while a store without keys is compacted. See [the report](../found/etcd-false-corruption-alarm.md).
 
-                ## etcd-dead-learner-promoted
-
-                A learner that is down is promoted, although that costs the quorum. See [the report](../found/etcd-dead-learner-promoted.md).
-
                 ## etcd-lease-ends-early-in-retune
 
                 While the election timeouts of members differ, a lease can end before its granted TTL. See [the report](../found/etcd-lease-ends-early-in-retune.md).
@@ -75,6 +71,10 @@ final class BugPage {
                 ## etcd-negative-revision-in-txn
 
                 A transaction rejects a negative revision as compacted. See [the report](../found/etcd-negative-revision-in-txn.md).
+
+                ## kine-panic
+
+                kine 0.17.8 on SQLite. The server exits with a nil pointer dereference. [The report](../found/kine-panic.md) withholds the trigger.
 
                 ## etcd-panic
 
@@ -118,6 +118,10 @@ final class BugPage {
                 Apache Ratis 3.3.0. A server renames `raft-meta` into place without syncing its directory, so a power failure can undo its term and vote, and a term can get two leaders.
                 `term-decreased`, `vote-changed` and `two-leaders` count as this bug only if the server that gave the later of the two responses lost power between them.
 
+                ## ratis-composed-appends
+
+                Apache Ratis 3.3.0, with `--set append=composed`. A follower acknowledges an entry that it never writes. See [the report](../found/ratis-lost-writes.md).
+
                 ## ratis-unsynced-snapshot
 
                 Apache Ratis 3.3.0. A server cannot start because its snapshot file is empty. See [the report](../found/ratis-unsynced-snapshot.md).
@@ -125,12 +129,12 @@ final class BugPage {
 
                 ## ratis-stuck-after-snapshot
 
-                Apache Ratis 3.3.0. A follower installs a snapshot and never applies another entry. [The report](../found/ratis-snapshot-while-writing.md) withholds the reproduction.
+                Apache Ratis 3.3.0. A follower installs a snapshot and never applies another entry. [The report](../found/ratis-stuck-after-snapshot.md) withholds the reproduction.
                 The nodes work around it, so a stuck server counts as this bug only with `--set snapshot-install=plain`.
 
                 ## ratis-closed-after-snapshot
 
-                Apache Ratis 3.3.0. A follower closes its division despite that workaround. Only `explore` recognizes it. See [the report](../found/ratis-snapshot-while-writing.md).
+                Apache Ratis 3.3.0. A follower closes its division despite that workaround. Only `explore` recognizes it. See [the report](../found/ratis-stuck-after-snapshot.md).
 
                 ## ratis-idle-leader
 

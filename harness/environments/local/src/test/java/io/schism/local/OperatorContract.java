@@ -143,9 +143,7 @@ public abstract class OperatorContract {
                 .orElseThrow();
 
         Await.until(next + " leads", START_TIMEOUT, () -> {
-            // Keep writing, because Ratis updates a follower's match index only from responses to new entries. If the
-            // last response was lost, an idle leader never considers that follower up to date and cannot transfer
-            // leadership to it.
+            // Keep writing, because Ratis transfers leadership only to a follower that it knows to be up to date.
             put("busy", "1");
             try {
                 admin.transferLeadership(next);

@@ -45,8 +45,7 @@ final class FoundBugsIT {
     }
 
     @ParameterizedTest
-    @ValueSource(
-            strings = {"stale-read", "late-answers", "lost-write", "diverged-follower", "leader-without-followers"})
+    @ValueSource(strings = {"stale-read", "late-answers", "lost-write", "leader-without-followers"})
     void reproducesBugAndPassesControlRun(String bug) throws Exception {
         Run reproduction = Run.of("exec:java", "-Dbug=" + bug);
         for (int attempt = 1; attempt < ATTEMPTS && reproduction.exitCode() == 1; attempt++) {

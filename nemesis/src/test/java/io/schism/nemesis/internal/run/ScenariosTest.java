@@ -66,9 +66,9 @@ class ScenariosTest {
     void selectsScenariosByName() {
         Scenarios all = Scenarios.forCluster(CATALOG);
 
-        assertThat(all.only(List.of("log-roll", "slow-follower")).all())
+        assertThat(all.only(List.of("log-roll", "contested-election")).all())
                 .extracting(FaultScenario::name)
-                .containsExactly("slow-follower", "log-roll");
+                .containsExactly("contested-election", "log-roll");
         assertThatThrownBy(() -> all.only(List.of("log-rolls")))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageContainingAll("'log-rolls'", "log-roll");

@@ -67,14 +67,12 @@ public final class KeepAlives implements IncrementalChecker {
         final long lease;
         final long seconds;
         final @Nullable OperationPair grant;
-        /** The earlier keep-alive of the same lease, if it had ended. */
-        long endedPredecessor = -1;
 
-        @Nullable OperationPair closedPredecessor;
-
-        @Nullable OperationPair lastHeard;
+        @Nullable
+        OperationPair lastHeard;
         /** The inspection that found the lease gone. */
-        @Nullable OperationPair expiry;
+        @Nullable
+        OperationPair expiry;
 
         long silentNanos;
         long unrenewedNanos;
@@ -112,7 +110,8 @@ public final class KeepAlives implements IncrementalChecker {
         }
 
         @Override
-        @Nullable KeepAlive subscribed(OperationPair call, Value request) {
+        @Nullable
+        KeepAlive subscribed(OperationPair call, Value request) {
             if (!request.is("to", "lease")) {
                 return null;
             }
@@ -121,7 +120,6 @@ public final class KeepAlives implements IncrementalChecker {
             KeepAlive keepAlive = new KeepAlive(call, request, grants.get(process));
             KeepAlive earlier = newest.put(process, keepAlive);
             if (earlier != null && earlier.lease == keepAlive.lease) {
-                keepAlive.endedPredecessor = earlier.ended ? earlier.id : -1;
                 keepAlive.expiry = earlier.expiry;
             }
             return keepAlive;
@@ -177,14 +175,8 @@ public final class KeepAlives implements IncrementalChecker {
             findings.add(
                     anomaly,
                     message,
-                    operations(
-                            keepAlive.grant,
-                            keepAlive.call,
-                            keepAlive.closedPredecessor,
-                            keepAlive.lastHeard,
-                            keepAlive.expiry,
-                            listen),
-                    new LibraryAnomalies.Succession(keepAlive.closedPredecessor != null));
+                    operations(keepAlive.grant, keepAlive.call, keepAlive.lastHeard, keepAlive.expiry, listen),
+                    Map.of());
         }
 
         @Override
@@ -200,8 +192,6 @@ public final class KeepAlives implements IncrementalChecker {
             } else if (keepAlive != null && f.equals("unsubscribe")) {
                 if (request.number("id") == keepAlive.id) {
                     newest.remove(process);
-                } else if (request.number("id") == keepAlive.endedPredecessor) {
-                    keepAlive.closedPredecessor = call;
                 }
             } else if (keepAlive != null
                     && f.equals("inspect")

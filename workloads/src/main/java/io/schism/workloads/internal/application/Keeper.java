@@ -85,12 +85,10 @@ record Keeper(long lease, long seconds, long subscription, boolean retried) {
         return silence > 1_000 * seconds && reply.oneIn(4) ? inspect(inspected -> again) : again;
     }
 
-    /** Replaces the keep-alive with a new one, closing the old one before or after. */
+    /** Replaces the keep-alive with a new one. */
     private ProgramStep handOver(Reply last, boolean ended) {
         Keeper next = new Keeper(lease, seconds, last.unique(), ended);
-        return last.oneIn(3)
-                ? ProgramStep.unsubscribe(subscription, closed -> next.subscribe(next::listen))
-                : next.subscribe(subscribed -> ProgramStep.unsubscribe(subscription, next::listen));
+        return ProgramStep.unsubscribe(subscription, closed -> next.subscribe(next::listen));
     }
 
     private ProgramStep awaitRenewal() {

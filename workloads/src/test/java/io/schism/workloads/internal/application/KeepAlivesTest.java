@@ -47,15 +47,14 @@ class KeepAlivesTest {
     }
 
     @Test
-    void waitsLongerForTheFirstRenewalAndNamesAClosedPredecessor() {
-        script.fault("pause", "begun").hear(1, "'type':'ended'");
-        subscribe(2).ok(1, "unsubscribe", "{'id':1}", "{'heard':[]}");
+    void waitsLongerForTheFirstRenewal() {
+        script.fault("pause", "begun").ok(1, "unsubscribe", "{'id':1}", "{'heard':[]}");
+        subscribe(2);
         script.fail(1, "inspect", "{'lease':7}", ErrorKind.NOT_FOUND).silence(1, 12);
         assertThat(outcome()).containsExactly("valid");
 
         script.silence(1, 2);
         assertThat(outcome()).containsExactly("unannounced-expiry");
-        assertThat(script.check(new KeepAlives()).evidence().get(0).details()).containsEntry("closedPredecessor", true);
     }
 
     @ParameterizedTest

@@ -16,7 +16,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -71,12 +70,17 @@ class OperatorFaultsIT {
         }
     }
 
-    /** The log must be ten times as long as what the dead learner misses. */
     @Test
-    @Tag("soak")
-    void detectsThePromotionOfADeadLearner() throws IOException {
-        assertDetected(
-                "etcd-dead-learner-promoted", run("3.7", "register", 26, fault(20, "operator", "unsafe-changes", "")));
+    void passesAReleaseThatRefusesUnsafeChanges() throws IOException {
+        RunOutcome outcome = WholeRun.of(run("3.7", "register", 4, fault(1, "operator", "unsafe-changes", "")));
+
+        assertThat(outcome.result().verdict()).as(outcome.result().reason()).isNotEqualTo(Verdict.INVALID);
+        assertThat(outcome.record().faults())
+                .singleElement()
+                .extracting(FaultPeriod::evidence)
+                .asString()
+                .contains("MemberRemove", "MemberAdd")
+                .doesNotContain("accepted");
     }
 
     private static void assertDetected(String bug, RunOptions options) {

@@ -323,12 +323,6 @@ final class EtcdBugs {
                             .upTo(Ceiling.rate(1, 16_154)),
                     "keep one key that is never deleted"),
             new Recognizable(
-                    "etcd-dead-learner-promoted",
-                    Signature.of(OperatorSymptom.DEAD_LEARNER, Map.of())
-                            .seenIn("3.4", "3.5", "3.6", "3.7")
-                            .upTo(Ceiling.rate(1, 9_733)),
-                    "check the learner and all voters just before a promotion"),
-            new Recognizable(
                     "etcd-lease-ends-early-in-retune",
                     Signature.of(OperatorSymptom.RAISED_TTL, Map.of())
                             .seenIn("3.4", "3.5", "3.6", "3.7")

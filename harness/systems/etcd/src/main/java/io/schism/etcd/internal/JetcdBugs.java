@@ -34,12 +34,7 @@ final class JetcdBugs {
                     .breaks("a watch delivers no event from before its start", """
                             If a watch has no start revision and no event yet, jetcd resumes it at the revision of its \
                             confirmation instead of the next, so it can deliver a write from before the watch began""")
-                    .reproduced(5, 5, 88),
-            entry("jetcd-keep-alive-stops-silently", "pause or partition of a member", JetcdSymptom.SUCCESSOR_REMOVED)
-                    .breaks(
-                            "a keep-alive renews its lease or tells its observer",
-                            "A keep-alive stops without notifying its observer")
-                    .reproduced(2, 5, 88));
+                    .reproduced(5, 5, 88));
 
     private JetcdBugs() {}
 

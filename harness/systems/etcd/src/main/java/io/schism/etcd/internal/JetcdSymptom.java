@@ -18,9 +18,7 @@ enum JetcdSymptom implements Symptom {
     /** A watch resumes at the revision of its confirmation, although it had not caught up. */
     BACKLOG_SKIPPED("close a watch in onError, and start a new one after the last revision it delivered"),
     /** A watch without a start revision resumes at the revision of its confirmation, instead of after it. */
-    RESUMED_TOO_EARLY("give every watch a start revision"),
-    /** A keep-alive stops without notifying its observer. */
-    SUCCESSOR_REMOVED("close the old keep-alive before starting a new one for the same lease");
+    RESUMED_TOO_EARLY("give every watch a start revision");
 
     /** How long after a fault a member may still clean up, in nanoseconds. etcd's request timeout is 7 s. */
     private static final long CLEANUP = TimeUnit.SECONDS.toNanos(10);
@@ -43,7 +41,6 @@ enum JetcdSymptom implements Symptom {
                         || anomaly.equals(LibraryAnomalies.ORPHANED_CANDIDATE_KEY);
             case BACKLOG_SKIPPED -> anomaly.equals(LibraryAnomalies.MISSED_EVENT);
             case RESUMED_TOO_EARLY -> anomaly.equals(LibraryAnomalies.EARLY_EVENT);
-            case SUCCESSOR_REMOVED -> anomaly.equals(LibraryAnomalies.UNANNOUNCED_EXPIRY);
         };
     }
 
@@ -69,12 +66,6 @@ enum JetcdSymptom implements Symptom {
                                 .flatMap(LibraryAnomalies.Resumption::resumedAt)
                                 .equals(Optional.of("created")),
                         "the watch did not resume at the revision of a confirmation");
-            case SUCCESSOR_REMOVED ->
-                unless(
-                        evidence.details(LibraryAnomalies.Succession.class)
-                                .filter(LibraryAnomalies.Succession::closedPredecessor)
-                                .isPresent(),
-                        "the application did not close an earlier keep-alive of the lease");
         };
     }
 

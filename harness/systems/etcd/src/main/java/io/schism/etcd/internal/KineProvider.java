@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.regex.Matcher;
+import java.util.stream.Stream;
 
 /** Provides {@code --system kine}: kine on SQLite, which k3s uses in place of etcd. */
 public final class KineProvider extends CompatibleProvider implements KnownBugs {
@@ -95,7 +96,6 @@ public final class KineProvider extends CompatibleProvider implements KnownBugs 
                         "kine-lost-put",
                         "kine-unguarded-delete",
                         "kine-txn-wrong-key",
-                        "kine-stuck-progress",
                         "kine-watch-filters-ignored",
                         "kine-txn-prev-kv",
                         "kine-delete-missing-key"));
@@ -108,8 +108,9 @@ public final class KineProvider extends CompatibleProvider implements KnownBugs 
 
     @Override
     public List<Recognizable> recognizableBugs() {
-        return KnownBugs.super.recognizableBugs().stream()
-                .map(ServerBugs::withKineWorkaround)
+        return Stream.concat(
+                        KnownBugs.super.recognizableBugs().stream().map(ServerBugs::withKineWorkaround),
+                        Stream.of(ServerBugs.KINE_PANIC))
                 .toList();
     }
 

@@ -21,8 +21,6 @@ enum OperatorSymptom implements Symptom {
     LEARNER_LIMITS,
     /** The hash of a store without keys changes during a compaction. */
     EMPTY_STORE_ALARM,
-    /** A learner that is down counts as being in sync. */
-    DEAD_LEARNER,
     /** A member returns a TTL that its own election timeout has raised, and a leader with a shorter one expires the lease. */
     RAISED_TTL;
 
@@ -32,7 +30,6 @@ enum OperatorSymptom implements Symptom {
             case REJECTED_UPDATE ->
                 is(violation, OperatorViolation.REJECTED_REQUEST_APPLIED, InvalidRequests.DUPLICATE_URL_UPDATE);
             case EMPTY_STORE_ALARM -> is(violation, OperatorViolation.CORRUPTION_ALARM, OperatorViolation.EMPTY_STORE);
-            case DEAD_LEARNER -> is(violation, OperatorViolation.QUORUM_LOST, UnsafeChanges.DEAD_LEARNER_PROMOTION);
             case LEARNER_LIMITS ->
                 OperatorViolation.details(violation, OperatorViolation.VIEWS_DIVERGED)
                                 .filter(details -> followsLearnerLimits(violation.run(), details))

@@ -70,13 +70,6 @@ final class ServerBugs {
                             "A transaction that reads and deletes a key returns one response for its two steps, and can fail without deleting the key")
                     .reproduced(2, 5, 117),
             kine(
-                            "kine-panic",
-                            CrashSymptom.KINE_NIL_POINTER,
-                            Ceiling.UNMEASURED,
-                            "the server stays up",
-                            "The server exits with a nil pointer dereference")
-                    .reproduced(1, 12, 86),
-            kine(
                             "kine-txn-wrong-key",
                             ServerSymptom.TXN_ON_ONE_KEY,
                             Ceiling.rate(3, KINE_OPERATIONS),
@@ -90,9 +83,7 @@ final class ServerBugs {
                             ServerSymptom.OLD_CURRENT_REVISION,
                             Ceiling.rate(1, KINE_OPERATIONS),
                             "watch progress reaches the current revision",
-                            """
-                    Concurrent writes can leave the cached current revision behind until the next write. Progress \
-                    notifications, compactions and failed creates then report an old revision""")
+                            "Progress notifications and some responses report an old revision until the next write")
                     .reproduced(5, 5, 106),
             kine(
                             "kine-watch-filters-ignored",
@@ -119,6 +110,12 @@ final class ServerBugs {
                     A delete that is guarded by mod_revision = 0 fails for a deleted key. A \
                     guarded delete of a key that never existed succeeds and reports one deletion""")
                     .reproduced(1, 5, 94));
+
+    /** A nil pointer dereference. It has no reproduction, because triggers of server crashes are not published. */
+    static final Recognizable KINE_PANIC = new Recognizable(
+            "kine-panic",
+            Signature.of(CrashSymptom.KINE_NIL_POINTER, Map.of()).seenIn(KINE_RELEASE),
+            "keep kine under a supervisor that restarts it");
 
     private ServerBugs() {}
 

@@ -22,7 +22,7 @@ import java.util.Optional;
  *
  * <h2>Phases</h2>
  * Two learners that never start are added, the members' views are compared, and the learners are removed. No member
- * changes its settings meanwhile, because one with too many learners refuses to start.
+ * changes its settings meanwhile.
  *
  * <h2>Failure modes</h2>
  * The fault is skipped if the first learner cannot be added.

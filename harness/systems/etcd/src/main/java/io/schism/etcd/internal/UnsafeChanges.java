@@ -2,7 +2,6 @@ package io.schism.etcd.internal;
 
 import io.etcd.jetcd.api.ClusterGrpc;
 import io.etcd.jetcd.api.MemberAddRequest;
-import io.etcd.jetcd.api.MemberPromoteRequest;
 import io.etcd.jetcd.api.MemberRemoveRequest;
 import io.schism.api.spi.admin.MemberData;
 import io.schism.checkers.spi.Formats;
@@ -28,23 +27,20 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.Collectors;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Asks for the membership changes that would cost the quorum, while it has no member to spare. etcd's strict
  * reconfiguration check must refuse them.
  *
  * <h2>Phases</h2>
- * A learner joins, and the largest minority is killed. The fault then tries to remove a running voter, to add a voter
- * that never starts, and to promote the learner after killing it. Healing restarts the minority and removes what was
- * added.
+ * The largest minority is killed. The fault then tries to remove a running voter, and to add a voter that never starts.
+ * Healing restarts the minority and removes what was added.
  *
  * <h2>Failure modes</h2>
- * The fault is skipped if the learner cannot join. An accepted change is a violation only if no node serves a read
- * afterwards. A voter whose removal is accepted is not added back.
+ * An accepted change is a violation only if no node serves a read afterwards. A voter whose removal is accepted is not
+ * added back.
  */
 final class UnsafeChanges implements Fault {
-    static final String DEAD_LEARNER_PROMOTION = "MemberPromote of a dead learner";
 
     /** How long the members get to notice that a peer is dead. Its connections close at once. */
     private static final Duration NOTICE_TIME = Duration.ofSeconds(1);
@@ -55,21 +51,18 @@ final class UnsafeChanges implements Fault {
     private final List<Node> minority;
     private final Controls controls;
     private final EtcdOperator operator;
-    private final EtcdMembership membership;
     private final Map<String, Object> outcomes = new LinkedHashMap<>();
     private final List<Hold> killed = new ArrayList<>();
-    private @Nullable Node learner;
 
     private UnsafeChanges(List<Node> minority, Controls controls) {
         this.minority = minority;
         this.controls = controls;
         this.operator = controls.get(EtcdOperator.CONTROL);
-        this.membership = new EtcdMembership(operator.client(), operator.roster(), operator::peerUrl);
     }
 
     static FaultVariant variant() {
         return EtcdFaults.variant(
-                        "Kills a minority, and asks to remove a voter, add one, and promote a dead learner.",
+                        "Kills a minority, and asks to remove a voter and to add one.",
                         UnsafeChanges::unsupportedReason)
                 .verifiedBy("the response to each request")
                 .minNodes(3)
@@ -111,10 +104,8 @@ final class UnsafeChanges implements Fault {
     @Override
     public ActiveFault inject() {
         try {
-            Node added = membership.addLearner();
-            learner = added;
             minority.forEach(node -> killed.add(controls.processes().kill(node)));
-            tryChanges(added);
+            tryChanges();
         } catch (FaultException e) {
             FaultException.rollBackWithRetry(e, this::heal);
             throw FaultSkippedException.ifRolledBack(e);
@@ -126,38 +117,24 @@ final class UnsafeChanges implements Fault {
         return ActiveFault.of(() -> verification, this::heal);
     }
 
-    private void tryChanges(Node added) {
+    private void tryChanges() {
         Polling.sleep(NOTICE_TIME);
         boolean accepted = isAccepted(
-                        "MemberRemove of a running voter",
-                        channel -> channel.call(
-                                ClusterGrpc.getMemberRemoveMethod(),
-                                MemberRemoveRequest.newBuilder()
-                                        .setID(EtcdMembers.status(channel)
-                                                .getHeader()
-                                                .getMemberId())
-                                        .build()))
-                || isAccepted(
-                        "MemberAdd of a voter that is not running",
-                        channel -> channel.call(
-                                ClusterGrpc.getMemberAddMethod(),
-                                MemberAddRequest.newBuilder()
-                                        .addPeerURLs(NEVER_STARTED)
-                                        .build()));
-        if (accepted) {
-            return;
-        }
-        long id = operator.client()
-                .call(added, "report its ID", EtcdMembers::status)
-                .getHeader()
-                .getMemberId();
-        operator.environment().processes().kill(added);
-        Polling.sleep(NOTICE_TIME);
-        isAccepted(
-                DEAD_LEARNER_PROMOTION,
+                "MemberRemove of a running voter",
                 channel -> channel.call(
-                        ClusterGrpc.getMemberPromoteMethod(),
-                        MemberPromoteRequest.newBuilder().setID(id).build()));
+                        ClusterGrpc.getMemberRemoveMethod(),
+                        MemberRemoveRequest.newBuilder()
+                                .setID(EtcdMembers.status(channel).getHeader().getMemberId())
+                                .build()));
+        if (!accepted) {
+            isAccepted(
+                    "MemberAdd of a voter that is not running",
+                    channel -> channel.call(
+                            ClusterGrpc.getMemberAddMethod(),
+                            MemberAddRequest.newBuilder()
+                                    .addPeerURLs(NEVER_STARTED)
+                                    .build()));
+        }
     }
 
     /** Sends a request once, to a node that has a quorum, and checks whether that quorum survives. */
@@ -189,9 +166,5 @@ final class UnsafeChanges implements Fault {
     private void heal() {
         killed.forEach(Hold::close);
         operator.removeMembersAt(List.of(NEVER_STARTED));
-        if (learner != null) {
-            membership.removeAdded(learner);
-            learner = null;
-        }
     }
 }

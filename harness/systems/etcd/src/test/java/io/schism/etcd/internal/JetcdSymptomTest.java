@@ -33,8 +33,7 @@ class JetcdSymptomTest {
         "0.8.7, missed-event,       listen,   resumedAt,         progress, 29, ''",
         "0.8.7, early-event,        listen,   resumedAt,         created,  29, jetcd-watch-early-event",
         "0.8.7, early-event,        listen,   other,             true,     29, ''",
-        "0.8.7, unannounced-expiry, listen,   closedPredecessor, true,     29, jetcd-keep-alive-stops-silently",
-        "0.8.7, unannounced-expiry, listen,   closedPredecessor, false,    29, ''",
+        "0.8.7, unannounced-expiry, listen,   other,             false,    29, ''",
     })
     void attributesOnlyViolationsWithTheMechanismOfABug(
             String jetcd, String anomaly, String f, String detail, String value, long faultSecond, String expected) {

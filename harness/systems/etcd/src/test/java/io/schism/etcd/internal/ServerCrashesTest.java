@@ -56,7 +56,7 @@ class ServerCrashesTest {
         Violation crash = afterPowerFailure(
                 crash("panic: runtime error: invalid memory address or nil pointer dereference in toy.Read", "n1", 11));
 
-        assertThat(ServerBugs.OF_KINE)
+        assertThat(new KineProvider().recognizableBugs())
                 .noneMatch(bug -> bug.signature().symptom().resembles(crash));
     }
 

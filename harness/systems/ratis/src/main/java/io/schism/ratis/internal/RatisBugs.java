@@ -35,9 +35,6 @@ final class RatisBugs {
     private static final String LEADER_DROP_INBOUND = "one-way, then full partition of the leader";
     private static final String DELAYED_RESPONSES = "--system ratis --nodes 3 --rate 300 --concurrency 20n"
             + " --time-limit 23s --plan builtin:drop-inbound-then-partition-leader";
-    private static final String SLOW_LOG = "--system ratis --nodes 5 --set read=logged --set heartbeat=200ms"
-            + " --set election-timeout=1500ms --rate 6 --concurrency 8n --time-limit 45s"
-            + " --plan builtin:slow-fsync-then-partition-leader";
     private static final String RAFT_CLIENT = "--system ratis --nodes 3 --set client=ratis";
 
     static final List<KnownBug> ALL = List.of(
@@ -77,18 +74,6 @@ final class RatisBugs {
                     .reproduction("--system ratis --nodes 3 --set flush=unsafe " + SLOW_SYNC)
                     .control("--system ratis --nodes 3 " + SLOW_SYNC)
                     .reproduced(9, 12, 14),
-            entry("ratis-composed-appends", "Apache Ratis 3.3.0, composed appends (default)", "slow fsync, partition")
-                    .breaks("replica consistency", """
-                            A follower identifies the entries that it is still writing by log index alone \
-                            (NavigableIndices.alreadyExists). When a new leader sends a different entry for the same \
-                            index, the follower treats it as a duplicate: it acknowledges the new entry without \
-                            writing it, and commits the old entry instead""")
-                    .recognizedBy(Signature.inProtocol(Map.of("append", "composed"))
-                            .deviates(Circumstance.TRUNCATED, RaftRule.ACK_SYNCED)
-                            .seenIn("3.3.0"))
-                    .reproduction(SLOW_LOG + " --set append=composed")
-                    .control(SLOW_LOG)
-                    .reproduced(3, 3, 87),
             entry("ratis-retry-applied-twice", "Apache Ratis 3.3.0, RaftClient", "lost responses, restart of all nodes")
                     .breaks("at-most-once writes", """
                             A server fills its retry cache as it applies the log, and a snapshot does not contain the \
@@ -125,6 +110,12 @@ final class RatisBugs {
     /** The bugs that disable a server. They are recognized, but their reproductions are withheld. */
     static final List<KnownBugs.Recognizable> STUCK_SERVERS = List.of(
             new KnownBugs.Recognizable(
+                    "ratis-composed-appends",
+                    Signature.inProtocol(Map.of("append", "composed"))
+                            .deviates(Circumstance.TRUNCATED, RaftRule.ACK_SYNCED)
+                            .seenIn("3.3.0"),
+                    "leave out --set append=composed"),
+            new KnownBugs.Recognizable(
                     "ratis-unsynced-snapshot",
                     Signature.of(StuckServer.LOST_SNAPSHOT, Map.of()).seenIn("3.3.0"),
                     "give the group an empty member in place of that server"),
@@ -148,11 +139,11 @@ final class RatisBugs {
             new KnownBugs.Recognizable(
                     "ratis-failed-takeover",
                     Signature.of(StuckServer.FAILED_TAKEOVER, Map.of()).seenIn("3.3.0"),
-                    "keep the membership unchanged during network faults"),
+                    "keep the membership unchanged"),
             new KnownBugs.Recognizable(
                     "ratis-refused-votes",
                     Signature.of(StuckServer.REFUSED_VOTES, Map.of()).seenIn("3.3.0"),
-                    "keep the membership unchanged during network faults"),
+                    "keep the membership unchanged"),
             new KnownBugs.Recognizable(
                     "ratis-stuck-first-leader",
                     Signature.of(StuckServer.FIRST_LEADER, Map.of()).seenIn("3.3.0"),
@@ -201,7 +192,7 @@ final class RatisBugs {
                             .reportedInLockStep()),
             deviation(
                     "ratis-append-after-vote",
-                    Signature.of(StuckServer.DEFERRED_APPEND, Map.of())
+                    Signature.of(StuckServer.CLOSED_ON_OLD_ENTRY, Map.of())
                             .deviates(
                                     Circumstance.CAMPAIGNING,
                                     RaftRule.ELECTION_RESTRICTION,

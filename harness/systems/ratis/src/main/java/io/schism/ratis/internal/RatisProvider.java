@@ -91,13 +91,13 @@ public final class RatisProvider
 
                 ### Known bugs of Ratis 3.3.0
 
-                Schism found these bugs. `./schism bugs NAME` reproduces the named ones.
+                Schism found these bugs. [Known bugs](bugs.md) has the full list.
 
                 - A leader that is partitioned from its followers can serve a stale linearizable read
                   (`ratis-linearizable-reads`). A `ratis` run is therefore occasionally *invalid*. `--set read=logged` does not
                   have this bug.
                 - Composed appends can lose entries (`ratis-composed-appends`). `--set append=composed` enables them.
-                - Nodes that start with different first log entries can diverge permanently. They share the first entry unless you use
+                - A server can diverge permanently (`ratis-stuck-first-leader`). The nodes work around this unless you use
                   `--set bootstrap=per-node`.
                 """;
     }

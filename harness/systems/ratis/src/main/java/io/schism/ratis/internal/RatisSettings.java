@@ -65,13 +65,13 @@ final class RatisSettings {
     static final Parameter<Bootstrap> BOOTSTRAP = Parameter.choice(
             "bootstrap",
             Bootstrap.COMMON,
-            "Whether all nodes start with the same first log entry. With `per-node`, the Ratis default, the first"
-                    + " leader can diverge permanently from all later leaders.");
+            "Whether all nodes start with the same first log entry. With `per-node`, the Ratis default, a known"
+                    + " bug can disable a server (`ratis-stuck-first-leader`).");
     static final Parameter<Append> APPEND = Parameter.choice(
             "append",
             Append.DIRECT,
             "With `composed`, the Ratis default, a follower can acknowledge an entry that it never writes"
-                    + " (`schism bugs ratis-composed-appends`).");
+                    + " (`ratis-composed-appends`).");
 
     static final Parameter<ClientMode> CLIENT = Parameter.choice(
             "client",

@@ -17,11 +17,11 @@ import java.util.regex.Pattern;
 
 /** The ways in which a single server of Ratis is known to stop making progress. */
 enum StuckServer implements Symptom {
-    /** The server exits at startup, because a power failure truncated a snapshot that it had installed. */
+    /** The server exits at startup, because it cannot read its snapshot. */
     LOST_SNAPSHOT,
     /** The server installed a snapshot, kept it, and applied nothing after it. */
     AFTER_SNAPSHOT,
-    /** In lock-step, a follower shut down on an append, because a snapshot had rewound its last written index. */
+    /** In lock-step, a follower closed itself, and its log ends at its snapshot. */
     CLOSED_AFTER_SNAPSHOT,
     /** The group's first leader applied no more than the first entry. */
     FIRST_LEADER,
@@ -33,8 +33,8 @@ enum StuckServer implements Symptom {
     FAILED_TAKEOVER,
     /** In lock-step, no server was elected while one refused to vote, because it considered itself to be starting. */
     REFUSED_VOTES,
-    /** In lock-step, a former candidate closed itself when it wrote an entry of a term that had ended. */
-    DEFERRED_APPEND;
+    /** In lock-step, a server closed itself, and logged an entry of an earlier term as misplaced. */
+    CLOSED_ON_OLD_ENTRY;
 
     private static final String SNAPSHOT_LOADER = "ReplicatedStore.load(";
     private static final Pattern DUPLICATE_APPENDER =
@@ -68,12 +68,12 @@ enum StuckServer implements Symptom {
                 installed >= 0
                         && stalledAt.filter(applied -> applied <= installed).isPresent()
                         && !lostSnapshot(violation, details, installed);
-            case CLOSED_AFTER_SNAPSHOT -> wroteBehindSnapshot(violation, details);
+            case CLOSED_AFTER_SNAPSHOT -> endsAtSnapshot(violation, details);
             case IDLE_LEADER -> violation.evidence().anomaly().equals("no-progress (idle leader)");
             case IGNORED_LISTENER -> violation.evidence().anomaly().equals("no-progress (ignored learner)");
             case FAILED_TAKEOVER -> isLeaderless(violation, DUPLICATE_APPENDER);
             case REFUSED_VOTES -> isLeaderless(violation, STILL_STARTING);
-            case DEFERRED_APPEND -> wroteDeferredEntry(violation, details.nodes());
+            case CLOSED_ON_OLD_ENTRY -> loggedOldEntry(violation, details.nodes());
             case FIRST_LEADER ->
                 stalledAt.filter(applied -> applied <= 0).isPresent()
                         && violation.run().roles().stream()
@@ -90,14 +90,14 @@ enum StuckServer implements Symptom {
     }
 
     /** Ratis counts entries from 0, and messages count them from 1. */
-    private static boolean wroteBehindSnapshot(Violation violation, Incident.Details details) {
+    private static boolean endsAtSnapshot(Violation violation, Incident.Details details) {
         Matcher entry = MISPLACED_ENTRY.matcher(violation.evidence().explanation());
         return violation.evidence().anomaly().equals("no-progress (member)")
                 && entry.find()
                 && details.snapshotIndex().equals(Optional.of(Long.parseLong(entry.group(1)) + 1));
     }
 
-    private static boolean wroteDeferredEntry(Violation violation, List<String> stalled) {
+    private static boolean loggedOldEntry(Violation violation, List<String> stalled) {
         Matcher entry = MISPLACED_ENTRY.matcher(violation.evidence().explanation());
         if (!violation.evidence().anomaly().equals("no-progress (member)") || stalled.size() != 1 || !entry.find()) {
             return false;
@@ -111,7 +111,7 @@ enum StuckServer implements Symptom {
                                 && (change.term() == term || change.term() == term - 1));
     }
 
-    /** The state machine syncs its own snapshots, so only an installed one can lose data. */
+    /** Returns whether the run measured that a snapshot of the server, at or after the index, lost data. */
     private static boolean lostSnapshot(Violation violation, Incident.Details details, long minIndex) {
         String node = details.nodes().size() == 1 ? details.nodes().get(0) : "";
         List<FaultPeriod> earlier = violation.run().faults().stream()

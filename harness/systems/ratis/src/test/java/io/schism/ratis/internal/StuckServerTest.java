@@ -37,22 +37,21 @@ class StuckServerTest {
 
     @ParameterizedTest
     @CsvSource({
-        "n2, g/sm/snapshot.1_40, none, java.io.EOFException, true",
-        "n2, g/sm/snapshot.1_40, none, java.lang.IllegalStateException, false",
-        "n2, g/sm/snapshot.1_40, rename of g/tmp/snapshot-1 to g/sm, java.io.EOFException, true",
-        "n2, g/tmp/snapshot-1/snapshot.1_40, rename of g/tmp/snapshot-1 to g/sm, java.io.EOFException, false",
-        "n2, g/current/log_inprogress_41, none, java.io.EOFException, false",
-        "n3, g/sm/snapshot.1_40, none, java.io.EOFException, false"
+        "n2, g/sm/snapshot.1_40, java.io.EOFException, true",
+        "n2, g/sm/snapshot.1_40, java.lang.IllegalStateException, false",
+        "n2, g/other/snapshot.1_40, java.io.EOFException, false",
+        "n2, g/current/log_inprogress_41, java.io.EOFException, false",
+        "n3, g/sm/snapshot.1_40, java.io.EOFException, false"
     })
-    void blamesAPowerFailureOnlyIfTheServerCannotReadASnapshotThatLostData(
-            String node, String file, String undone, String error, boolean expected) {
-        assertThat(blamesLostSnapshot(error, "ReplicatedStore.load", power(node, file, undone)))
+    void matchesOnlyIfTheServerCannotReadASnapshotThatLostData(
+            String node, String file, String error, boolean expected) {
+        assertThat(blamesLostSnapshot(error, "ReplicatedStore.load", dataLoss(node, file)))
                 .isEqualTo(expected);
     }
 
     @Test
     void doesNotBlameALostSnapshotForAnotherFileOrAfterTheServerWasReplaced() {
-        FaultPeriod power = power("n2", "g/sm/snapshot.1_40", "none");
+        FaultPeriod dataLoss = dataLoss("n2", "g/sm/snapshot.1_40");
         FaultPeriod shrink = new FaultPeriod(
                 2,
                 "membership",
@@ -71,9 +70,9 @@ class StuckServerTest {
                 Map.of(),
                 0);
 
-        assertThat(blamesLostSnapshot("java.io.EOFException", "LogSegment.loadSegment", power))
+        assertThat(blamesLostSnapshot("java.io.EOFException", "LogSegment.loadSegment", dataLoss))
                 .isFalse();
-        assertThat(blamesLostSnapshot("java.io.EOFException", "ReplicatedStore.load", power, shrink))
+        assertThat(blamesLostSnapshot("java.io.EOFException", "ReplicatedStore.load", dataLoss, shrink))
                 .isFalse();
     }
 
@@ -103,7 +102,7 @@ class StuckServerTest {
 
     @ParameterizedTest
     @CsvSource({"n3, 1, true", "n3, 2, false", "n1, 1, false"})
-    void blamesADeferredAppendOnlyForAnOldEntryAtAFormerCandidate(String node, int term, boolean expected) {
+    void doesNotExplainEveryMisplacedEntry(String node, int term, boolean expected) {
         String logged = "before the heal: IllegalStateException: lastWrittenIndex == 21, entry == term: " + term;
         Evidence stall = new Incident.Failed(
                         9,
@@ -115,7 +114,7 @@ class StuckServerTest {
                         List.of(logged))
                 .evidence();
 
-        assertThat(StuckServer.DEFERRED_APPEND.resembles(violation(stall, List.of())))
+        assertThat(StuckServer.CLOSED_ON_OLD_ENTRY.resembles(violation(stall, List.of())))
                 .isEqualTo(expected);
     }
 
@@ -152,20 +151,31 @@ class StuckServerTest {
     @ParameterizedTest
     @CsvSource({"g/sm/snapshot.1_20, true", "g/sm/snapshot.1_40, false"})
     void doesNotExplainAStallAfterASnapshotThatLostData(String file, boolean expected) {
-        Violation violation = stall("n2", 30, "snapshot-40", List.of(power("n2", file, "none")));
+        Violation violation = stall("n2", 30, "snapshot-40", List.of(dataLoss("n2", file)));
 
         assertThat(StuckServer.AFTER_SNAPSHOT.resembles(violation)).isEqualTo(expected);
         assertThat(StuckServer.LOST_SNAPSHOT.resembles(violation)).isFalse();
     }
 
-    private static FaultPeriod power(String node, String lostFile, String undone) {
-        Map<String, Object> loss = Map.of(
-                Verification.LOST_FILES,
-                Map.of(node, List.of(lostFile)),
-                Verification.UNDONE,
-                Map.of(node, List.of(undone)));
+    private static FaultPeriod dataLoss(String node, String lostFile) {
+        Map<String, Object> loss = Map.of(Verification.LOST_FILES, Map.of(node, List.of(lostFile)));
         return new FaultPeriod(
-                1, "power", "one", "", List.of(node), null, 5L, 6L, true, "", "", null, List.of(), List.of(), loss, 0);
+                1,
+                "scripted",
+                "loss",
+                "",
+                List.of(node),
+                null,
+                5L,
+                6L,
+                true,
+                "",
+                "",
+                null,
+                List.of(),
+                List.of(),
+                loss,
+                0);
     }
 
     private static Violation stall(String node, long applied, String snapshot, List<FaultPeriod> faults) {

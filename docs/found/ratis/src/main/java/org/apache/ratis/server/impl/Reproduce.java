@@ -15,7 +15,6 @@ public final class Reproduce {
             "stale-read", new StaleRead(),
             "late-answers", new LateAnswers(),
             "lost-write", new LostWrite(),
-            "diverged-follower", new DivergedFollower(),
             "leader-without-followers", new LeaderWithoutFollowers()));
 
     private Reproduce() {}

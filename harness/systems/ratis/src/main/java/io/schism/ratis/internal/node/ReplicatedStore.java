@@ -60,10 +60,7 @@ final class ReplicatedStore extends BaseStateMachine {
      * Creates the state machine.
      *
      * <p>With {@link NodeOptions#commonBootstrap}, an empty node starts from an empty snapshot at index 0. This works
-     * around a bug in Ratis 3.3.0, which treats a heartbeat without a previous entry as proof that entry 0 matches
-     * (effectiveCommitIndex starts at 0 instead of -1). A first leader that loses its leadership then commits its own
-     * entry 0, conflicts with every later leader, and never recovers. Nodes that start with the same entry 0 cannot
-     * disagree on it.
+     * around {@code ratis-stuck-first-leader}.
      */
     ReplicatedStore(NodeOptions options) {
         commonBootstrap = options.commonBootstrap();

@@ -16,18 +16,13 @@ import org.apache.ratis.util.FileUtils;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Makes the installation of a snapshot durable and atomic, and a recovered log durable. Without this, Ratis 3.3.0 can lose a server
- * ({@code ratis-unsynced-snapshot}, {@code ratis-stuck-after-snapshot}), and a run would find nothing else after that.
- * Not thread-safe.
+ * Makes installed snapshots and the recovered log durable, for {@code --set snapshot-install=guarded}. Not thread-safe.
  */
 final class SnapshotGuard {
     private static final Duration FLUSH_TIMEOUT = Duration.ofSeconds(10);
     private static final Duration POLL_INTERVAL = Duration.ofMillis(2);
 
-    /**
-     * The last entry when the log last finished its writes. An installation moves the flush index back to the snapshot,
-     * so it may never reach this entry again.
-     */
+    /** The last entry that was awaited, so that none is awaited twice. */
     private @Nullable TermIndex flushed;
 
     /** Syncs the received files, and lets the log finish its writes. */

@@ -3,16 +3,16 @@ package io.schism.explore.internal.engine;
 import io.schism.checkers.raft.RaftEvent;
 import io.schism.checkers.raft.RaftMessage;
 import io.schism.checkers.raft.RaftMessage.MessageType;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
 
-/** Recognizes one cause of a stall: the leader waits for a lost acknowledgement, and does not send the entry again. */
+/** Recognizes a stall in which the leader sends only heartbeats, although its last entry is not committed. */
 final class IdleLeader {
     private IdleLeader() {}
 
-    /** Returns whether the trace ends in that state, with no entry resent to the acknowledging members since a time. */
+    /** Returns whether the trace ends in that state, and the members that had the entry at a time have got none since. */
     static boolean in(List<RaftEvent> trace, long since) {
         List<RaftMessage> appends = trace.stream()
                 .filter(event -> event.time() >= since)
@@ -23,22 +23,18 @@ final class IdleLeader {
             return false;
         }
         RaftMessage last = appends.get(appends.size() - 1);
-        Set<String> sent = new HashSet<>();
-        Set<String> delivered = new HashSet<>();
-        for (RaftEvent event : trace) {
-            if (event instanceof RaftEvent.Sent ack && acknowledges(ack.message(), last)) {
-                sent.add(ack.message().from());
-            } else if (event instanceof RaftEvent.Delivered ack && acknowledges(ack.message(), last)) {
-                delivered.add(ack.message().from());
-            }
-        }
-        sent.removeAll(delivered);
+        Set<String> upToDate = trace.stream()
+                .filter(event -> event.time() < since)
+                .flatMap(event -> sent(event).stream())
+                .filter(message -> acknowledges(message, last))
+                .map(RaftMessage::from)
+                .collect(Collectors.toSet());
         return last.logTerm() == last.term()
                 && last.index() > last.commit()
-                && !sent.isEmpty()
+                && !upToDate.isEmpty()
                 && appends.stream()
-                        .noneMatch(append ->
-                                sent.contains(append.to()) && !append.entries().isEmpty());
+                        .noneMatch(append -> upToDate.contains(append.to())
+                                && !append.entries().isEmpty());
     }
 
     private static Optional<RaftMessage> sent(RaftEvent event) {

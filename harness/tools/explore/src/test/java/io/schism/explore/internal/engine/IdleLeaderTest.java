@@ -17,18 +17,18 @@ class IdleLeaderTest {
     private static final RaftEvent HEARTBEAT = new RaftEvent.Sent(11, EMPTY_APPEND, 0);
 
     @Test
-    void recognizesALeaderThatWaitsForALostAcknowledgement() {
+    void recognizesALeaderThatSendsOnlyHeartbeats() {
         assertThat(IdleLeader.in(List.of(SENT_ACK, HEARTBEAT), 10)).isTrue();
     }
 
     @Test
-    void doesNotMatchALeaderThatIgnoresAnAcknowledgement() {
-        assertThat(IdleLeader.in(List.of(SENT_ACK, new RaftEvent.Delivered(2, ACK, 1), HEARTBEAT), 10))
+    void doesNotMatchALeaderThatIgnoresAnAcknowledgementDuringTheHeal() {
+        assertThat(IdleLeader.in(List.of(new RaftEvent.Sent(10, ACK, 0), HEARTBEAT), 10))
                 .isFalse();
     }
 
     @Test
-    void looksOnlyAtTheEntriesForMembersWhoseAcknowledgementWasLost() {
+    void looksOnlyAtTheEntriesForMembersThatAreUpToDate() {
         assertThat(IdleLeader.in(List.of(SENT_ACK, entryTo("n3"), HEARTBEAT), 10))
                 .isTrue();
         assertThat(IdleLeader.in(List.of(SENT_ACK, entryTo("n2"), HEARTBEAT), 10))
