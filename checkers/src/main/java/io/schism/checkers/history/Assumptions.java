@@ -8,6 +8,7 @@ import org.jspecify.annotations.Nullable;
 /** Collects the assumptions made while reading one run from a file, for {@link RecordedHistory}. Not thread-safe. */
 final class Assumptions {
     private final List<String> notes = new ArrayList<>();
+    private final List<Unmodeled> unmodeled = new ArrayList<>();
     private @Nullable String ambiguity;
     private @Nullable Object initial;
     private boolean realTime = true;
@@ -24,6 +25,10 @@ final class Assumptions {
         }
     }
 
+    void unmodeled(Unmodeled content) {
+        unmodeled.add(content);
+    }
+
     void initial(Object value) {
         initial = value;
     }
@@ -33,6 +38,7 @@ final class Assumptions {
     }
 
     RecordedHistory toRecordedHistory(History history, Optional<String> dropped) {
-        return new RecordedHistory(history, dropped, notes, Optional.ofNullable(ambiguity), initial, realTime);
+        return new RecordedHistory(
+                history, dropped, notes, Optional.ofNullable(ambiguity), initial, realTime, unmodeled);
     }
 }

@@ -29,9 +29,9 @@ import org.jspecify.annotations.Nullable;
  * <p>The fields are {@code index} (defaults to the operation's index in the file), {@code time} (defaults to -1),
  * {@code process} (a number, a name or {@code nemesis}; if absent, a completion must match one pending operation),
  * {@code type}, {@code f} (defaults to {@code txn} if the value is a list of {@code [f, key, value]}), {@code key},
- * {@code value}, {@code error}, {@code errorKind} and {@code node}. Unknown fields are ignored. Assumptions are listed
- * in the {@linkplain RecordedHistory#notes notes}. Unparsable input causes a {@link MalformedHistoryException} with
- * file, line and column.
+ * {@code value}, {@code error}, {@code errorKind} and {@code node}. Other fields become
+ * {@link Operation#extras}. Assumptions are listed in the {@linkplain RecordedHistory#notes notes}. Unparsable input
+ * causes a {@link MalformedHistoryException} with file, line and column.
  *
  * @see HistoryStream
  */
@@ -254,7 +254,8 @@ public final class HistoryReader {
          *
          * @throws MalformedHistoryException if it cannot be parsed; the message names the file, line and column
          */
-        @Nullable Operation next() throws IOException;
+        @Nullable
+        Operation next() throws IOException;
 
         /**
          * Describes the partially written last line that was dropped, if any. Valid once {@link #next} has returned

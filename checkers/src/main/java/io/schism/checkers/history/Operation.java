@@ -4,7 +4,10 @@ import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.annotation.JsonSetter;
 import com.fasterxml.jackson.annotation.Nulls;
+import java.util.Collections;
+import java.util.LinkedHashMap;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
@@ -26,6 +29,8 @@ import org.jspecify.annotations.Nullable;
  * @param error the reason for a failed or indeterminate outcome, or null
  * @param node the node that the request was sent to, or null if not recorded; used in messages only
  * @param declaredErrorKind the kind of the error, or null if the history does not state it; see {@link #errorKind()}
+ * @param extras the other non-null fields of an imported client operation, such as {@code rebalance-log}, without
+ *     diagnostic ones; empty in Schism's own histories
  */
 public record Operation(
         long index,
@@ -37,15 +42,36 @@ public record Operation(
         @Nullable Object value,
         @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Object error,
 
-        @JsonInclude(JsonInclude.Include.NON_NULL) @JsonSetter(nulls = Nulls.SET) @Nullable String node,
+        @JsonInclude(JsonInclude.Include.NON_NULL) @JsonSetter(nulls = Nulls.SET) @Nullable
+        String node,
 
-        @JsonProperty("errorKind") @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable ErrorKind declaredErrorKind) {
+        @JsonProperty("errorKind") @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable
+        ErrorKind declaredErrorKind,
+
+        @JsonInclude(JsonInclude.Include.NON_EMPTY) @JsonSetter(nulls = Nulls.AS_EMPTY)
+        Map<String, Object> extras) {
     /** The process number of the nemesis. Its operations are never paired or checked. */
     public static final int NEMESIS = -1;
 
     public Operation {
         Objects.requireNonNull(type, "type");
         Objects.requireNonNull(f, "f");
+        extras = extras.isEmpty() ? Map.of() : Collections.unmodifiableMap(new LinkedHashMap<>(extras));
+    }
+
+    /** Creates an operation without extra fields. */
+    public Operation(
+            long index,
+            long time,
+            int process,
+            Type type,
+            String f,
+            @Nullable Object key,
+            @Nullable Object value,
+            @Nullable Object error,
+            @Nullable String node,
+            @Nullable ErrorKind declaredErrorKind) {
+        this(index, time, process, type, f, key, value, error, node, declaredErrorKind, Map.of());
     }
 
     /** Creates an operation whose error kind is inferred from the text of its error. */
@@ -163,31 +189,31 @@ public record Operation(
 
     /** Returns a copy with the given index. */
     public Operation withIndex(long newIndex) {
-        return new Operation(newIndex, time, process, type, f, key, value, error, node, declaredErrorKind);
+        return new Operation(newIndex, time, process, type, f, key, value, error, node, declaredErrorKind, extras);
     }
 
     /** Returns a copy with the given time. */
     public Operation withTime(long newTime) {
-        return new Operation(index, newTime, process, type, f, key, value, error, node, declaredErrorKind);
+        return new Operation(index, newTime, process, type, f, key, value, error, node, declaredErrorKind, extras);
     }
 
     /** Returns a copy with the given process. */
     public Operation withProcess(int newProcess) {
-        return new Operation(index, time, newProcess, type, f, key, value, error, node, declaredErrorKind);
+        return new Operation(index, time, newProcess, type, f, key, value, error, node, declaredErrorKind, extras);
     }
 
     /** Returns a copy with the given key and value. */
     public Operation withKeyAndValue(@Nullable Object newKey, @Nullable Object newValue) {
-        return new Operation(index, time, process, type, f, newKey, newValue, error, node, declaredErrorKind);
+        return new Operation(index, time, process, type, f, newKey, newValue, error, node, declaredErrorKind, extras);
     }
 
     /** Returns a copy with another type. */
     public Operation withType(Type newType) {
-        return new Operation(index, time, process, newType, f, key, value, error, node, declaredErrorKind);
+        return new Operation(index, time, process, newType, f, key, value, error, node, declaredErrorKind, extras);
     }
 
     /** Returns a copy with another function and value. */
     public Operation withCall(String newF, @Nullable Object newValue) {
-        return new Operation(index, time, process, type, newF, key, newValue, error, node, declaredErrorKind);
+        return new Operation(index, time, process, type, newF, key, newValue, error, node, declaredErrorKind, extras);
     }
 }

@@ -5,7 +5,9 @@ import static io.schism.checkers.history.MalformedHistoryException.abbreviate;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
 import java.io.IOException;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -20,6 +22,7 @@ final class OperationFields {
     private final boolean independentTuples;
     private final Processes processes;
     private final Timestamps timestamps = new Timestamps();
+    private final Map<String, Object> extras = new LinkedHashMap<>();
 
     private int presentFields;
     private long index;
@@ -63,6 +66,7 @@ final class OperationFields {
         errorKind = null;
         isFinalRead = false;
         firstProblem = null;
+        extras.clear();
     }
 
     /**
@@ -79,7 +83,7 @@ final class OperationFields {
             if (number && setIntegerField(field, parser.getLongValue())) {
                 continue;
             }
-            if (isKnownField(field)) {
+            if (isKnownField(field) || !FieldNames.isDiagnostic(field)) {
                 Object rawValue = values.read(parser);
                 set(field, rawValue, values.problem());
             } else {
@@ -89,10 +93,6 @@ final class OperationFields {
         return operation(defaultIndex);
     }
 
-    /**
-     * Returns whether the field is one that Schism reads. Jepsen's histories may have arbitrary extra fields, such as
-     * {@code clock-offsets}, {@code exception} and {@code debug}.
-     */
     private static boolean isKnownField(String field) {
         return switch (field) {
             case "index", "time", "process", "type", "f", "key", "value", "error", "errorKind", "node", "final?" ->
@@ -126,7 +126,7 @@ final class OperationFields {
     }
 
     /**
-     * Sets a field. Unknown field names are ignored.
+     * Sets a field. One that is neither known nor diagnostic joins the {@link Operation#extras}.
      *
      * @param problem the problem found while parsing the value, or null
      */
@@ -170,7 +170,9 @@ final class OperationFields {
             case "errorKind" -> errorKind = rawValue instanceof String id ? ErrorKind.fromId(id) : null;
             case "final?" -> isFinalRead = Boolean.TRUE.equals(rawValue);
             default -> {
-                // Ignore a non-numeric index and unknown fields.
+                if (rawValue != null && !FieldNames.isDiagnostic(name)) {
+                    extras.put(name, rawValue);
+                }
             }
         }
     }
@@ -218,7 +220,17 @@ final class OperationFields {
         // Maelstrom marks a final read with the field "final?"; Schism's checkers expect the value "final" instead.
         boolean flaggedFinal = isFinalRead && value == null && type == Operation.Type.INVOKE && name.equals("read");
         return new Operation(
-                operationIndex, time, process, type, name, key, flaggedFinal ? FINAL : value, error, node, errorKind);
+                operationIndex,
+                time,
+                process,
+                type,
+                name,
+                key,
+                flaggedFinal ? FINAL : value,
+                error,
+                node,
+                errorKind,
+                extras);
     }
 
     /**

@@ -63,6 +63,7 @@ final class PlainLineScanner {
     private static final VarHandle WORDS = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.LITTLE_ENDIAN);
 
     private final Interner interner;
+    private final Map<String, Object> extras = new LinkedHashMap<>();
 
     /** For each field, the one that followed it last. Lines have their fields in the same order, so it is tried first. */
     private final int[] following = new int[UNKNOWN + 2];
@@ -71,6 +72,9 @@ final class PlainLineScanner {
     private long[] numbers = new long[64];
     private int at;
     private boolean declined;
+
+    /** The name of the last {@link #UNKNOWN} field. */
+    private String unknownName = "";
 
     PlainLineScanner(Interner interner) {
         this.interner = interner;
@@ -88,10 +92,12 @@ final class PlainLineScanner {
      *     by {@link #PADDING} bytes of any value
      * @param defaultIndex the index to use if the object has none
      */
-    @Nullable Operation scan(byte[] input, int offset, long defaultIndex) {
+    @Nullable
+    Operation scan(byte[] input, int offset, long defaultIndex) {
         bytes = input;
         at = offset + 1;
         declined = false;
+        extras.clear();
         long index = defaultIndex;
         long time = -1;
         long process = 0;
@@ -126,7 +132,12 @@ final class PlainLineScanner {
                     case ERROR -> error = any;
                     case ERROR_KIND -> errorKind = any instanceof String id ? ErrorKind.fromId(id) : null;
                     case NODE -> node = any instanceof String name && !name.isBlank() ? name : null;
-                    default -> declined |= field == FINAL;
+                    case FINAL -> declined = true;
+                    default -> {
+                        if (any != null && !FieldNames.isDiagnostic(unknownName)) {
+                            extras.put(unknownName, any);
+                        }
+                    }
                 }
             }
         } while (hasMore('}'));
@@ -137,7 +148,7 @@ final class PlainLineScanner {
                 || f.isEmpty()) {
             return null;
         }
-        return new Operation(index, time, (int) process, TYPES[type], f, key, value, error, node, errorKind);
+        return new Operation(index, time, (int) process, TYPES[type], f, key, value, error, node, errorKind, extras);
     }
 
     /** Reads a field name and its colon. */
@@ -155,7 +166,7 @@ final class PlainLineScanner {
     private int unexpectedField() {
         int field = oneOf(NAMES);
         if (field == UNKNOWN) {
-            string();
+            unknownName = string();
             colon();
         }
         return field;

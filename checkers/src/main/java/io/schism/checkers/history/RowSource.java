@@ -1,7 +1,5 @@
 package io.schism.checkers.history;
 
-import static io.schism.checkers.history.MalformedHistoryException.abbreviate;
-
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.JsonToken;
@@ -13,6 +11,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
@@ -21,8 +20,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.Predicate;
-import java.util.stream.Stream;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -31,22 +29,9 @@ import org.jspecify.annotations.Nullable;
  * ignoring case and underscores, and the input fields may also appear directly in the row.
  *
  * <p>As in Porcupine, intervals are closed and the order of rows is irrelevant. Porcupine leaves the meaning of inputs
- * and outputs to the user's model, so an input that this class cannot interpret makes the verdict unknown.
+ * and outputs to the user's model, so whatever {@link Row} cannot interpret is reported as {@link Unmodeled}.
  */
 final class RowSource implements OperationSource {
-    private static final List<String> CALL =
-            List.of("call", "calltime", "callns", "start", "starttime", "startns", "invoke", "invoketime", "begin");
-    private static final List<String> RETURN = List.of(
-            "return", "returntime", "returnns", "ret", "end", "endtime", "endns", "complete", "completetime", "finish");
-    private static final List<String> CLIENT = List.of("clientid", "client", "process", "thread", "worker");
-    private static final List<String> NAME = List.of("op", "f", "operation", "optype", "kind", "type", "method");
-    private static final List<String> VALUE = List.of("value", "val", "newvalue", "new", "to");
-    private static final List<String> EXPECTED = List.of("oldvalue", "old", "expected", "from");
-    private static final List<String> OUTCOME = List.of("error", "err", "status", "outcome");
-    private static final Set<String> SUCCESS = Set.of("", "ok", "success");
-    private static final Set<String> ABSENT = Set.of("errnokey", "notfound");
-    private static final Set<String> READS = Set.of("get", "read");
-
     /** The operation codes of the key-value model in Porcupine's tests and in MIT 6.5840. */
     private static final Map<String, String> CODES = Map.of("0", "get", "1", "put", "2", "append");
 
@@ -58,6 +43,8 @@ final class RowSource implements OperationSource {
     private final Timestamps timestamps = new Timestamps();
     private final Iterator<Operation> sorted;
     private final boolean fromEvents;
+    private final boolean versioned;
+    private final Map<String, Unmodeled> unmodeled = new LinkedHashMap<>();
     private boolean assumedCodes;
     private @Nullable String ambiguity;
     private @Nullable Object zero;
@@ -66,27 +53,36 @@ final class RowSource implements OperationSource {
         this.renames = options.renames();
         this.processes = processes;
         PorcupineEvents joined = new PorcupineEvents();
+        Map<String, String> spellings = new HashMap<>();
+        List<Row> rows = new ArrayList<>();
+        Consumer<Unmodeled> report = content -> unmodeled.putIfAbsent(content.name(), content);
         OperationJson.readValues(in, name, value -> {
-            List<?> rows = value instanceof List<?> list ? list : Arrays.asList(value);
-            for (Object each : rows) {
-                Map<String, @Nullable Object> row = fields(each);
-                if (PorcupineEvents.isEvent(row.keySet())) {
-                    joined.add(row);
+            List<?> objects = value instanceof List<?> list ? list : Arrays.asList(value);
+            for (Object each : objects) {
+                RowFields fields = new RowFields(each, spellings);
+                if (PorcupineEvents.isEvent(fields.remaining().keySet())) {
+                    joined.add(fields.remaining());
                 } else {
-                    add(row);
+                    rows.add(new Row(rows.size() + 1, fields, report));
                 }
             }
         });
         fromEvents = !joined.rows().isEmpty();
-        if (fromEvents && !events.isEmpty()) {
+        if (fromEvents && !rows.isEmpty()) {
             markAmbiguous("the file mixes Porcupine's events and rows, whose order is unknown; use one of the formats");
         }
         try {
-            joined.rows().forEach(row -> add(fields(Records.toJson(row))));
+            joined.rows()
+                    .forEach(row ->
+                            rows.add(new Row(rows.size() + 1, new RowFields(Records.toJson(row), spellings), report)));
         } catch (IllegalArgumentException e) {
             throw new MalformedHistoryException(
                     name + ": a call among Porcupine's events has no Value.Op; a call needs Value {Op, Key, Value}");
         }
+        Set<String> names = new HashSet<>();
+        rows.forEach(row -> names.add(name(row.code)));
+        versioned = Set.of("get", "put").containsAll(names) && rows.stream().anyMatch(Row::versioned);
+        rows.forEach(row -> add(row, names.contains("cas")));
         timestamps.scale(events);
         useZeroValue();
         sorted = inTimeOrder().iterator();
@@ -100,7 +96,7 @@ final class RowSource implements OperationSource {
                 parser.nextToken();
             }
             for (String field = parser.nextFieldName(); field != null; field = parser.nextFieldName()) {
-                names.add(normalized(field));
+                names.add(FieldNames.normalized(field));
                 parser.nextToken();
                 if (field.equals("type")
                         && (parser.getText().equals("invoke")
@@ -115,85 +111,43 @@ final class RowSource implements OperationSource {
         if (PorcupineEvents.isEvent(names)) {
             return true;
         }
-        return CALL.stream().anyMatch(names::contains)
-                && (names.contains("input") || RETURN.stream().anyMatch(names::contains));
+        return Row.CALL.stream().anyMatch(names::contains)
+                && (names.contains("input") || Row.RETURN.stream().anyMatch(names::contains));
     }
 
-    private static String normalized(String name) {
-        return name.toLowerCase(Locale.ROOT).replace("_", "").replace("-", "");
-    }
-
-    private static Map<String, @Nullable Object> fields(@Nullable Object value) {
-        Map<String, @Nullable Object> fields = new LinkedHashMap<>();
-        if (value instanceof Map<?, ?> map) {
-            map.forEach((name, field) -> fields.put(normalized(String.valueOf(name)), field));
+    private void add(Row row, boolean hasCas) {
+        String f = name(row.code);
+        String code = row.code.toString();
+        if (CODES.containsKey(code) && !renames.containsKey(code) && !row.fits(f)) {
+            markAmbiguous("row " + row.number + ": Op " + code + " was assumed to be " + f
+                    + ", which does not match its values; " + RENAME_HINT);
         }
-        return fields;
-    }
-
-    /** Removes the first of these fields that is present and returns its value. */
-    private static @Nullable Object take(Map<String, @Nullable Object> fields, List<String> names) {
-        return names.stream()
-                .filter(fields::containsKey)
-                .findFirst()
-                .map(fields::remove)
-                .orElse(null);
-    }
-
-    private void add(Map<String, @Nullable Object> row) {
-        int number = events.size() / 2 + 1;
-        Map<String, @Nullable Object> input = row.get("input") instanceof Map<?, ?> nested ? fields(nested) : row;
-        Object callTime = take(row, CALL);
-        Object returnTime = take(row, RETURN);
-        Object code = Optional.ofNullable(take(input, NAME)).orElseGet(() -> take(row, NAME));
-        long call = Timestamps.integerPart(callTime);
-        long end = Timestamps.integerPart(returnTime);
-        if (call < 0 || code == null) {
-            throw new IllegalArgumentException("row " + number + " has no " + (call < 0 ? "Call time" : "Input.Op")
-                    + "; a row needs Call, Return, Input {Op, Key, Value} and Output {Value}");
-        }
-        if (end > 0 && end < call) {
-            throw new IllegalArgumentException(
-                    "row " + number + " returns (" + end + ") before its call (" + call + ")");
-        }
-        Object client = take(row, CLIENT);
-        int process = client == null ? 0 : processes.named(client);
-        Object key = Optional.ofNullable(input.remove("key")).orElseGet(() -> row.get("key"));
-        Object argument = input == row && row.containsKey("input") ? row.get("input") : take(input, VALUE);
-        String f = name(code);
-        Object expected = take(input, EXPECTED);
-        if (f.equals("cas") && !(argument instanceof List<?>)) {
-            argument = Arrays.asList(expected, argument);
-        }
-        Object output = row.containsKey("output") ? row.get("output") : row.getOrDefault("result", argument);
-        row.putAll(fields(output));
-        Response response = Response.of(row);
-        Object result = output instanceof Map<?, ?> ? take(fields(output), VALUE) : output;
-        if (input != row) {
-            checkInput(number, code, f, argument, result);
-            input.forEach((field, value) -> checkUnknownField(number, field, value));
-        }
-        boolean pending = end < call || end == Long.MAX_VALUE;
-        Operation.Type type = pending ? Operation.Type.INFO : response.outcome(f, output);
-        boolean read = READS.contains(f);
-        if (read && response.absent()) {
-            result = null;
-        } else if (read && type == Operation.Type.OK && output instanceof Map<?, ?> map && !map.isEmpty()) {
-            Set<String> names = fields(map).keySet();
-            names.removeAll(OUTCOME);
-            names.removeAll(List.of("ok", "success", "unknown"));
-            if (!names.isEmpty() && VALUE.stream().noneMatch(names::contains)) {
-                markAmbiguous(
-                        "row " + number + ": Output " + abbreviate(map) + " has no field Value; rename the field");
-            }
-        }
-        boolean echoesArgument =
-                Set.of("put", "write", "append", "cas", "add", "enqueue").contains(f);
-        timestamps.keepFraction(events.size(), callTime);
-        events.add(new Operation(0, call, process, Operation.Type.INVOKE, f, key, read ? null : argument, null));
-        timestamps.keepFraction(events.size(), pending ? callTime : returnTime);
+        Row.Call call = versioned ? row.versionedCall(f) : row.call(f, hasCas);
+        row.reportRemainingFields();
+        int process = row.client == null ? 0 : processes.named(row.client);
+        Object end = row.pending() ? row.callTime : row.returnTime;
+        timestamps.keepFraction(events.size(), row.callTime);
         events.add(new Operation(
-                0, pending ? call : end, process, type, f, key, echoesArgument ? argument : result, null));
+                0,
+                Timestamps.integerPart(row.callTime),
+                process,
+                Operation.Type.INVOKE,
+                call.f(),
+                row.key,
+                call.argument(),
+                null));
+        timestamps.keepFraction(events.size(), end);
+        events.add(new Operation(
+                0,
+                Timestamps.integerPart(end),
+                process,
+                call.outcome(),
+                call.f(),
+                row.key,
+                call.result(),
+                null,
+                null,
+                call.errorKind()));
     }
 
     private String name(Object code) {
@@ -209,77 +163,6 @@ final class RowSource implements OperationSource {
         return renames.getOrDefault(lower, lower);
     }
 
-    /**
-     * Marks the history as ambiguous if a row's argument and result do not fit the operation that its numeric code was
-     * assumed to mean.
-     */
-    private void checkInput(int number, Object code, String f, @Nullable Object argument, @Nullable Object result) {
-        if (code instanceof Long && !renames.containsKey(code.toString()) && CODES.containsKey(code.toString())) {
-            // The result of an append is not checked, because clients in MIT 6.5840 record the previous value there.
-            boolean valuesMatch =
-                    f.equals("get") ? isZero(argument) : !isZero(argument) || (isZero(result) && f.equals("put"));
-            if (!valuesMatch) {
-                markAmbiguous("row " + number + ": Op " + code + " was assumed to be " + f
-                        + ", which does not match its values; " + RENAME_HINT);
-            }
-        }
-    }
-
-    private void checkUnknownField(int number, String field, @Nullable Object value) {
-        if (!isZero(value) && !field.endsWith("id") && !field.startsWith("seq")) {
-            markAmbiguous("row " + number + ": the meaning of the Input field " + abbreviate(field)
-                    + " is not known; remove it if it does not affect the result");
-        }
-    }
-
-    private static boolean isZero(@Nullable Object value) {
-        return value == null || value.equals("") || value.equals(0L) || value.equals(false);
-    }
-
-    /**
-     * What the fields of a row and of its output say about the outcome.
-     *
-     * @param status the normalized error or status; empty if there is none
-     * @param absent whether the key did not exist
-     * @param reportedFailure whether {@code ok} or {@code success} is false
-     */
-    private record Response(
-            String status, boolean failed, boolean unknown, boolean absent, boolean reportedFailure, boolean hasValue) {
-        static Response of(Map<String, @Nullable Object> fields) {
-            String status = OUTCOME.stream()
-                    .map(fields::get)
-                    .filter(value -> !isZero(value))
-                    .findFirst()
-                    .map(value -> normalized(String.valueOf(value)).replace(" ", ""))
-                    .orElse("");
-            boolean flagged = Stream.of("unknown", "timeout", "timedout", "indeterminate", "pending")
-                    .anyMatch(flag -> Boolean.TRUE.equals(fields.get(flag)));
-            Predicate<String> isFalse = flag -> Boolean.FALSE.equals(fields.get(flag));
-            return new Response(
-                    status,
-                    status.equals("fail") || "fail".equals(fields.get("type")),
-                    flagged || "info".equals(fields.get("type")),
-                    ABSENT.contains(status) || isFalse.test("exists") || isFalse.test("found"),
-                    isFalse.test("ok") || isFalse.test("success"),
-                    !isZero(fields.get("value")));
-        }
-
-        /** Returns the outcome. An error is indeterminate, because the operation may have taken effect. */
-        Operation.Type outcome(String f, @Nullable Object output) {
-            if (failed) {
-                return Operation.Type.FAIL;
-            }
-            if (unknown || !(SUCCESS.contains(status) || (READS.contains(f) && ABSENT.contains(status)))) {
-                return Operation.Type.INFO;
-            }
-            if (f.equals("cas")) {
-                return reportedFailure || Boolean.FALSE.equals(output) ? Operation.Type.FAIL : Operation.Type.OK;
-            }
-            // Go serializes an unused "ok" or "success" field as false, so a read that returned a value is ok anyway.
-            return reportedFailure && !(READS.contains(f) && hasValue) ? Operation.Type.INFO : Operation.Type.OK;
-        }
-    }
-
     private void markAmbiguous(String reason) {
         if (ambiguity == null) {
             ambiguity = reason;
@@ -292,16 +175,17 @@ final class RowSource implements OperationSource {
      */
     private void useZeroValue() {
         zero = events.stream()
-                .filter(event -> READS.contains(event.f()) && event.type() == Operation.Type.OK)
+                .filter(event -> Row.READS.contains(event.f()) && event.type() == Operation.Type.OK)
                 .map(Operation::value)
-                .filter(value -> value != null && isZero(value))
+                .filter(value -> value != null && RowFields.isZero(value))
                 .findFirst()
                 .orElse(null);
         if (zero == null) {
             return;
         }
         events.replaceAll(event -> {
-            boolean missing = READS.contains(event.f()) && event.type() == Operation.Type.OK && event.value() == null;
+            boolean missing =
+                    Row.READS.contains(event.f()) && event.type() == Operation.Type.OK && event.value() == null;
             boolean delete = event.f().equals("delete");
             return missing || delete ? event.withCall(delete ? "put" : event.f(), zero) : event;
         });
@@ -350,6 +234,10 @@ final class RowSource implements OperationSource {
                         ? "Read as Porcupine's events, in the order of the file"
                         : "Read as Porcupine's rows: calls and returns were sorted and numbered by time")
                 + (assumedCodes ? "; assumed that Op 0 is get, 1 is put and 2 is append (see --rename)" : ""));
+        if (versioned) {
+            assumptions.note("Assumed the model of MIT 6.5840: a put succeeds only at the current Version of its key");
+        }
+        unmodeled.values().forEach(assumptions::unmodeled);
         if (zero != null) {
             assumptions.initial(zero);
         }

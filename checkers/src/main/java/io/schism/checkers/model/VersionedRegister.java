@@ -21,6 +21,9 @@ import org.jspecify.annotations.Nullable;
  *     null or the previous version plus one</td></tr>
  * <tr><td>{@code cas}</td><td>{@code [null, [old, new]]}</td><td>{@code [version, [old, new]]}</td><td>legal if the
  *     register holds {@code old} and the version is null or the previous version plus one</td></tr>
+ * <tr><td>{@code write-at-version}</td><td>{@code [version, value]}</td><td>{@code "applied"}, {@code "rejected"},
+ *     {@code "absent"} (rejected at version 0) or {@code "maybe"}</td><td>writes if and only if the register is at that
+ *     version, like a put in MIT 6.5840; legal if the result agrees</td></tr>
  * </table>
  *
  * <p>The initial value is {@code [version, value]}. By default the register is unset, at version 0.
@@ -52,7 +55,8 @@ final class VersionedRegister implements Model {
             case "read" -> read(call);
             case "write" -> new Write(version(call), second(call, call.argument()));
             case "cas" -> compareAndSet(call);
-            default -> throw call.unsupported(this, "read, write and cas");
+            case "write-at-version" -> writeAtVersion(call);
+            default -> throw call.unsupported(this, "read, write, cas and write-at-version");
         };
     }
 
@@ -76,6 +80,19 @@ final class VersionedRegister implements Model {
             return new CompareAndSet(version(call), pair.get(0), pair.get(1));
         }
         throw call.malformed(this, call.argument(), "[null, [old, new]]");
+    }
+
+    private Action writeAtVersion(Call call) {
+        if (!(call.argument() instanceof List<?> pair && pair.size() == 2 && pair.get(0) instanceof Long version)) {
+            throw call.malformed(this, call.argument(), "[version, value]");
+        }
+        return switch (call.completed() ? String.valueOf(call.result()) : "maybe") {
+            case "applied" -> new Write(version + 1, pair.get(1));
+            case "rejected" -> new VersionMismatch(version, false);
+            case "absent" -> new VersionMismatch(version, true);
+            case "maybe" -> new WriteIfCurrent(version, pair.get(1));
+            default -> throw call.malformed(this, call.result(), "applied, rejected, absent or maybe");
+        };
     }
 
     private @Nullable Long version(Call call) {
@@ -165,6 +182,43 @@ final class VersionedRegister implements Model {
         @Override
         public Action.Effect effect() {
             return Action.Effect.READS;
+        }
+    }
+
+    /** A write that found a version other than {@code expected}; if {@code absent}, that version was 0. */
+    record VersionMismatch(long expected, boolean absent) implements Action {
+        @Override
+        public List<Object> after(Object state) {
+            long version = ((State) state).version;
+            return version != expected && (!absent || version == 0) ? List.of(state) : List.of();
+        }
+
+        @Override
+        public List<Object> needs() {
+            return List.of();
+        }
+
+        @Override
+        public Action.Effect effect() {
+            return Action.Effect.READS;
+        }
+    }
+
+    /** Sets the value if the register is at the version {@code expected}, and otherwise does nothing. */
+    record WriteIfCurrent(long expected, @Nullable Object value) implements Action {
+        @Override
+        public List<Object> after(Object state) {
+            return List.of(((State) state).version == expected ? new State(expected + 1, value) : state);
+        }
+
+        @Override
+        public List<Object> offers() {
+            return List.of(Optional.ofNullable(value));
+        }
+
+        @Override
+        public List<Object> needs() {
+            return List.of();
         }
     }
 

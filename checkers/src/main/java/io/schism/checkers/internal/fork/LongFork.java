@@ -56,6 +56,11 @@ public final class LongFork implements Checker {
                 continue;
             }
             if (operation.type() == Operation.Type.INVOKE) {
+                if (!isReadOnly(transaction) && !transaction.stream().allMatch(step -> isMicroOperation("w", step))) {
+                    findings.undecidable(
+                            operation,
+                            "a transaction must have only r steps or only w steps, not " + Literal.of(transaction));
+                }
                 int pair = history.pairOf(i);
                 boolean failed = pair != History.NONE && history.get(pair).type() == Operation.Type.FAIL;
                 anyWrite |= write(operation, transaction, failed, attemptedWrites, findings);

@@ -35,6 +35,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -132,6 +133,14 @@ public final class CheckCommand extends Subcommand {
     private Map<String, String> renames = new LinkedHashMap<>();
 
     @Option(
+            names = "--ignore",
+            split = ",",
+            paramLabel = "NAME",
+            description = "Fields or operations of another tool's history that cannot affect the verdict. "
+                    + "Otherwise, one that is not modeled makes it unknown.")
+    private List<String> ignored = List.of();
+
+    @Option(
             names = "--order",
             paramLabel = "auto|lines|time",
             description = "Operation order; auto (default) uses line order unless the timestamps disagree with it.")
@@ -181,9 +190,13 @@ public final class CheckCommand extends Subcommand {
         List<Task> tasks = new ArrayList<>();
         for (Path path : paths) {
             CheckSource source = CheckSource.of(plugins(), path, historyOptions);
-            if (baseline.isPresent() && !source.acceptsBaseline()) {
+            if (baseline.isPresent() && !source.isOwnRun()) {
                 throw new UsageException("--baseline applies to a run directory with a run.json, but " + path
                         + " is not one; remove --baseline");
+            }
+            if (!ignored.isEmpty() && source.isOwnRun()) {
+                throw new UsageException("--ignore applies to histories of other tools, but " + path
+                        + " is a run directory; remove --ignore");
             }
             tasks.add(new Task(source, checker(source)));
         }
@@ -318,8 +331,8 @@ public final class CheckCommand extends Subcommand {
         if (decided.isPresent()) {
             return withoutHistory(task, decided.get());
         }
-        HistoryChecking.Request request =
-                new HistoryChecking.Request(plugins(), model, workload, options(), checkBudget, repeat);
+        HistoryChecking.Request request = new HistoryChecking.Request(
+                plugins(), model, workload, options(), checkBudget, repeat, Set.copyOf(ignored));
         String whyLoaded = "";
         try {
             try {
@@ -354,8 +367,12 @@ public final class CheckCommand extends Subcommand {
         return source.stream().orElseThrow(() -> new NotStreamableException("it is not a regular file of JSON lines"));
     }
 
+    private List<RecordedHistory> read(CheckSource source) throws IOException {
+        return source.read().stream().map(run -> run.withoutOperations(ignored)).toList();
+    }
+
     private List<CheckOutput.Checked> loaded(Task task, HistoryChecking.Request request) throws IOException {
-        List<RecordedHistory> runs = task.source().read();
+        List<RecordedHistory> runs = read(task.source());
         Optional<Operation> keyed =
                 independent || (task.checker().isPresent() && !CheckerChoice.isSystemSpecific(plugins(), workload))
                         ? Optional.empty()
@@ -372,7 +389,7 @@ public final class CheckCommand extends Subcommand {
                         + IndependentKeys.describe(keyed.get()))
                 : List.of();
         List<CheckOutput.Checked> results = new ArrayList<>();
-        for (RecordedHistory run : splitSource.isPresent() ? splitSource.get().read() : runs) {
+        for (RecordedHistory run : splitSource.isPresent() ? read(splitSource.get()) : runs) {
             try {
                 results.add(new HistoryChecking(task.source(), Recording.Loaded.of(run), request, notes)
                         .check(task.checker(), independent || splitSource.isPresent()));

@@ -137,8 +137,11 @@ interface CheckSource {
         return checker;
     }
 
-    /** Returns whether a baseline can apply, which needs the system, version and faults of a run. */
-    default boolean acceptsBaseline() {
+    /**
+     * Returns whether Schism recorded the history, along with the system, version and faults that a baseline needs.
+     * Any other history may have content that the checkers do not model.
+     */
+    default boolean isOwnRun() {
         return false;
     }
 

@@ -6,12 +6,14 @@ import io.schism.checkers.Budget;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Checker;
 import io.schism.checkers.Verdict;
+import io.schism.checkers.catalog.CheckerCatalog;
 import io.schism.checkers.catalog.CheckerOptions;
 import io.schism.checkers.catalog.CheckerOptions.Name;
 import io.schism.checkers.history.HistoryStream;
 import io.schism.checkers.history.HistoryStream.NotStreamableException;
 import io.schism.checkers.history.OperationJson;
 import io.schism.checkers.history.RecordedHistory;
+import io.schism.checkers.history.Unmodeled;
 import io.schism.cli.spi.console.UsageException;
 import io.schism.core.spi.plugin.Plugins;
 import io.schism.core.spi.verdict.RunVerdict;
@@ -20,15 +22,19 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Checks one history: infers the model and options that the user did not specify, runs the checker, and reports every
- * assumption. If the history does not fit an assumption, the verdict is unknown. Single use; not thread-safe.
+ * assumption. If the history does not fit an assumption, or has content that is {@link Unmodeled}, the verdict is
+ * unknown. Single use; not thread-safe.
  */
 final class HistoryChecking {
     /** The strongest consistency model that needs no real-time order. */
     private static final String SESSION_SERIALIZABLE = "strong-session-serializable";
+
+    private static final int MAX_SHOWN = 3;
 
     private final CheckSource source;
     private final RecordedHistory recorded;
@@ -45,6 +51,7 @@ final class HistoryChecking {
      * @param model the value of {@code --model}, or null
      * @param workload the value of {@code --workload}, or null
      * @param repeat the number of times to run the checker
+     * @param ignored the value of {@code --ignore}
      */
     record Request(
             Plugins plugins,
@@ -52,7 +59,8 @@ final class HistoryChecking {
             @Nullable String workload,
             CheckerOptions options,
             Budget budget,
-            int repeat) {}
+            int repeat,
+            Set<String> ignored) {}
 
     HistoryChecking(CheckSource source, Recording history, Request request, List<String> notes) {
         this.source = source;
@@ -82,6 +90,10 @@ final class HistoryChecking {
             CheckOutput.Checked checked = new HistoryChecking(source, history, request, List.of()).check(chosen, true);
             if (!history.complete()) {
                 throw new NotStreamableException("its first operations fit no model");
+            }
+            if (request.ignored().stream()
+                    .anyMatch(f -> history.profile().firstIndex(f).isPresent())) {
+                throw new NotStreamableException("--ignore removes operations");
             }
             boolean guessHolds = chosen.isPresent()
                     || (guess.equals(ModelGuess.of(history))
@@ -129,23 +141,61 @@ final class HistoryChecking {
         }
         Checker checker = plain ? checker(options) : chosen.orElseThrow();
         CheckResult result = history.requireProgress(timed(keysSplit ? checker : new IndependentKeys(checker)));
-        if (!plain) {
+        if (source.isOwnRun()) {
             return result;
         }
-        Optional<String> unknownOperations = ModelFit.unknownOperations(modelOf(result), history.profile());
-        if (unknownOperations.isPresent() && (guessed || result.verdict() == Verdict.UNKNOWN)) {
+        Vocabulary vocabulary = name != null
+                        && request.workload() == null
+                        && CheckerCatalog.names().contains(name)
+                ? Vocabulary.ofModel(name)
+                : Vocabulary.ofResult(result);
+        Optional<String> unknownOperations =
+                ModelFit.unknownOperations(name == null ? result.checker() : name, vocabulary, history.profile());
+        if (unknownOperations.isPresent() && (guessed || !violatedBeforeUnknownOperations(result, vocabulary))) {
             return CheckResult.unknown(result.checker(), unknownOperations.get());
         }
-        if (result.verdict() == Verdict.INVALID) {
-            return confirmed(result, guessed);
+        if (plain && result.verdict() == Verdict.INVALID) {
+            result = confirmed(result, guessed);
+        } else if (result.verdict() == Verdict.VALID && result.checker().equals("bank") && options.initial() == null) {
+            notes.add("Inferred the total from the reads; specify the expected total with --initial");
         }
-        if (result.verdict() == Verdict.VALID) {
-            unknownOperations.ifPresent(ignored -> notes.add("Ignored unsupported operations: " + ignored));
-            if (result.checker().equals("bank") && options.initial() == null) {
-                notes.add("Inferred the total from the reads; specify the expected total with --initial");
+        return requireModeled(result, vocabulary);
+    }
+
+    /** Returns whether a violation was complete before any operation with an unknown effect began. */
+    private boolean violatedBeforeUnknownOperations(CheckResult result, Vocabulary vocabulary) {
+        long first = vocabulary.unknownOperations(history.profile()).stream()
+                .mapToLong(f -> history.profile().firstIndex(f).orElseThrow())
+                .min()
+                .orElse(Long.MAX_VALUE);
+        return result.allEvidence()
+                .anyMatch(evidence -> !evidence.operations().isEmpty()
+                        && evidence.operations().stream().allMatch(operation -> operation.index() < first));
+    }
+
+    /** Returns the result, or an unknown one that names the content which could change its verdict. */
+    private CheckResult requireModeled(CheckResult result, Vocabulary vocabulary) {
+        List<Unmodeled> all = new ArrayList<>(recorded.unmodeled());
+        all.addAll(vocabulary.unmodeled(history.profile()));
+        List<Unmodeled> relevant = new ArrayList<>();
+        for (Unmodeled content : all) {
+            if (request.ignored().contains(content.name())) {
+                notes.add("Ignored on request: " + content.message());
+            } else if (content.mayExplainViolation() || result.verdict() != Verdict.INVALID) {
+                relevant.add(content);
             }
         }
-        return result;
+        if (relevant.isEmpty()) {
+            return result;
+        }
+        if (result.verdict() != Verdict.VALID) {
+            notes.add("The modeled part alone gives: " + result.reason());
+        }
+        return CheckResult.unknown(
+                result.checker(),
+                relevant.stream().limit(MAX_SHOWN).map(Unmodeled::message).collect(Collectors.joining("; "))
+                        + "; if that cannot affect the verdict, add --ignore "
+                        + relevant.stream().map(Unmodeled::name).collect(Collectors.joining(",")));
     }
 
     /**

@@ -1,6 +1,5 @@
 package io.schism.cli.internal.check;
 
-import static java.util.Map.entry;
 
 import io.schism.checkers.history.Operation;
 import java.util.Collections;
@@ -15,30 +14,6 @@ import java.util.stream.Collectors;
 
 /** Finds signs that a history does not suit a model. Each result is one sentence that ends with a hint. */
 final class ModelFit {
-    private static final List<String> ADD_AND_READ = List.of("add", "read");
-    private static final List<String> QUEUE = List.of("enqueue", "dequeue");
-    private static final List<String> LOCK = List.of("acquire", "release");
-    private static final List<String> CAS = List.of("read", "write", "cas");
-
-    /** The supported operations of each checker that dispatches on operation names. */
-    private static final Map<String, List<String>> OPERATIONS = Map.ofEntries(
-            entry("register", List.of("read", "write")),
-            entry("cas-register", CAS),
-            entry("versioned-register", CAS),
-            entry("kv", List.of("get", "put", "delete", "append", "cas", "read", "write")),
-            entry("mutex", LOCK),
-            entry("fencing-lock", LOCK),
-            entry("set", List.of("add", "remove", "contains", "read")),
-            entry("set-full", ADD_AND_READ),
-            entry("final-set", ADD_AND_READ),
-            entry("counter", List.of("add", "read", "add-and-get")),
-            entry("counter-bounds", ADD_AND_READ),
-            entry("fifo-queue", QUEUE),
-            entry("unordered-queue", QUEUE),
-            entry("total-queue", List.of("enqueue", "dequeue", "drain")),
-            entry("bank", List.of("transfer", "read")),
-            entry("unique-ids", List.of("generate")));
-
     private static final Set<String> REGISTERS = Set.of("register", "cas-register", "kv");
     private static final Set<String> READS = Set.of("read", "get");
     private static final Set<String> WRITES = Set.of("write", "put", "append", "add");
@@ -62,22 +37,17 @@ final class ModelFit {
     }
 
     /** Describes the operations that the checker of this name does not know, if there are any. */
-    static Optional<String> unknownOperations(String checker, HistoryProfile history) {
-        List<String> known = OPERATIONS.get(checker);
-        if (known == null) {
-            return Optional.empty();
-        }
-        SortedSet<String> unknown = history.names();
-        unknown.removeAll(known);
+    static Optional<String> unknownOperations(String checker, Vocabulary vocabulary, HistoryProfile history) {
+        SortedSet<String> unknown = vocabulary.unknownOperations(history);
         return unknown.isEmpty()
                 ? Optional.empty()
                 : Optional.of(listed(unknown) + (unknown.size() == 1 ? " is not an operation" : " are not operations")
-                        + " of " + checker + ", which supports " + String.join(", ", known)
+                        + " of " + checker + ", which supports " + String.join(", ", vocabulary.operations())
                         + "; choose another --model, or use --rename "
                         + unknown.stream()
                                 .limit(MAX_SHOWN)
                                 .map(name -> name + "=NAME")
-                                .collect(Collectors.joining(",")));
+                                .collect(Collectors.joining(",")) + ", or --ignore for operations that change no data");
     }
 
     /**

@@ -98,6 +98,9 @@ record ModelGuess(String name, String reason) {
         if (names.contains("add")) {
             return Optional.of(ofAdditions(history, names, read));
         }
+        if (names.contains("write-at-version")) {
+            return Optional.of(new ModelGuess("versioned-register", "writes require a version"));
+        }
         if (clues.versions) {
             return Optional.of(new ModelGuess("versioned-register", "reads are invoked with [nil nil]"));
         }

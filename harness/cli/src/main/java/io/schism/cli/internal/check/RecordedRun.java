@@ -188,7 +188,7 @@ record RecordedRun(Plugins plugins, Path path, RunDirectory run, HistoryOptions 
     }
 
     @Override
-    public boolean acceptsBaseline() {
+    public boolean isOwnRun() {
         return run.readInfo().isPresent();
     }
 

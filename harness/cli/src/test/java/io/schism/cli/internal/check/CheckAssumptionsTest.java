@@ -202,8 +202,8 @@ class CheckAssumptionsTest {
             0 "Put" "a" 1 2 {}; 0 "Delete" "" 3 4 {}; 0 "Get" "" 5 6 {"Value":""} | | 0 | valid
             0 0 "a" 100 200 {}; 1 1 "" 300 400 {"Value":"a"} | | 2 | --rename
             0 0 "a" 100 200 {}; 1 1 "" 300 400 {"Value":"a"} | --rename 0=put,1=get | 0 | valid
-            0 1 "a","Version":3 100 200 {} | | 2 | Input field version
-            0 1 "a" 100 200 {}; 1 0 "" 300 400 {"Data":"a"} | | 2 | has no field Value
+            0 1 "a","Version":3 100 200 {} | | 2 | the field Version (row 1)
+            0 1 "a" 100 200 {}; 1 0 "" 300 400 {"Data":"a"} | | 2 | the field Data (row 2)
             0 1 "a" 200 100 {} | | 64 | before its call
             """)
     void readsPorcupineRows(String rows, String options, int exit, String text) throws IOException {

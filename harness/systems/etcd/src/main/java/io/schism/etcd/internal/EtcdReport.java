@@ -5,11 +5,13 @@ import io.schism.checkers.history.MalformedHistoryException;
 import io.schism.checkers.history.Operation;
 import io.schism.checkers.history.OperationJson;
 import io.schism.checkers.history.RecordedHistory;
+import io.schism.checkers.history.Unmodeled;
 import io.schism.checkers.replay.Entry;
 import io.schism.checkers.replay.KeyRange;
 import io.schism.checkers.replay.Replay;
 import io.schism.checkers.replay.StoreRequest;
 import io.schism.checkers.replay.StoreRequest.Changes;
+import io.schism.checkers.replay.StoreRequest.Compact;
 import io.schism.checkers.replay.StoreRequest.Delete;
 import io.schism.checkers.replay.StoreRequest.Put;
 import io.schism.checkers.replay.StoreRequest.Txn;
@@ -19,7 +21,6 @@ import io.schism.checkers.replay.StoreResponse.PutResult;
 import io.schism.checkers.replay.StoreResponse.TxnResult;
 import io.schism.checkers.replay.StoreResponse.WatchResponse;
 import io.schism.checkers.replay.WatchOptions;
-import io.schism.checkers.spi.Formats;
 import io.schism.checkers.spi.json.Fields;
 import java.io.IOException;
 import java.io.InputStream;
@@ -37,14 +38,15 @@ import org.jspecify.annotations.Nullable;
  * converts all files into a history for {@link Replay}. Requests become {@link StoreRequest}s, and each watch response
  * becomes a poll.
  *
- * <p>The files omit the lease and create_revision of entries; {@link ReportedLog} derives them. Compactions and
- * defragmentations change no key and are skipped. Not thread-safe.
+ * <p>The files omit the lease and create_revision of entries; {@link ReportedLog} derives them.
+ * {@link ReportedCompactions} checks the compactions, and {@link ReportSchema} finds what is not modeled. A
+ * defragmentation changes and returns nothing, and is skipped. Not thread-safe.
  */
 final class EtcdReport {
 
     private final List<ReportedRequest> requests = new ArrayList<>();
     private final List<WatchStream> watches = new ArrayList<>();
-    private long skipped;
+    private final ReportSchema schema = new ReportSchema();
 
     /** One watch, from its request to its last response. */
     record WatchStream(Fields request, List<Fields> responses) {
@@ -81,22 +83,30 @@ final class EtcdReport {
     void read(InputStream in, String name) throws IOException {
         OperationJson.readValues(in, name, value -> {
             Fields fields = Fields.of(value);
+            if (!schema.accept(value, name)) {
+                return;
+            }
             if (fields.get("Input") != null) {
                 ReportedRequest request = ReportedRequest.of(fields);
-                if (request == null) {
-                    skipped++;
-                } else {
-                    requests.add(request);
+                if (request != null) {
+                    add(request, name);
                 }
             } else {
                 WatchStream watch = new WatchStream(
                         Fields.of(fields.get("Request")),
                         fields.list("Responses").stream().map(Fields::of).toList());
                 // Validate now, while the line number is known.
-                addPolls(watch, 0, new ReportedLog(List.of(), List.of(watch)), new TimedOperations());
+                addPolls(watch, 0, new ReportedLog(List.of(), List.of(watch), true), new TimedOperations());
                 watches.add(watch);
             }
         });
+    }
+
+    private void add(ReportedRequest request, String file) {
+        requests.add(request);
+        if (!request.rejection().isEmpty() && !request.rejectedAsCompacted() && !request.rejectedAsFuture()) {
+            schema.report(Unmodeled.field("ClientError", "'" + request.rejection() + "' in " + file));
+        }
     }
 
     // ---- the history
@@ -147,17 +157,32 @@ final class EtcdReport {
      * @throws MalformedHistoryException if requests of one client overlap
      */
     RecordedHistory history() {
-        ReportedLog log = new ReportedLog(requests, watches);
+        ReportedLog log = new ReportedLog(requests, watches, schema.hasVersions());
         TimedOperations moments = new TimedOperations();
+        ReportedCompactions compactions = new ReportedCompactions(requests);
         int nextProcess = 0;
 
         for (ReportedRequest request : requests) {
             nextProcess = Math.max(nextProcess, request.client() + 1);
-
+            Optional<String> problem = compactions.problem(request).or(request::surplus);
+            if (request.input() instanceof Compact && problem.isEmpty()) {
+                continue; // Replay needs the revision of a response, which the report omits for a compaction.
+            }
             String f = request.input().f();
             boolean ok = request.outcome() == Operation.Type.OK;
             Object value = request.input().json();
             moments.add(request.call(), true, request.client(), Operation.Type.INVOKE, f, value, null);
+            if (problem.isPresent()) {
+                moments.add(
+                        request.end(),
+                        false,
+                        request.client(),
+                        Operation.Type.INFO,
+                        f,
+                        Map.of(Replay.MALFORMED, problem.get()),
+                        request.error());
+                continue;
+            }
             moments.add(
                     request.end(),
                     false,
@@ -177,15 +202,21 @@ final class EtcdReport {
         if (rest.isPresent()) {
             moments.addCall(moments.end + 1, nextProcess, new Changes(log.restFrom(), false), rest.get());
         }
-        return new RecordedHistory(History.of(moments.sorted()), Optional.empty(), notes());
+        return new RecordedHistory(
+                History.of(moments.sorted()),
+                Optional.empty(),
+                notes(),
+                Optional.empty(),
+                null,
+                true,
+                schema.unmodeled());
     }
 
     private List<String> notes() {
         if (requests.isEmpty()) {
             return List.of("the report has no requests, so its writes were inferred from the events");
         }
-        return List.of("lease expiration was not checked, because the report has no TTLs"
-                + (skipped == 0 ? "" : "; skipped " + Formats.count(skipped, "compact or defragment request")));
+        return List.of("lease expiration was not checked, because the report has no TTLs");
     }
 
     /**

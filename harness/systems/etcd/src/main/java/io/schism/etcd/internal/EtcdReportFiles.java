@@ -14,6 +14,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.commons.compress.archivers.ArchiveEntry;
 import org.apache.commons.compress.archivers.tar.TarArchiveInputStream;
@@ -63,9 +64,16 @@ record EtcdReportFiles(Path path, List<Path> files) implements ReportFormat.Sour
 
     private static List<Path> findReportFiles(Path directory) throws IOException {
         try (Stream<Path> all = Files.walk(directory, MAX_DEPTH)) {
-            return all.filter(file -> NAMES.contains(String.valueOf(file.getFileName())))
+            List<Path> files = all.filter(file -> NAMES.contains(String.valueOf(file.getFileName())))
                     .sorted()
+                    .toList();
+            // A file with an unexpected header still belongs to its report: skipping it would drop a client.
+            Set<String> reports = files.stream()
                     .filter(EtcdReportFiles::hasReportHeader)
+                    .map(EtcdReportFiles::directory)
+                    .collect(Collectors.toSet());
+            return files.stream()
+                    .filter(file -> reports.contains(directory(file)))
                     .toList();
         }
     }

@@ -35,12 +35,15 @@ final class ReportedLog {
     private final Map<List<String>, Long> leases = new HashMap<>();
 
     private final Map<Long, Long> revocations = new HashMap<>();
+    private final boolean hasVersions;
     private long watched;
 
     /** The revision up to which the changes have no gap. */
     private long complete = 1;
 
-    ReportedLog(List<ReportedRequest> requests, List<WatchStream> watches) {
+    /** Builds the log. Unless {@code hasVersions}, it also supplies the versions in responses. */
+    ReportedLog(List<ReportedRequest> requests, List<WatchStream> watches, boolean hasVersions) {
+        this.hasVersions = hasVersions;
         for (WatchStream watch : watches) {
             for (Fields response : watch.responses()) {
                 for (Object each : response.list("Events")) {
@@ -144,7 +147,13 @@ final class ReportedLog {
         Entry known = entries.getOrDefault(modified, Map.of()).get(key);
         return known == null
                 ? new Entry(key, modified, value, version, 0, lease(key, value))
-                : new Entry(key, modified, value, version, known.createRevision(), known.lease());
+                : new Entry(
+                        key,
+                        modified,
+                        value,
+                        hasVersions ? version : known.version(),
+                        known.createRevision(),
+                        known.lease());
     }
 
     /** Returns the events of a watch response. */

@@ -7,6 +7,7 @@ import io.schism.checkers.replay.Comparison.Operator;
 import io.schism.checkers.replay.Entry;
 import io.schism.checkers.replay.KeyRange;
 import io.schism.checkers.replay.StoreRequest;
+import io.schism.checkers.replay.StoreRequest.Compact;
 import io.schism.checkers.replay.StoreRequest.Delete;
 import io.schism.checkers.replay.StoreRequest.Get;
 import io.schism.checkers.replay.StoreRequest.Grant;
@@ -21,9 +22,11 @@ import io.schism.checkers.replay.StoreResponse.GetResult;
 import io.schism.checkers.replay.StoreResponse.LeaseResponse;
 import io.schism.checkers.replay.StoreResponse.PutResult;
 import io.schism.checkers.replay.StoreResponse.TxnResult;
+import io.schism.checkers.spi.Formats;
 import io.schism.checkers.spi.json.Fields;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -48,7 +51,7 @@ record ReportedRequest(
         Operation.Type outcome,
         @Nullable String error) {
     /**
-     * Parses a request. Returns null for a compaction or defragmentation.
+     * Parses a request. Returns null for a defragmentation.
      *
      * @throws IllegalArgumentException if the request is malformed
      */
@@ -76,7 +79,8 @@ record ReportedRequest(
                         : clientError.isEmpty() && !input.readOnly() ? Operation.Type.INFO : Operation.Type.FAIL,
                 ok ? null : clientError + error);
         if (ok) {
-            request.response(new ReportedLog(List.of(), List.of())); // Validate now, while the line number is known.
+            // Validate now, while the line number is known.
+            request.response(new ReportedLog(List.of(), List.of(), true));
         }
         return request;
     }
@@ -86,29 +90,57 @@ record ReportedRequest(
         return Math.max(0, output.number("Revision", 0));
     }
 
+    /** Returns the error with which etcd definitely rejected the request, or the empty string. */
+    String rejection() {
+        return output.text("ClientError", "");
+    }
+
+    boolean rejectedAsCompacted() {
+        return rejection().endsWith("required revision has been compacted");
+    }
+
+    boolean rejectedAsFuture() {
+        return rejection().endsWith("required revision is a future revision");
+    }
+
+    /** Returns a clause that describes the part of a transaction's response that fits no step of the request. */
+    Optional<String> surplus() {
+        if (outcome != Operation.Type.OK || output.get("Txn") == null) {
+            return Optional.empty();
+        }
+        Fields response = Fields.of(output.get("Txn"));
+        boolean failure = response.flag("Failure");
+        if (failure && !(input instanceof Txn)) {
+            return Optional.of("has no comparison, but reported that one failed");
+        }
+        int steps = input instanceof Txn txn ? (failure ? txn.otherwise() : txn.then()).size() : 1;
+        int results = response.list("Results").size();
+        return results > steps
+                ? Optional.of("returned " + Formats.count(results, "result") + " for " + Formats.count(steps, "step"))
+                : Optional.empty();
+    }
+
     // ---- requests
 
-    /** Returns the request, or null for a compaction or defragmentation. */
+    /** Returns the request, or null for a defragmentation. */
     private static @Nullable StoreRequest request(Fields input) {
         String type = input.text("Type");
         return switch (type) {
-            case "range" -> {
-                Fields range = Fields.of(input.get("Range"));
-                yield get(range, range.number("Revision", 0));
-            }
+            case "range" -> get(Fields.of(input.get("Range")));
             case "txn" -> txn(Fields.of(input.get("Txn")));
             case "leaseGrant" -> new Grant(0);
             case "leaseRevoke" -> new Revoke(Fields.of(input.get("LeaseRevoke")).number("LeaseID", 0));
-            case "compact", "defragment" -> null;
+            case "compact" -> new Compact(Fields.of(input.get("Compact")).number("Revision", 0));
+            case "defragment" -> null;
             default -> throw new IllegalArgumentException("the request has the unknown type '" + type + "'");
         };
     }
 
-    private static Get get(Fields range, long at) {
+    private static Get get(Fields range) {
         String end = range.text("End", "");
         return new Get(
                 new KeyRange(range.text("Start"), end.isEmpty() ? null : end.equals("\0") ? "\uffff" : end),
-                at,
+                range.number("Revision", 0),
                 range.number("Limit", 0),
                 null,
                 range.flag("KeysOnly") ? Part.KEYS : Part.ENTRIES,
@@ -139,7 +171,7 @@ record ReportedRequest(
             String type = operation.text("Type");
             steps.add(
                     switch (type) {
-                        case "range-operation" -> get(Fields.of(operation.get("Range")), 0);
+                        case "range-operation" -> get(Fields.of(operation.get("Range")));
                         case "put-operation" -> {
                             Fields put = Fields.of(operation.get("Put"));
                             yield new Put(put.text("Key"), text(put.get("Value")), put.number("LeaseID", 0), false);
@@ -173,7 +205,7 @@ record ReportedRequest(
         if (input instanceof Grant) {
             return new LeaseResponse(revision, lease, 0, 0);
         }
-        if (input instanceof Revoke) {
+        if (input instanceof Revoke || input instanceof Compact) {
             return new EmptyResponse(revision);
         }
         Fields txn = Fields.of(output.get("Txn"));

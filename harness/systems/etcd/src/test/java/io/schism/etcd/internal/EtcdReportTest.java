@@ -157,9 +157,9 @@ class EtcdReportTest {
 
     @Test
     void reportsFileAndLineOfMalformedInput() {
-        assertThatThrownBy(() -> check(WRITES + "{\"ClientId\":1,\"Input\":{\"Type\":\"merge\"}}"))
+        assertThatThrownBy(() -> check(WRITES + "{\"ClientId\":1,\"Input\":{\"Type\":7}}"))
                 .isInstanceOf(MalformedHistoryException.class)
-                .hasMessage("operations.json:4:1: the request has the unknown type 'merge'");
+                .hasMessageStartingWith("operations.json:4:1: 'Type' (7) must be a string");
         assertThatThrownBy(() -> check(WRITES + "{\"ClientId\":"))
                 .isInstanceOf(MalformedHistoryException.class)
                 .hasMessageStartingWith("operations.json:4:")

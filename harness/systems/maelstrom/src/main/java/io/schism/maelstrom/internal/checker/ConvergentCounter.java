@@ -40,6 +40,7 @@ public final class ConvergentCounter implements Checker {
     @Override
     public CheckResult check(History history, Budget budget) {
         ViolationCollector findings = new ViolationCollector(NAME, budget);
+        history.operations().forEach(findings::requireSingleKey);
         Sums sums = Sums.of(history);
         LastReads last = LastReads.of(history);
         last.succeeded().forEach((process, index) -> {

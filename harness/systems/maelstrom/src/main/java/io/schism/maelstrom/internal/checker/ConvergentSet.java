@@ -36,6 +36,7 @@ public final class ConvergentSet implements Checker {
     @Override
     public CheckResult check(History history, Budget budget) {
         ViolationCollector findings = new ViolationCollector(NAME, budget);
+        history.operations().forEach(findings::requireSingleKey);
         Map<Object, Integer> known = firstKnown(history);
         LastReads last = LastReads.of(history);
         last.succeeded().forEach((process, index) -> {

@@ -5,16 +5,20 @@ import io.schism.checkers.CheckResult;
 import io.schism.checkers.Checker;
 import io.schism.checkers.ViolationCollector;
 import io.schism.checkers.history.History;
-import io.schism.checkers.history.Literal;
 import io.schism.checkers.history.Operation;
 import io.schism.checkers.spi.Formats;
+import io.schism.maelstrom.internal.checker.LogSteps.Entry;
+import io.schism.maelstrom.internal.checker.LogSteps.Message;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
 import java.util.TreeMap;
-import org.jspecify.annotations.Nullable;
+import java.util.TreeSet;
+import java.util.stream.Stream;
 
 /**
  * Checks Kafka-style logs: each acknowledged message has exactly one offset, and consumers receive all messages in
@@ -37,9 +41,22 @@ import org.jspecify.annotations.Nullable;
  *       poll returned. Either that consumer will never receive it, or the poll returned the message itself.
  * </ul>
  *
- * <p>Cycle detection needs no graph. Each operation is one send or one poll, so every cycle of offset, read and
- * real-time edges either contains the {@code G1c-realtime} pattern above, or consists only of sends, which harms no
- * consumer. Polls may lag, so a message that a poll did not return implies no order.
+ * <p>Polls may lag, so a message that a poll did not return implies no order. Cycles of sends alone harm no consumer.
+ *
+ * <p>In the notation of Jepsen and Maelstrom, the value of a {@code send}, {@code poll} or {@code txn} is a list of
+ * {@code ["send", key, message]} and {@code ["poll", result]}. Their clients behave differently, so the rules of
+ * {@code jepsen.tests.kafka} apply to such a history:
+ *
+ * <ul>
+ *   <li>A consumer keeps its offsets for the keys that an {@code assign} or {@code subscribe} retains, except with
+ *       {@code seek-to-beginning?}. It loses those of the keys in a {@code rebalance-log}. An unrecorded rebalance may
+ *       explain why a subscriber jumps between two operations, so that makes the verdict unknown.
+ *   <li>Polls of failed and indeterminate transactions are checked, but do not advance the consumer.
+ *   <li>An indeterminate transaction has committed if one of its messages was polled.
+ *   <li>A message that was never polled is lost if a higher offset was polled.
+ *   <li>A transaction must not poll its own message ({@code precommitted-read}), and transactions must not poll each
+ *       other's messages in a cycle ({@code G1c}).
+ * </ul>
  *
  * <p>The running time is proportional to the number of polled messages. Ignores the time budget.
  */
@@ -58,6 +75,7 @@ public final class ReplicatedLog implements Checker {
         logs.collectOffsets();
         logs.checkProcessOrder();
         logs.checkCycles();
+        logs.checkReadDependencies();
         long lost = logs.lost();
         record Details(long acknowledged, long polled, long lost, long unread) {}
         findings.guarantee("log-order").checked(logs.polled);
@@ -74,27 +92,28 @@ public final class ReplicatedLog implements Checker {
                 Formats.count(logs.acknowledged, "acknowledged message") + " polled in order, none lost");
     }
 
-    /** A message in the log of one key. */
-    private record Message(Object key, @Nullable Object content) {
-        @Override
-        public String toString() {
-            return "message " + Literal.of(content) + " of key " + key;
-        }
-    }
-
     /** The offset that a poll reached, and the history index of that poll. */
     private record Reached(long offset, int index) {}
 
     /** A message, and the history index of the operation that returned it. */
     private record Seen(Message message, int index) {}
 
-    private final class Logs {
+    /** The last offset that a process has polled and sent, by key. */
+    private static final class Client {
+        final Map<String, Long> polled = new HashMap<>();
+        final Map<String, Long> sent = new HashMap<>();
+        boolean subscribed;
+    }
+
+    private static final class Logs {
+        private final List<LogSteps> steps;
+        private final boolean jepsen;
         private final History history;
         private final ViolationCollector findings;
         private final Map<Object, TreeMap<Long, Seen>> offsets = new HashMap<>();
         private final Map<Message, Long> offsetByMessage = new HashMap<>();
         private final Map<Message, Integer> sent = new HashMap<>();
-        private final Map<Message, Integer> read = new HashMap<>();
+        private final Map<Message, Integer> read = new LinkedHashMap<>();
         /** Maps each message to the highest offset of its log that had been polled when it was sent. */
         private final Map<Message, Reached> readBefore = new HashMap<>();
 
@@ -114,62 +133,85 @@ public final class ReplicatedLog implements Checker {
         Logs(History history, ViolationCollector findings) {
             this.history = history;
             this.findings = findings;
+            history.operations().forEach(findings::requireSingleKey);
+            this.steps = history.operations().stream()
+                    .map(operation -> LogSteps.of(operation, findings))
+                    .toList();
+            this.jepsen = history.operations().stream().anyMatch(LogSteps::isTransaction);
         }
 
         /** Builds the mapping between offsets and messages from all responses. */
         void collectOffsets() {
             for (int i = 0; i < history.size(); i++) {
                 Operation operation = history.get(i);
-                if (!operation.ofClient()) {
-                    continue;
+                if (operation.type() == Operation.Type.INVOKE) {
+                    collectSends(i);
+                } else if (operation.ofClient() && operation.type() == Operation.Type.OK) {
+                    collectReads(i, operation);
                 }
-                if (operation.f().equals("assign") && operation.type() == Operation.Type.OK) {
-                    pendingFullReads.remove(operation.process());
-                    if (operation.value() instanceof String) {
-                        pendingFullReads.put(operation.process(), i);
-                    }
-                } else if (operation.f().equals("send")) {
-                    send(i, operation);
-                } else if (operation.f().equals("poll") && operation.type() == Operation.Type.OK) {
-                    int index = i;
-                    Map<Object, List<List<?>>> logs = polled(operation);
-                    Integer from = pendingFullReads.get(operation.process());
-                    if (from != null && logs.values().stream().allMatch(List::isEmpty)) {
-                        lastFullRead = Math.max(lastFullRead, from);
-                        pendingFullReads.remove(operation.process());
-                    }
-                    logs.forEach((key, entries) -> entries.forEach(entry -> {
-                        polled++;
-                        Message message = new Message(key, entry.get(1));
-                        furthest.merge(
-                                key,
-                                new Reached((Long) entry.get(0), index),
-                                (old, now) -> now.offset() > old.offset() ? now : old);
-                        read.putIfAbsent(message, index);
-                        recordOffset(message, (Long) entry.get(0), index);
-                    }));
+            }
+            for (int i = 0; i < history.size(); i++) {
+                if (committed(i)) {
+                    acknowledged += steps.get(history.pairOf(i)).sends().size();
+                    recordOffsets(steps.get(i).sends(), i);
+                }
+                if (history.get(i).type() != Operation.Type.INVOKE) {
+                    recordOffsets(steps.get(i).polled(), i);
                 }
             }
         }
 
-        private void send(int index, Operation operation) {
-            List<?> value = operation.value() instanceof List<?> list ? list : List.of();
-            if (value.size() != 2 || value.get(0) == null) {
-                findings.malformed(operation, "a send needs a key and a message");
-                return;
-            }
-            if (operation.type() == Operation.Type.INVOKE) {
-                Message message = new Message(value.get(0), value.get(1));
-                sent.put(message, index);
-                Reached reached = furthest.get(message.key());
-                if (reached != null) {
-                    readBefore.put(message, reached);
+        private void collectSends(int index) {
+            for (Entry send : steps.get(index).sends()) {
+                if (sent.put(send.message(), index) != null) {
+                    findings.undecidable(history.get(index), send.message() + " is sent twice; send unique messages");
                 }
-            } else if (operation.type() == Operation.Type.OK
-                    && value.get(1) instanceof List<?> entry
-                    && entry.get(0) instanceof Long offset) {
-                acknowledged++;
-                recordOffset(new Message(value.get(0), entry.get(1)), offset, index);
+                Reached reached = furthest.get(send.message().key());
+                if (reached != null) {
+                    readBefore.put(send.message(), reached);
+                }
+            }
+        }
+
+        private void collectReads(int index, Operation operation) {
+            List<Entry> entries = steps.get(index).polled();
+            if (operation.f().equals("assign")) {
+                pendingFullReads.remove(operation.process());
+                if (operation.value() instanceof String) {
+                    pendingFullReads.put(operation.process(), index);
+                }
+            } else if (operation.f().equals("poll") && entries.isEmpty()) {
+                Integer from = pendingFullReads.remove(operation.process());
+                lastFullRead = from == null ? lastFullRead : Math.max(lastFullRead, from);
+            }
+            for (Entry entry : entries) {
+                polled++;
+                furthest.merge(
+                        entry.message().key(),
+                        new Reached(Objects.requireNonNull(entry.offset()), index),
+                        (old, now) -> now.offset() > old.offset() ? now : old);
+                read.putIfAbsent(entry.message(), index);
+            }
+        }
+
+        /** Returns whether this is a completion whose sends are known to have taken effect. */
+        private boolean committed(int index) {
+            if (index == History.NONE || !history.get(index).ofClient()) {
+                return false;
+            }
+            Operation.Type type = history.get(index).type();
+            return type == Operation.Type.OK
+                    || (jepsen
+                            && type == Operation.Type.INFO
+                            && steps.get(history.pairOf(index)).sends().stream()
+                                    .anyMatch(send -> read.containsKey(send.message())));
+        }
+
+        private void recordOffsets(List<Entry> entries, int index) {
+            for (Entry entry : entries) {
+                if (entry.offset() != null) {
+                    recordOffset(entry.message(), entry.offset(), index);
+                }
             }
         }
 
@@ -198,72 +240,143 @@ public final class ReplicatedLog implements Checker {
 
         /** Checks the order of each process's sends and polls. */
         void checkProcessOrder() {
-            Map<Integer, Map<Object, Long>> pollOffsets = new HashMap<>();
-            Map<Integer, Map<Object, Long>> sends = new HashMap<>();
+            Map<Integer, Client> clients = new HashMap<>();
             for (int i = 0; i < history.size(); i++) {
                 Operation operation = history.get(i);
-                if (!operation.ofClient() || operation.type() != Operation.Type.OK) {
+                if (!operation.ofClient() || operation.type() == Operation.Type.INVOKE) {
                     continue;
                 }
+                Client client = clients.computeIfAbsent(operation.process(), process -> new Client());
+                Set<String> rebalanced = LogSteps.rebalancedKeys(operation);
                 switch (operation.f()) {
-                    case "assign" -> pollOffsets.remove(operation.process());
-                    case "send" ->
-                        checkSendOrder(i, operation, sends.computeIfAbsent(operation.process(), p -> new HashMap<>()));
-                    case "poll" ->
-                        checkPollOrder(
-                                i, operation, pollOffsets.computeIfAbsent(operation.process(), p -> new HashMap<>()));
+                    case "assign", "subscribe" -> reassign(i, client);
+                    case "crash" -> clients.remove(operation.process());
                     default -> {
-                        // Other operations, such as commits, have no ordering guarantee.
+                        checkSendOrder(i, client);
+                        checkPollOrder(i, client, rebalanced);
                     }
                 }
+                client.polled.keySet().removeAll(rebalanced);
             }
         }
 
-        private void checkSendOrder(int index, Operation send, Map<Object, Long> last) {
-            if (send.value() instanceof List<?> value
-                    && value.get(1) instanceof List<?> entry
-                    && entry.get(0) instanceof Long offset) {
-                Long before = last.put(String.valueOf(value.get(0)), offset);
+        private void reassign(int index, Client client) {
+            Operation completion = history.get(index);
+            Operation invocation = history.get(history.pairOf(index));
+            if (completion.type() == Operation.Type.FAIL) {
+                return;
+            }
+            client.subscribed = completion.f().equals("subscribe");
+            boolean rewinds = Stream.of(invocation, completion)
+                    .anyMatch(
+                            operation -> Boolean.TRUE.equals(operation.extras().get("seek-to-beginning?")));
+            Set<String> keys = LogSteps.keys(invocation.value());
+            client.polled.keySet().retainAll(jepsen && !rewinds ? keys : Set.<String>of());
+            if (jepsen) {
+                client.sent.keySet().retainAll(keys);
+            }
+        }
+
+        private void checkSendOrder(int index, Client client) {
+            if (!committed(index)) {
+                return;
+            }
+            // An indeterminate send may be applied after later operations, so it does not advance the producer.
+            Map<String, Long> last =
+                    history.get(index).type() == Operation.Type.OK ? client.sent : new HashMap<>(client.sent);
+            for (Entry send : steps.get(index).sends()) {
+                Long offset = send.offset() != null ? send.offset() : offsetByMessage.get(send.message());
+                if (offset == null) {
+                    continue;
+                }
+                Long before = last.put(send.message().key(), offset);
                 if (before != null && offset <= before) {
                     findings.add(
                             "nonmonotonic-send",
                             "Non-monotonic send: " + process(index) + " received offset " + offset + " for key "
-                                    + value.get(0) + when(index) + ", but its previous send had offset " + before,
+                                    + send.message().key() + when(index) + ", but its previous send had offset "
+                                    + before,
                             evidence(index),
                             Map.of("offset", offset));
                 }
             }
         }
 
-        private void checkPollOrder(int index, Operation poll, Map<Object, Long> last) {
-            polled(poll).forEach((key, entries) -> {
-                for (List<?> entry : entries) {
-                    Long offset = (Long) entry.get(0);
-                    Long before = last.put(key, offset);
-                    if (before == null) {
-                        continue;
-                    }
-                    TreeMap<Long, Seen> log = offsets.getOrDefault(key, new TreeMap<>());
-                    Map.Entry<Long, Seen> next = log.higherEntry(before);
-                    if (offset <= before) {
+        private void checkPollOrder(int index, Client client, Set<String> rebalanced) {
+            Map<String, Long> reached = new HashMap<>();
+            for (Entry entry : steps.get(index).polled()) {
+                String key = entry.message().key();
+                long offset = Objects.requireNonNull(entry.offset());
+                Long within = reached.put(key, offset);
+                Long before = within != null ? within : client.polled.get(key);
+                if (before == null || rebalanced.contains(key)) {
+                    continue;
+                }
+                Map.Entry<Long, Seen> next =
+                        Objects.requireNonNull(offsets.get(key)).higherEntry(before);
+                if (next != null && next.getKey() == offset) {
+                    continue;
+                }
+                if (within == null && client.subscribed) {
+                    findings.unchecked(process(index) + " went from offset " + before + " of key " + key + " to "
+                            + offset + when(index)
+                            + ", which a rebalance may explain after subscribe; record a rebalance-log, or use assign");
+                } else if (next == null || offset <= before) {
+                    findings.add(
+                            "nonmonotonic-poll",
+                            "Non-monotonic poll: " + process(index) + " polled offset " + offset + " of key " + key
+                                    + " after offset " + before + when(index),
+                            evidence(index),
+                            Map.of("offset", offset));
+                } else {
+                    findings.add(
+                            "poll-skip",
+                            "Poll skip: " + process(index) + " went from offset " + before + " of key " + key + " to "
+                                    + offset + when(index) + ", skipping "
+                                    + next.getValue().message() + " at offset " + next.getKey(),
+                            evidence(next.getValue().index(), index),
+                            Map.of("offset", next.getKey()));
+                }
+            }
+            if (history.get(index).type() == Operation.Type.OK) {
+                client.polled.putAll(reached);
+            }
+        }
+
+        /** Checks that each polled message was sent by another transaction, which can have committed earlier. */
+        void checkReadDependencies() {
+            Map<Integer, Set<Integer>> writers = new HashMap<>();
+            for (int i = 0; i < history.size(); i++) {
+                for (Entry entry : steps.get(i).polled()) {
+                    Integer invocation = sent.get(entry.message());
+                    if (invocation == null) {
+                        findings.malformed(history.get(i), "the history has no send of " + entry.message());
+                    } else if (history.pairOf(invocation) == i) {
                         findings.add(
-                                "nonmonotonic-poll",
-                                "Non-monotonic poll: " + process(index) + " polled offset " + offset + " of key " + key
-                                        + " after offset " + before + when(index),
-                                evidence(index),
-                                Map.of("offset", offset));
-                    } else if (next != null && next.getKey() < offset) {
-                        findings.add(
-                                "poll-skip",
-                                "Poll skip: " + process(index) + " went from offset " + before + " of key " + key
-                                        + " to "
-                                        + offset + when(index) + ", skipping "
-                                        + next.getValue().message() + " at offset " + next.getKey(),
-                                evidence(next.getValue().index(), index),
-                                Map.of("offset", next.getKey()));
+                                "precommitted-read",
+                                "Precommitted read: " + process(i) + " polled " + entry.message() + when(i)
+                                        + " in the transaction that sent it",
+                                evidence(i),
+                                Map.of());
+                    } else if (jepsen && invocation < i && committed(i) && committed(history.pairOf(invocation))) {
+                        writers.computeIfAbsent(i, reader -> new TreeSet<>()).add(history.pairOf(invocation));
                     }
                 }
-            });
+            }
+            List<Integer> chain = ReadCycles.find(history, writers);
+            if (!chain.isEmpty()) {
+                boolean closed = chain.get(0).equals(chain.get(chain.size() - 1));
+                String anomaly = closed ? "G1c" : "G1c-realtime";
+                findings.add(
+                        anomaly,
+                        anomaly + ": each of the transactions "
+                                + chain.stream()
+                                        .map(end -> history.get(end).index())
+                                        .toList() + " polled a message of the next"
+                                + (closed ? "" : ", but the last began after the first had completed"),
+                        evidence(chain.stream().mapToInt(Integer::intValue).toArray()),
+                        Map.of());
+            }
         }
 
         /**
@@ -297,11 +410,10 @@ public final class ReplicatedLog implements Checker {
                         ? Operation.Type.INFO
                         : history.get(end).type();
                 Integer reader = read.get(each.getKey());
-                if (outcome == Operation.Type.OK
-                        && reader == null
-                        && (lastFullRead < end || !pendingFullReads.isEmpty())) {
+                boolean missing = reader == null && committed(end);
+                if (missing && !shouldHaveBeenPolled(each.getKey(), end)) {
                     unread++;
-                } else if (outcome == Operation.Type.OK && reader == null) {
+                } else if (missing) {
                     lost++;
                     findings.add(
                             "lost-write",
@@ -319,6 +431,13 @@ public final class ReplicatedLog implements Checker {
                 }
             }
             return lost;
+        }
+
+        private boolean shouldHaveBeenPolled(Message message, int acknowledgment) {
+            Long offset = offsetByMessage.get(message);
+            Reached reached = furthest.get(message.key());
+            return (lastFullRead >= acknowledgment && pendingFullReads.isEmpty())
+                    || (jepsen && offset != null && reached != null && offset < reached.offset());
         }
 
         private String process(int index) {
@@ -341,25 +460,6 @@ public final class ReplicatedLog implements Checker {
                         operation.f().equals("poll") ? operation.withKeyAndValue(operation.key(), null) : operation);
             }
             return evidence;
-        }
-
-        /** Returns the entries of a poll, by key. */
-        private Map<Object, List<List<?>>> polled(Operation poll) {
-            Map<Object, List<List<?>>> entries = new LinkedHashMap<>();
-            if (poll.value() instanceof Map<?, ?> byKey) {
-                byKey.forEach((key, list) -> {
-                    List<List<?>> of = new ArrayList<>();
-                    for (Object entry : list instanceof List<?> all ? all : List.of()) {
-                        if (entry instanceof List<?> pair && pair.size() == 2 && pair.get(0) instanceof Long) {
-                            of.add(pair);
-                        } else {
-                            findings.malformed(poll, "a poll must return [offset, message] pairs");
-                        }
-                    }
-                    entries.put(key, of);
-                });
-            }
-            return entries;
         }
     }
 }

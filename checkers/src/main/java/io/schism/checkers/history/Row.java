@@ -1,0 +1,284 @@
+package io.schism.checkers.history;
+
+import static io.schism.checkers.history.MalformedHistoryException.abbreviate;
+import static io.schism.checkers.history.RowFields.isZero;
+
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/** Interprets one row of a {@link RowSource}, and reports what it cannot interpret. Single use; not thread-safe. */
+final class Row {
+    static final List<String> CALL =
+            List.of("call", "calltime", "callns", "start", "starttime", "startns", "invoke", "invoketime", "begin");
+    static final List<String> RETURN = List.of(
+            "return", "returntime", "returnns", "ret", "end", "endtime", "endns", "complete", "completetime", "finish");
+    static final Set<String> READS = Set.of("get", "read");
+
+    private static final List<String> CLIENT = List.of("clientid", "client", "process", "thread", "worker");
+    private static final List<String> NAME = List.of("op", "f", "operation", "optype", "kind", "type", "method");
+    private static final List<String> VALUE = List.of("value", "val", "newvalue", "new", "to");
+    private static final List<String> NEW_VALUE = List.of("newvalue", "new", "to", "value", "val");
+    private static final List<String> EXPECTED = List.of("oldvalue", "old", "expected", "from");
+    private static final List<String> OUTPUT = List.of("output", "result");
+    private static final List<String> OUTCOME = List.of("error", "err", "status", "outcome");
+    private static final List<String> PRESENT = List.of("exists", "found");
+    private static final Set<String> UPDATES = Set.of("put", "write", "append", "cas", "add", "enqueue", "delete");
+    private static final Set<String> SUCCESS = Set.of("", "ok", "success");
+    private static final Set<String> ABSENT =
+            Set.of("errnokey", "notfound", "errnotfound", "keynotfound", "errkeynotfound");
+
+    /** Errors that say nothing about the outcome or the data. */
+    private static final Pattern INDETERMINATE = Pattern.compile(
+            "timeout|timedout|deadline|unavailable|connection|brokenpipe|eof$|cancel|^(err)?(maybe|unknown|indeterminate|info|pending)$");
+
+    /** The results of a conditional write in {@code versioned-register}, by the status in MIT 6.5840. */
+    private static final Map<String, String> VERSIONED_RESULTS =
+            Map.of("ok", "applied", "errversion", "rejected", "errnokey", "absent", "errmaybe", "maybe");
+
+    final int number;
+    final @Nullable Object callTime;
+    final @Nullable Object returnTime;
+    final @Nullable Object client;
+    final @Nullable Object key;
+
+    /** The name or number of the operation. */
+    final Object code;
+
+    private final RowFields row;
+    private final RowFields input;
+    private final RowFields output;
+    private final boolean nested;
+    private final boolean hasOutput;
+    private final @Nullable Object plainOutput;
+    private final Consumer<Unmodeled> unmodeled;
+
+    /** The error or status as the file spells it; empty if there is none. */
+    private final String error;
+
+    private final String status;
+
+    /** What a row requested, and how it ended. */
+    record Call(
+            String f,
+            @Nullable Object argument,
+            Operation.Type outcome,
+            @Nullable Object result,
+            @Nullable ErrorKind errorKind) {}
+
+    /**
+     * Reads the fields that every row has.
+     *
+     * @throws IllegalArgumentException if the row is malformed
+     */
+    Row(int number, RowFields row, Consumer<Unmodeled> unmodeled) {
+        this.number = number;
+        this.row = row;
+        this.unmodeled = unmodeled;
+        nested = row.peek("input") instanceof Map<?, ?>;
+        input = nested ? row.nested(row.take("input")) : row;
+        hasOutput = row.has(OUTPUT);
+        Object returned = row.take(OUTPUT);
+        output = row.nested(returned);
+        plainOutput = returned instanceof Map<?, ?> ? null : returned;
+        callTime = row.take(CALL);
+        returnTime = row.take(RETURN);
+        client = row.take(CLIENT);
+        key = (input.peek("key") != null ? input : row).take("key");
+        Object name = (input.has(NAME) ? input : row).take(NAME);
+        long call = Timestamps.integerPart(callTime);
+        long end = Timestamps.integerPart(returnTime);
+        if (call < 0 || name == null) {
+            throw new IllegalArgumentException("row " + number + " has no " + (call < 0 ? "Call time" : "Input.Op")
+                    + "; a row needs Call, Return, Input {Op, Key, Value} and Output {Value}");
+        }
+        if (end > 0 && end < call) {
+            throw new IllegalArgumentException(
+                    "row " + number + " returns (" + end + ") before its call (" + call + ")");
+        }
+        code = name;
+        error = takeError(row, output);
+        status = statusOf(error);
+    }
+
+    /** Takes the fields that state the outcome. A definite failure outranks an error, and an error outranks success. */
+    private static String takeError(RowFields row, RowFields output) {
+        String error = "";
+        for (RowFields fields : List.of(output, row)) {
+            List<String> names = new ArrayList<>(OUTCOME);
+            if (fields.peek("type") instanceof String type
+                    && Set.of("ok", "fail", "info").contains(type)) {
+                names.add("type");
+            }
+            for (String name : names) {
+                Object value = fields.take(name);
+                if (!isZero(value)
+                        && (SUCCESS.contains(statusOf(error)) || "fail".equals(value) || "info".equals(value))) {
+                    error = String.valueOf(value);
+                }
+            }
+        }
+        return error;
+    }
+
+    private static String statusOf(String error) {
+        return FieldNames.normalized(error).replace(" ", "");
+    }
+
+    /** Returns whether the call never returned. */
+    boolean pending() {
+        long end = Timestamps.integerPart(returnTime);
+        return end < Timestamps.integerPart(callTime) || end == Long.MAX_VALUE;
+    }
+
+    /** Returns whether the row has the version and the status of the key-value model of MIT 6.5840. */
+    boolean versioned() {
+        return nested && input.peek("version") instanceof Long && VERSIONED_RESULTS.containsKey(status);
+    }
+
+    /** Returns whether the argument and the result fit this operation. Call before the row is interpreted. */
+    boolean fits(String f) {
+        boolean argument = VALUE.stream().anyMatch(name -> !isZero(input.peek(name)));
+        boolean result = !isZero(plainOutput) || VALUE.stream().anyMatch(name -> !isZero(output.peek(name)));
+        return !nested || (f.equals("get") ? !argument : argument || (!result && f.equals("put")));
+    }
+
+    /**
+     * Interprets the row as the operation of this name.
+     *
+     * @param hasCas whether any row is a compare-and-set, which explains why the other rows have its fields
+     */
+    Call call(String f, boolean hasCas) {
+        boolean cas = f.equals("cas");
+        Object argument = row.has(List.of("input")) ? row.take("input") : input.take(cas ? NEW_VALUE : VALUE);
+        if (cas && !(argument instanceof List<?>)) {
+            argument = Arrays.asList(input.take(EXPECTED), argument);
+        }
+        input.dropZeros(VALUE);
+        if (hasCas) {
+            input.dropZeros(EXPECTED);
+        }
+        Object result = !hasOutput ? argument : plainOutput != null ? plainOutput : output.take(VALUE);
+        boolean read = READS.contains(f);
+        if ((read || f.equals("delete")) && !isZero(argument) && (nested || !Objects.equals(argument, result))) {
+            unmodeled.accept(Unmodeled.part(f, "argument", argument, location()));
+        }
+        boolean absent = read && (takeFlag(PRESENT, false) || ABSENT.contains(status));
+        if (!f.equals("delete")) {
+            output.dropZeros(PRESENT);
+            row.dropZeros(PRESENT);
+        }
+        boolean refused =
+                takeFlag(List.of("ok", "success"), false) || (UPDATES.contains(f) && Boolean.FALSE.equals(plainOutput));
+        Operation.Type outcome = outcome(SUCCESS.contains(status) || (read && ABSENT.contains(status)));
+        if (outcome == Operation.Type.OK
+                && hasOutput
+                && UPDATES.contains(f)
+                && !isAcknowledgment(f, argument, result)) {
+            unmodeled.accept(Unmodeled.part(f, "result", result, location()));
+        }
+        if (outcome == Operation.Type.OK && refused && cas) {
+            return new Call(f, argument, Operation.Type.FAIL, argument, ErrorKind.PRECONDITION_FAILED);
+        }
+        // Go writes an unused "ok" field as false, so a read that says what it found has succeeded anyway.
+        if (outcome == Operation.Type.OK && refused && !(read && (absent || !isZero(result)))) {
+            unmodeled.accept(Unmodeled.error("ok=false of " + f, location()));
+            outcome = Operation.Type.INFO;
+        }
+        if (read || f.equals("delete")) {
+            return new Call(f, null, outcome, read && !absent ? result : null, null);
+        }
+        return new Call(f, argument, outcome, UPDATES.contains(f) ? argument : result, null);
+    }
+
+    private static boolean isAcknowledgment(String f, @Nullable Object argument, @Nullable Object result) {
+        return isZero(result)
+                || (Objects.equals(argument, result) && !f.equals("append"))
+                || SUCCESS.contains(statusOf(String.valueOf(result)))
+                || (Boolean.TRUE.equals(result) && !f.equals("delete"));
+    }
+
+    /** Interprets a get or a put of MIT 6.5840 as an operation of {@code versioned-register}. */
+    Call versionedCall(String f) {
+        Call call;
+        if (READS.contains(f)) {
+            Object value = plainOutput != null ? plainOutput : output.take(VALUE);
+            Object version = output.take("version");
+            boolean absent = isZero(value) && (ABSENT.contains(status) ? isZero(version) : Objects.equals(version, 0L));
+            call = new Call(
+                    "read",
+                    Arrays.asList(null, null),
+                    outcome(SUCCESS.contains(status) || ABSENT.contains(status)),
+                    absent ? Arrays.asList(0L, null) : Arrays.asList(version, value),
+                    null);
+        } else {
+            Object version = Objects.requireNonNullElse(input.take("version"), 0L);
+            String result = VERSIONED_RESULTS.get(SUCCESS.contains(status) ? "ok" : status);
+            if (SUCCESS.contains(status)
+                    && version instanceof Long before
+                    && Objects.equals(output.peek("version"), before + 1)) {
+                output.take("version");
+            }
+            call = new Call(
+                    "write-at-version",
+                    Arrays.asList(version, input.take(VALUE)),
+                    outcome(result != null),
+                    result,
+                    null);
+            if (plainOutput != null) {
+                unmodeled.accept(Unmodeled.part(f, "result", plainOutput, location()));
+            }
+        }
+        input.dropZeros(List.of("value", "version"));
+        output.dropZeros(List.of("value", "version"));
+        return call;
+    }
+
+    /** Returns the outcome. An error is indeterminate, because the operation may have taken effect. */
+    private Operation.Type outcome(boolean responded) {
+        if (takeFlag(List.of("unknown", "timeout", "timedout", "indeterminate", "pending"), true) || pending()) {
+            return Operation.Type.INFO;
+        }
+        if (status.equals("fail")) {
+            return Operation.Type.FAIL;
+        }
+        if (!responded && !INDETERMINATE.matcher(status).find()) {
+            unmodeled.accept(Unmodeled.error(abbreviate(error), location()));
+        }
+        return responded ? Operation.Type.OK : Operation.Type.INFO;
+    }
+
+    /** Takes these boolean fields from the output and the row, and returns whether any had the value. */
+    private boolean takeFlag(List<String> names, boolean value) {
+        boolean found = false;
+        for (RowFields fields : List.of(output, row)) {
+            for (String name : names) {
+                if (fields.peek(name) instanceof Boolean flag) {
+                    fields.take(name);
+                    found |= flag == value;
+                }
+            }
+        }
+        return found;
+    }
+
+    /** Reports the fields that were not interpreted. A zero counts too: it may be a condition, such as version 0. */
+    void reportRemainingFields() {
+        for (RowFields fields : List.of(input, output, row)) {
+            if (isZero(fields.peek("key")) || Objects.equals(fields.peek("key"), key)) {
+                fields.take("key");
+            }
+            fields.uninterpreted().forEach(name -> unmodeled.accept(Unmodeled.field(name, location())));
+        }
+    }
+
+    private String location() {
+        return "row " + number;
+    }
+}
