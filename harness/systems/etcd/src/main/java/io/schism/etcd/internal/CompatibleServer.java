@@ -52,7 +52,7 @@ final class CompatibleServer implements Database, NodeRequirements, StoreFeature
 
     /** Returns what a server may offer. Replicas are not compared, because that relies on etcd's internals. */
     static Set<Class<?>> possibleCapabilities() {
-        Set<Class<?>> capabilities = new HashSet<>(EtcdSystem.CAPABILITIES);
+        Set<Class<?>> capabilities = new HashSet<>(EtcdStore.CAPABILITIES);
         capabilities.remove(Replica.class);
         capabilities.add(StreamingStore.class);
         return capabilities;

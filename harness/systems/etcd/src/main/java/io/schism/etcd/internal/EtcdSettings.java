@@ -11,6 +11,9 @@ import java.util.stream.Stream;
 
 /** The {@code --set} settings of etcd. Heartbeat, election timeout and snapshot threshold use etcd's defaults. */
 final class EtcdSettings {
+    /** The {@code upgrade-to} value that selects the target automatically. */
+    static final String NEWEST = "newest";
+
     static final Parameter<Read> READ = Parameter.choice(
             "read",
             Read.LINEARIZABLE,
@@ -56,7 +59,7 @@ final class EtcdSettings {
             "Enable authentication with JWTs. Clients act as a user without the root role. Three in four local targeted runs and sweeps turn it on, by their seed.");
     static final Parameter<String> UPGRADE_TO = Parameter.text(
             "upgrade-to",
-            EtcdUpgrades.NEWEST,
+            NEWEST,
             "Target of the `upgrade` fault: a version, a path, or `newest` for the newest installed release of the next minor"
                     + " version. Since 3.6, the previous minor version is also allowed (a downgrade).");
     static final Parameter<Client> CLIENT = Parameter.choice(

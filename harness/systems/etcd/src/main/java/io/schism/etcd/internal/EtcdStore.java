@@ -55,9 +55,18 @@ import io.schism.checkers.replay.StoreResponse.WatchResponse;
 import io.schism.checkers.replay.WatchOptions;
 import io.schism.grpc.spi.PinnedChannel;
 import io.schism.workloads.client.FilteredWatchStore;
+import io.schism.workloads.client.Leases;
+import io.schism.workloads.client.Locks;
+import io.schism.workloads.client.Replica;
+import io.schism.workloads.client.RevisionedStore;
+import io.schism.workloads.client.RevisionedStore.LeaseStore;
 import io.schism.workloads.client.RevisionedStore.LockStore;
 import io.schism.workloads.client.RevisionedStore.MultiVersionStore;
+import io.schism.workloads.client.RevisionedStore.RangeStore;
+import io.schism.workloads.client.RevisionedStore.TransactionalStore;
 import io.schism.workloads.client.StoreException;
+import io.schism.workloads.client.Transactions;
+import io.schism.workloads.client.WatchableStore;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -68,6 +77,22 @@ import org.jspecify.annotations.Nullable;
 
 /** Translates store requests one-to-one into etcd RPCs to a single member. */
 final class EtcdStore implements MultiVersionStore, FilteredWatchStore, LockStore {
+    /** What Schism's own client offers with every version. */
+    static final Set<Class<?>> CAPABILITIES = Set.of(
+            io.schism.workloads.client.KeyValue.class,
+            Transactions.class,
+            Locks.class,
+            RevisionedStore.class,
+            RangeStore.class,
+            TransactionalStore.class,
+            MultiVersionStore.class,
+            WatchableStore.class,
+            FilteredWatchStore.class,
+            LeaseStore.class,
+            LockStore.class,
+            Leases.class,
+            Replica.class);
+
     /** The workloads that watch all keys from revision 1, and whose checker predicts the version of each. */
     static final Set<String> REPLAYED_WORKLOADS = Set.of("store", "watch", "kubernetes", "lease", "service-discovery");
 

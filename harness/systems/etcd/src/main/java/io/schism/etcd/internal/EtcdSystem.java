@@ -51,23 +51,13 @@ import io.schism.nemesis.family.Controls;
 import io.schism.nemesis.schedule.Durations;
 import io.schism.results.RoleChange.Role;
 import io.schism.workloads.client.ClientLibrary;
-import io.schism.workloads.client.FilteredWatchStore;
 import io.schism.workloads.client.KeyValue;
-import io.schism.workloads.client.Leases;
 import io.schism.workloads.client.Locks;
-import io.schism.workloads.client.Replica;
 import io.schism.workloads.client.RevisionedKeyValue;
-import io.schism.workloads.client.RevisionedStore;
 import io.schism.workloads.client.RevisionedStore.Feature;
-import io.schism.workloads.client.RevisionedStore.LeaseStore;
-import io.schism.workloads.client.RevisionedStore.LockStore;
-import io.schism.workloads.client.RevisionedStore.MultiVersionStore;
-import io.schism.workloads.client.RevisionedStore.RangeStore;
 import io.schism.workloads.client.RevisionedStore.StreamingStore;
-import io.schism.workloads.client.RevisionedStore.TransactionalStore;
 import io.schism.workloads.client.Session;
 import io.schism.workloads.client.Transactions;
-import io.schism.workloads.client.WatchableStore;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -108,21 +98,6 @@ final class EtcdSystem
                 FaultControls,
                 RunExtension,
                 RaftProtocol {
-    /** What Schism's own client offers with every version. */
-    static final Set<Class<?>> CAPABILITIES = Set.of(
-            KeyValue.class,
-            Transactions.class,
-            Locks.class,
-            RevisionedStore.class,
-            RangeStore.class,
-            TransactionalStore.class,
-            MultiVersionStore.class,
-            WatchableStore.class,
-            FilteredWatchStore.class,
-            LeaseStore.class,
-            LockStore.class,
-            Leases.class,
-            Replica.class);
 
     private static final Duration START_STAGGER = Duration.ofMillis(150);
 
@@ -519,7 +494,7 @@ final class EtcdSystem
         if (jetcd.isPresent()) {
             return Set.of(KeyValue.class, Transactions.class, ClientLibrary.class);
         }
-        Set<Class<?>> abilities = new HashSet<>(CAPABILITIES);
+        Set<Class<?>> abilities = new HashSet<>(EtcdStore.CAPABILITIES);
         abilities.add(ClientLibrary.class);
         if (oldest.atLeast(3, 7) && sandbox.isEmpty()) {
             abilities.add(StreamingStore.class);

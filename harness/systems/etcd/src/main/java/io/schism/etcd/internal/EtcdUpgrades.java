@@ -17,9 +17,6 @@ import org.jspecify.annotations.Nullable;
  * downgrade, which etcd supports since 3.6.
  */
 final class EtcdUpgrades implements UpgradeControl {
-    /** The {@code upgrade-to} value that selects the target automatically. */
-    static final String NEWEST = "newest";
-
     private final OperatorClient<PinnedChannel> operator;
     private final EtcdRoster roster;
     private final EtcdDowngrade downgrade;
@@ -46,7 +43,7 @@ final class EtcdUpgrades implements UpgradeControl {
     /**
      * Creates the upgrade control and resolves the release to upgrade to.
      *
-     * @param selector a version, a path, or {@link #NEWEST}
+     * @param selector a version, a path, or {@link EtcdSettings#NEWEST}
      */
     static EtcdUpgrades of(
             OperatorClient<PinnedChannel> operator, EtcdRoster roster, EtcdRelease old, String selector) {
@@ -68,13 +65,13 @@ final class EtcdUpgrades implements UpgradeControl {
     }
 
     /**
-     * Returns the target release, or empty if {@link #NEWEST} finds none.
+     * Returns the target release, or empty if {@link EtcdSettings#NEWEST} finds none.
      *
      * @throws EnvironmentException if an explicitly requested release is missing
      */
     static Optional<EtcdRelease> target(EtcdRelease old, String selector) {
         EtcdReleases releases = EtcdReleases.ofThisMachine();
-        return (selector.equals(NEWEST)
+        return (selector.equals(EtcdSettings.NEWEST)
                         ? releases.upgradeTarget(old.version())
                         : Optional.of(releases.program(selector)))
                 .map(EtcdRelease::of);

@@ -220,7 +220,7 @@ final class ExternalEtcd implements Database, Leadership, RoleQuery, Lifecycle, 
 
     @Override
     public Set<Class<?>> capabilities() {
-        Set<Class<?>> capabilities = new HashSet<>(EtcdSystem.CAPABILITIES);
+        Set<Class<?>> capabilities = new HashSet<>(EtcdStore.CAPABILITIES);
         capabilities.remove(Replica.class);
         return OptionalApi.without(missing, capabilities);
     }

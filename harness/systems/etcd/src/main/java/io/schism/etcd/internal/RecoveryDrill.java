@@ -177,7 +177,7 @@ record RecoveryDrill(Source source, Node target, Controls controls, EtcdOperator
         }
         long restarted = client.call(node, "report its revision", EtcdMembers::revision);
         Optional<String> problem = lost(before, after, recovered)
-                .or(() -> EtcdSymptom.unless(restarted >= written, "a restart lost the write at revision " + written));
+                .or(() -> problemUnless(restarted >= written, "a restart lost the write at revision " + written));
         if (problem.isPresent()) {
             return broken(problem.get());
         }
@@ -190,15 +190,14 @@ record RecoveryDrill(Source source, Node target, Controls controls, EtcdOperator
         boolean sameKeys = before.digest().stream()
                 .allMatch(old -> after.digest().stream().allMatch(now -> now.base() != old.base() || now.equals(old)));
         MemberView view = after.view();
-        return EtcdSymptom.unless(
+        return problemUnless(
                         recovered >= before.revision(),
                         "it went back from revision " + before.revision() + " to " + recovered)
-                .or(() -> EtcdSymptom.unless(sameKeys, "the keys at revision " + before.revision() + " changed"))
-                .or(() -> EtcdSymptom.unless(
+                .or(() -> problemUnless(sameKeys, "the keys at revision " + before.revision() + " changed"))
+                .or(() -> problemUnless(
                         view.only("user", "role").equals(before.view().only("user", "role")),
                         "the users or roles changed"))
-                .or(() ->
-                        EtcdSymptom.unless(view.only("member").size() == 1, "the members are " + view.only("member")));
+                .or(() -> problemUnless(view.only("member").size() == 1, "the members are " + view.only("member")));
     }
 
     private Verification broken(String problem) {
@@ -324,5 +323,9 @@ record RecoveryDrill(Source source, Node target, Controls controls, EtcdOperator
                 .mapToLong(response -> response.getHeader().getRevision())
                 .max()
                 .orElseThrow();
+    }
+
+    private static Optional<String> problemUnless(boolean holds, String problem) {
+        return holds ? Optional.empty() : Optional.of(problem);
     }
 }
