@@ -4,7 +4,6 @@ import io.schism.checkers.history.ErrorKind;
 import io.schism.checkers.history.History;
 import io.schism.checkers.history.Operation;
 import io.schism.checkers.history.OperationKind;
-import io.schism.results.internal.timeline.EvidenceCalls;
 import io.schism.results.internal.timeline.OperationText;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -37,7 +36,7 @@ public record RecordedCall(Operation invocation, @Nullable Operation completion)
      * the invocation or the completion of a call is among them, the other half is looked up in the history.
      */
     public static List<RecordedCall> of(List<Operation> operations, History history) {
-        return EvidenceCalls.of(operations, history);
+        return CallPairing.pair(operations, history);
     }
 
     /** Returns the indices of the invocations and completions of these calls. */
@@ -149,7 +148,13 @@ public record RecordedCall(Operation invocation, @Nullable Operation completion)
 
     /** Returns the call and its key as one short line, as reports show it. */
     public String describe() {
-        return OperationText.withKey(this);
+        Object key = invocation.key();
+        return (key == null ? "" : "key " + OperationText.value(key) + ": ") + describeWithoutKey();
+    }
+
+    /** Returns the arguments and the response of the call as one short line. */
+    public String describeWithoutKey() {
+        return OperationText.of(invocation, completion);
     }
 
     /** Returns the value of the completion as short text, as reports show it. */

@@ -61,7 +61,7 @@ public record RunRecord(
                 notes,
                 roles,
                 Traffic.NONE,
-                Activity.of(history, info),
+                HistoryTotals.of(history),
                 Resources.NONE,
                 List.of(),
                 null);

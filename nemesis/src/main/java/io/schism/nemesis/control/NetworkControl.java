@@ -1,6 +1,5 @@
 package io.schism.nemesis.control;
 
-import io.schism.nemesis.FaultException;
 import java.util.Collection;
 import java.util.Map;
 import java.util.Optional;
@@ -13,7 +12,7 @@ public interface NetworkControl {
     /**
      * Applies the impairment to the links until the returned handle is closed. Impairments on the same link stack.
      *
-     * @throws FaultException on failure, in which case no link is left impaired
+     * @throws io.schism.nemesis.FaultException on failure, in which case no link is left impaired
      */
     ActiveLinkImpairment impair(LinkImpairment impairment, Collection<Link> links);
 
@@ -38,21 +37,6 @@ public interface NetworkControl {
     /** Returns the bytes that have been sent on each link, delivered or not. Empty if they are not counted. */
     default Map<Link, Long> bytesSent() {
         return Map.of();
-    }
-
-    /** Returns a network that supports no impairment, for a reason that includes a hint. */
-    static NetworkControl unsupported(String reason) {
-        return new NetworkControl() {
-            @Override
-            public Optional<String> unsupportedReason(LinkImpairment impairment) {
-                return Optional.of(reason);
-            }
-
-            @Override
-            public ActiveLinkImpairment impair(LinkImpairment impairment, Collection<Link> links) {
-                throw new FaultException(reason);
-            }
-        };
     }
 
     /** An active link impairment. */

@@ -29,12 +29,12 @@ final class AbbreviatedResponse {
                 || response == null
                 || summarized
                 || Objects.equals(fullResponse.value(), response.value())) {
-            return OperationText.withKey(shown);
+            return shown.describe();
         }
         if (!(fullResponse.value() instanceof List<?> all)
                 || !(response.value() instanceof List<?> some)
                 || !all.containsAll(some)) {
-            return OperationText.withKey(shown) + " (shortened)";
+            return shown.describe() + " (shortened)";
         }
         Object element = subject.element().orElse(null);
         String suffix = !some.isEmpty()

@@ -14,8 +14,6 @@ import io.schism.results.RecordedCall;
 import io.schism.results.RunRecord;
 import io.schism.results.Traffic;
 import io.schism.results.Traffic.Message;
-import io.schism.results.internal.metrics.Aggregates;
-import io.schism.results.internal.metrics.TimeSeries;
 import io.schism.results.internal.timeline.OperationText;
 import io.schism.results.spi.cluster.CauseContext;
 import io.schism.results.spi.cluster.Diagram;
@@ -25,6 +23,8 @@ import io.schism.results.spi.cluster.Diagram.Part;
 import io.schism.results.spi.cluster.Diagram.Partition;
 import io.schism.results.spi.cluster.Roles;
 import io.schism.results.spi.cluster.ViolationCalls;
+import io.schism.results.spi.metrics.Aggregates;
+import io.schism.results.spi.metrics.TimeSeries;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -325,7 +325,7 @@ public final class RunDiagram {
         String text =
                 completion != null && completion.value() instanceof Map<?, ?> response && response.containsKey("at")
                         ? revisionedLabel(call.invocation(), response)
-                        : OperationText.withKey(call);
+                        : call.describe();
         return text.length() <= MAX_LABEL_LENGTH ? text : text.substring(0, MAX_LABEL_LENGTH) + "…";
     }
 

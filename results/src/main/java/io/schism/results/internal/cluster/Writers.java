@@ -70,7 +70,7 @@ final class Writers {
         String node = context.nodeOf(write);
         return "Last request to write " + OperationText.value(value.value)
                 + (value.key == null ? "" : " to key " + OperationText.value(value.key)) + ": "
-                + OperationText.truncate(OperationText.of(write)) + ", sent by process "
+                + OperationText.truncate(write.describeWithoutKey()) + ", sent by process "
                 + write.invocation().process()
                 + (node.isEmpty() ? "" : " to " + node)
                 + Formats.at(write.start()) + ", "

@@ -108,7 +108,7 @@ public record EvidenceSection(
             Evidence evidence,
             Context context,
             Map<String, Timeline> drawings) {
-        List<RecordedCall> calls = EvidenceCalls.of(evidence.operations(), context.history());
+        List<RecordedCall> calls = RecordedCall.of(evidence.operations(), context.history());
         List<RecordedCall> drawn = calls.subList(Math.max(0, calls.size() - MAX_CALLS), calls.size());
         Linearizations orders = Linearizations.of(evidence);
         Map<Long, String> names = names(evidence);

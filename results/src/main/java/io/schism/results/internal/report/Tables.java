@@ -6,10 +6,10 @@ import io.schism.checkers.history.FaultPeriod;
 import io.schism.checkers.history.Operation;
 import io.schism.checkers.spi.Formats;
 import io.schism.results.RecordedCall;
-import io.schism.results.internal.metrics.ErrorMetrics;
-import io.schism.results.internal.metrics.NodeRecovery;
-import io.schism.results.internal.metrics.OperationMetrics;
 import io.schism.results.internal.timeline.OperationText;
+import io.schism.results.spi.metrics.ErrorMetrics;
+import io.schism.results.spi.metrics.NodeRecovery;
+import io.schism.results.spi.metrics.OperationMetrics;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -57,7 +57,7 @@ public final class Tables {
             return new Call(
                     completion == null ? "" + invocation.index() : invocation.index() + ", " + completion.index(),
                     String.valueOf(invocation.process()),
-                    OperationText.withKey(call),
+                    call.describe(),
                     call.ending().id(),
                     call.ending().label() + error,
                     moment(invocation.time()),

@@ -25,32 +25,6 @@ public final class EvidenceCalls {
 
     private EvidenceCalls() {}
 
-    /**
-     * Pairs these operations into calls, in invocation order. If the evidence has only the invocation or the completion
-     * of a call, the other half is looked up in the history.
-     */
-    public static List<RecordedCall> of(List<Operation> evidence, History history) {
-        List<RecordedCall> calls = new ArrayList<>();
-        Map<Integer, Operation> open = new HashMap<>();
-        for (Operation operation : evidence) {
-            if (!operation.ofClient()) {
-                continue;
-            }
-            if (operation.type() == Operation.Type.INVOKE) {
-                Operation before = open.put(operation.process(), operation);
-                if (before != null) {
-                    calls.add(complete(before, history));
-                }
-                continue;
-            }
-            Operation invocation = open.remove(operation.process());
-            calls.add(new RecordedCall(invocation == null ? counterpart(operation, history) : invocation, operation));
-        }
-        open.values().forEach(left -> calls.add(complete(left, history)));
-        calls.sort((a, b) -> Long.compare(a.invocation().index(), b.invocation().index()));
-        return calls;
-    }
-
     /** Returns the invocation indices of the transactions in a cycle, if the checker lists them. */
     public static List<Long> transactions(Evidence evidence) {
         return evidence.details(IsolationDetails.Conflict.class)
@@ -176,36 +150,5 @@ public final class EvidenceCalls {
         long begin = call.invocation().index();
         long end = end(call);
         return centre < begin ? begin - centre : centre > end ? centre - end : 0;
-    }
-
-    private static RecordedCall complete(Operation invocation, History history) {
-        Operation completion = counterpart(invocation, history);
-        return new RecordedCall(invocation, completion.equals(invocation) ? null : completion);
-    }
-
-    /** Returns the matching invocation or completion, or the operation itself if the history lacks one. */
-    private static Operation counterpart(Operation operation, History history) {
-        int offset = offset(operation.index(), history);
-        if (offset < 0 || history.get(offset).process() != operation.process()) {
-            return operation;
-        }
-        int pair = history.pairOf(offset);
-        return pair == History.NONE ? operation : history.get(pair);
-    }
-
-    /** Returns the offset of the operation with this index, or -1. Relies on indices increasing along the history. */
-    private static int offset(long index, History history) {
-        int low = 0;
-        int high = history.size() - 1;
-        while (low <= high) {
-            int middle = (low + high) >>> 1;
-            long found = history.get(middle).index();
-            if (found == index) {
-                return middle;
-            }
-            low = found < index ? middle + 1 : low;
-            high = found < index ? high : middle - 1;
-        }
-        return -1;
     }
 }

@@ -3,7 +3,6 @@ package io.schism.results.internal.timeline;
 import io.schism.checkers.history.Operation;
 import io.schism.checkers.replay.StoreText;
 import io.schism.checkers.spi.Formats;
-import io.schism.results.RecordedCall;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -21,11 +20,9 @@ public final class OperationText {
 
     private OperationText() {}
 
-    /** Formats a call's arguments and response, without its key. */
-    public static String of(RecordedCall call) {
-        Operation invocation = call.invocation();
-        Operation completion = call.completion();
-        boolean succeeded = call.outcome() == Operation.Type.OK;
+    /** Formats a call's arguments and response, without its key. The completion is null if none was recorded. */
+    public static String of(Operation invocation, @Nullable Operation completion) {
+        boolean succeeded = completion != null && completion.type() == Operation.Type.OK;
         Object request = invocation.value();
         Object response = completion == null ? null : completion.value();
         Optional<String> store = request instanceof Map
@@ -47,12 +44,6 @@ public final class OperationText {
                     case "read", "get", "r" -> invocation.f() + (succeeded ? " → " + read(response) : "");
                     default -> plain(invocation.f(), request, succeeded, response);
                 });
-    }
-
-    /** Formats a call, prefixed with its key if it has one. */
-    public static String withKey(RecordedCall call) {
-        Object key = call.invocation().key();
-        return key == null ? of(call) : "key " + value(key) + ": " + of(call);
     }
 
     /** Formats a value, truncating it if it is long. */

@@ -36,7 +36,8 @@ public record Timeline(
             String where,
             String operations,
 
-            @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable String error,
+            @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable
+            String error,
 
             @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean marked) {}
 
@@ -89,8 +90,7 @@ public record Timeline(
                     invocation.time(),
                     completion == null ? -1 : completion.time(),
                     call.ending().id(),
-                    (name == null ? "" : name + ": ")
-                            + (severalKeys ? OperationText.withKey(call) : OperationText.of(call)),
+                    (name == null ? "" : name + ": ") + (severalKeys ? call.describe() : call.describeWithoutKey()),
                     "process " + invocation.process() + (node.isEmpty() ? "" : " on " + node),
                     invocation.index() + (completion == null ? "" : ", " + completion.index()),
                     completion == null || completion.error() == null ? null : OperationText.value(completion.error()),

@@ -4,7 +4,6 @@ import io.schism.checkers.Evidence;
 import io.schism.checkers.history.History;
 import io.schism.checkers.history.Operation;
 import io.schism.results.RecordedCall;
-import io.schism.results.internal.timeline.EvidenceCalls;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -42,7 +41,7 @@ public record LeaseRenewal(long sent, long acknowledged, long ttl) {
             return List.of();
         }
         // A lease can be much older than the excerpt of a long run, but the evidence may have its grant.
-        List<RecordedCall> shown = EvidenceCalls.of(evidence.operations(), history);
+        List<RecordedCall> shown = RecordedCall.of(evidence.operations(), history);
         long observed = evidence.completedAt().orElse(0);
         // A later keep-alive than the checker shows was no longer sent to a live lease.
         long last = shown.stream()

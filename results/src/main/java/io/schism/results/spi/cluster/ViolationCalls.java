@@ -50,7 +50,7 @@ public record ViolationCalls(Evidence evidence, List<RecordedCall> calls, Record
 
     static Optional<ViolationCalls> of(Evidence evidence, RunRecord run) {
         List<RecordedCall> calls = EvidenceCalls.core(
-                EvidenceCalls.of(evidence.operations(), run.history()), EvidenceCalls.transactions(evidence));
+                RecordedCall.of(evidence.operations(), run.history()), EvidenceCalls.transactions(evidence));
         return calls.isEmpty()
                 ? Optional.empty()
                 : Optional.of(new ViolationCalls(evidence, calls, EvidenceCalls.offending(calls, evidence)));

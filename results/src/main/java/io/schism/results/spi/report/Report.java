@@ -14,9 +14,6 @@ import io.schism.results.RunInfo;
 import io.schism.results.RunRecord;
 import io.schism.results.internal.cluster.DetailWindow;
 import io.schism.results.internal.cluster.RunDiagram;
-import io.schism.results.internal.metrics.Aggregates;
-import io.schism.results.internal.metrics.NodeRecovery;
-import io.schism.results.internal.metrics.RunMetrics;
 import io.schism.results.internal.report.ChartData;
 import io.schism.results.internal.report.CheckerSection;
 import io.schism.results.internal.report.EvidencePage;
@@ -35,6 +32,9 @@ import io.schism.results.internal.timeline.Timeline;
 import io.schism.results.logs.LogFormat;
 import io.schism.results.logs.MergedLog;
 import io.schism.results.logs.MergedLog.Moment;
+import io.schism.results.spi.metrics.Aggregates;
+import io.schism.results.spi.metrics.NodeRecovery;
+import io.schism.results.spi.metrics.RunMetrics;
 import io.schism.results.spi.page.Page;
 import io.schism.results.spi.replay.ViewerRecording;
 import io.schism.results.spi.store.JsonLines;
@@ -364,12 +364,14 @@ public final class Report {
             String repeat,
             @Nullable String replayCommand,
             String checkAgain) {
-        @Nullable String notTested() {
+        @Nullable
+        String notTested() {
             return guarantees.notTested().orElse(null);
         }
 
         /** Counts the broken rules of Raft that leave the verdict alone; null if there are none. */
-        @Nullable String brokenRules() {
+        @Nullable
+        String brokenRules() {
             return protocol.isEmpty() ? null : Formats.count(protocol.size(), "rule");
         }
 

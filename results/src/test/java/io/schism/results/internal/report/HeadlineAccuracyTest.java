@@ -12,7 +12,7 @@ import io.schism.checkers.model.Models;
 import io.schism.checkers.spi.Formats;
 import io.schism.results.RunRecord;
 import io.schism.results.SampleRuns;
-import io.schism.results.internal.metrics.RunMetrics;
+import io.schism.results.spi.metrics.RunMetrics;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Predicate;

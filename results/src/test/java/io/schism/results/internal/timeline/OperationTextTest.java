@@ -20,7 +20,7 @@ class OperationTextTest {
                 new Operation(0, 0, 0, Type.INVOKE, f, null, Map.of(field, "a"), null),
                 new Operation(1, 1, 0, Type.OK, f, null, Map.of("at", 2L), null)));
 
-        assertThat(OperationText.of(RecordedCall.of(history).get(0))).isEqualTo(f + " {" + field + ": a} → {at: 2}");
+        assertThat(RecordedCall.of(history).get(0).describeWithoutKey()).isEqualTo(f + " {" + field + ": a} → {at: 2}");
     }
 
     @Test
@@ -50,6 +50,6 @@ class OperationTextTest {
         History history = History.of(List.of(
                 new Operation(0, 0, 0, Type.INVOKE, f, null, request, null),
                 new Operation(1, 1, 0, Type.OK, f, null, response, null)));
-        return OperationText.of(RecordedCall.of(history).get(0));
+        return RecordedCall.of(history).get(0).describeWithoutKey();
     }
 }

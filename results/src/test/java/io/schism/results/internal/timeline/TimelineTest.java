@@ -31,7 +31,7 @@ class TimelineTest {
 
     @Test
     void completesEvidenceThatNamesHalfOfACall() {
-        List<RecordedCall> calls = EvidenceCalls.of(List.of(HISTORY.get(2), HISTORY.get(1), HISTORY.get(4)), HISTORY);
+        List<RecordedCall> calls = RecordedCall.of(List.of(HISTORY.get(2), HISTORY.get(1), HISTORY.get(4)), HISTORY);
 
         assertThat(calls)
                 .containsExactly(
@@ -45,7 +45,7 @@ class TimelineTest {
     void keepsEvidenceThatTheHistoryDoesNotHave() {
         Operation foreignOperation = operation(99, 5, Type.OK, "read", 7L);
 
-        assertThat(EvidenceCalls.of(List.of(foreignOperation), HISTORY))
+        assertThat(RecordedCall.of(List.of(foreignOperation), HISTORY))
                 .containsExactly(new RecordedCall(foreignOperation, foreignOperation));
     }
 
@@ -108,15 +108,15 @@ class TimelineTest {
         assertThat(text("dequeue", null, "a b")).isEqualTo("dequeue → \"a b\"");
         assertThat(text("txn", List.of(), List.of(List.of("append", "x", 1L), Arrays.asList("r", "y", null))))
                 .isEqualTo("append x 1, r y → null");
-        assertThat(OperationText.of(new RecordedCall(
-                        operation(0, 0, Type.INVOKE, "txn", List.of(Arrays.asList("r", "y", null))), null)))
+        assertThat(new RecordedCall(operation(0, 0, Type.INVOKE, "txn", List.of(Arrays.asList("r", "y", null))), null)
+                        .describeWithoutKey())
                 .isEqualTo("r y");
         assertThat(text("write", "x".repeat(100_000), null)).hasSizeLessThan(300);
     }
 
     private static String text(String f, @Nullable Object request, @Nullable Object response) {
-        return OperationText.of(
-                new RecordedCall(operation(0, 0, Type.INVOKE, f, request), operation(1, 0, Type.OK, f, response)));
+        return new RecordedCall(operation(0, 0, Type.INVOKE, f, request), operation(1, 0, Type.OK, f, response))
+                .describeWithoutKey();
     }
 
     @Test

@@ -29,6 +29,7 @@ import io.schism.results.RunInfo;
 import io.schism.results.RunRecord;
 import io.schism.results.Traffic;
 import io.schism.results.logs.LogFormat;
+import io.schism.results.spi.metrics.Aggregates;
 import io.schism.results.spi.store.ClusterLog;
 import io.schism.results.spi.store.RunDirectory;
 import java.io.IOException;
@@ -47,7 +48,7 @@ public final class RunRecording implements AutoCloseable {
     public final NodeFiles nodes;
     public final ClusterLog cluster;
     public final IncidentLog incidents;
-    public final Activity.Builder activity;
+    public final Aggregates.Builder activity;
     public final CoverageCheck coverage;
     public final Outages outages;
     public final UnsavedWrites unsaved = new UnsavedWrites();
@@ -76,7 +77,7 @@ public final class RunRecording implements AutoCloseable {
         cluster = ClusterEvents.follow(events);
         incidents = new IncidentLog(directory.incidentsFile());
 
-        activity = Activity.builder(info);
+        activity = Aggregates.builder(info);
         coverage = new CoverageCheck(
                 info, () -> new ClusterEvents(cluster.faults(), cluster.roles(), nodes.installedSnapshots()));
         outages = new Outages(info::nodeOf);
@@ -138,7 +139,7 @@ public final class RunRecording implements AutoCloseable {
                 .toList();
         CombinedCheck check =
                 new CombinedChecker("run", suspects, checking.alarms(Verdict.INVALID)).start(options.budget(), prefix);
-        Activity.Builder builder = Activity.builder(info);
+        Aggregates.Builder builder = Aggregates.builder(info);
         List<Operation> operations = new ArrayList<>();
         prefix.read(0, size, operation -> {
             check.accept(operation);

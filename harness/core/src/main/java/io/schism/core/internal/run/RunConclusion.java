@@ -24,6 +24,7 @@ import io.schism.results.Classification;
 import io.schism.results.RunInfo;
 import io.schism.results.RunRecord;
 import io.schism.results.logs.LogFormat;
+import io.schism.results.spi.metrics.Aggregates;
 import io.schism.results.spi.store.ClusterLog;
 import io.schism.results.spi.store.RunDirectory;
 import java.time.Duration;
@@ -128,7 +129,7 @@ public final class RunConclusion {
         History history;
         if (recorder.inMemory()) {
             history = recorder.history();
-            aggregates = Activity.of(history, info); // knows the length of the run, and so picks finer time slices
+            aggregates = Aggregates.of(history, info); // knows the length of the run, and so picks finer time slices
         } else {
             aggregates = recording.activity.build();
             history = excerpt(aggregates, result);

@@ -22,6 +22,7 @@ import io.schism.results.Activity;
 import io.schism.results.RunInfo;
 import io.schism.results.RunRecord;
 import io.schism.results.logs.LogFormat;
+import io.schism.results.spi.metrics.Aggregates;
 import io.schism.results.spi.store.RunDirectory;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -117,7 +118,7 @@ public record StoredRun(RunDirectory directory, RunInfo info, Optional<DatabaseP
         Activity activity;
         if (directory.history().segmented()) {
             archive = directory.history();
-            Activity.Builder totals = Activity.builder(info);
+            Aggregates.Builder totals = Aggregates.builder(info);
             archive.read(0, Long.MAX_VALUE, totals);
             activity = totals.build();
             history = Excerpt.of(archive, activity.size(), activity.nemesis(), result);
@@ -127,7 +128,7 @@ public record StoredRun(RunDirectory directory, RunInfo info, Optional<DatabaseP
                     .withTolerateTornEnd(true);
             history = HistoryReader.read(directory.historyFile(), options).history();
             archive = HistoryArchive.of(history);
-            activity = Activity.of(history, info);
+            activity = Aggregates.of(history, info);
         }
         RunRecord record = directory.readRecord(
                 info,

@@ -4,6 +4,7 @@ import io.schism.api.environment.Endpoint;
 import io.schism.api.environment.Environment;
 import io.schism.api.environment.Launcher;
 import io.schism.api.environment.NodeConfig;
+import io.schism.api.environment.UnsupportedNetwork;
 import io.schism.nemesis.FaultException;
 import io.schism.nemesis.control.ClockControl;
 import io.schism.nemesis.control.NetworkControl;
@@ -66,7 +67,7 @@ final class ExternalEnvironment implements Environment, ProcessControl {
 
     @Override
     public NetworkControl network() {
-        return NetworkControl.unsupported(NO_FAULTS);
+        return new UnsupportedNetwork(NO_FAULTS);
     }
 
     @Override

@@ -7,6 +7,7 @@ import io.schism.api.environment.Launcher;
 import io.schism.api.environment.NodeConfig;
 import io.schism.api.environment.NodeUsage;
 import io.schism.api.environment.Provisioning;
+import io.schism.api.environment.UnsupportedNetwork;
 import io.schism.api.spi.tap.Tappable;
 import io.schism.api.system.DataLayout;
 import io.schism.api.system.NodeRequirements;
@@ -205,7 +206,7 @@ public final class LocalEnvironment implements Environment, Tappable {
     @Override
     public NetworkControl network() {
         return layout.udpPeers()
-                ? NetworkControl.unsupported(
+                ? new UnsupportedNetwork(
                         "the nodes use UDP, which cannot be impaired locally; use --env docker, or other faults such as kill,pause")
                 : proxy;
     }

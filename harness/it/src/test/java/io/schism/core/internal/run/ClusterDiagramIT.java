@@ -14,7 +14,6 @@ import io.schism.checkers.model.Models;
 import io.schism.core.internal.cause.Causes;
 import io.schism.linux.Requires;
 import io.schism.nemesis.control.Link;
-import io.schism.results.Activity;
 import io.schism.results.Resources;
 import io.schism.results.RoleChange;
 import io.schism.results.RoleChange.Role;
@@ -23,6 +22,7 @@ import io.schism.results.RunRecord;
 import io.schism.results.Traffic;
 import io.schism.results.Traffic.Message;
 import io.schism.results.logs.LogFormat;
+import io.schism.results.spi.metrics.Aggregates;
 import io.schism.results.spi.report.Report;
 import io.schism.results.spi.store.RunDirectory;
 import io.schism.results.spi.store.RunStore;
@@ -278,7 +278,7 @@ class ClusterDiagramIT {
                         List.of(
                                 new Message("n1", "n2", 6510 * MILLI, 6600 * MILLI, "", "{\"type\": \"append\"}"),
                                 new Message("n1", "n3", 6510 * MILLI, -1, "cut", "{\"type\": \"append\"}"))),
-                Activity.of(history, info.withOrigin(Instant.EPOCH)),
+                Aggregates.of(history, info.withOrigin(Instant.EPOCH)),
                 Resources.NONE,
                 List.of(),
                 null);

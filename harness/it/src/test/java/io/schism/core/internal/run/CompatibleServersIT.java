@@ -11,7 +11,7 @@ import io.schism.core.spi.verdict.RunOutcome;
 import io.schism.etcd.internal.EtcdReleases;
 import io.schism.etcd.internal.NeedsEtcd;
 import io.schism.results.Failure;
-import io.schism.results.internal.metrics.Aggregates;
+import io.schism.results.spi.metrics.Aggregates;
 import io.schism.results.spi.store.RunStore;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;

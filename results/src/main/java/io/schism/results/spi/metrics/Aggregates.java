@@ -1,4 +1,4 @@
-package io.schism.results.internal.metrics;
+package io.schism.results.spi.metrics;
 
 import io.schism.checkers.history.History;
 import io.schism.checkers.history.Operation;
@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 
 /**
  * The aggregates from which reports describe a whole history. Their size does not depend on the number of client
@@ -63,7 +64,7 @@ public record Aggregates(
         return new Builder(info, TimeUnit.MILLISECONDS.toNanos(250));
     }
 
-    /** Returns the aggregates of a run. */
+    /** Returns the aggregates of a run, and computes them from its history unless they were recorded. */
     public static Aggregates of(RunRecord run) {
         return run.activity() instanceof Aggregates recorded ? recorded : of(run.history(), run.info());
     }
@@ -78,7 +79,7 @@ public record Aggregates(
     }
 
     /** Consumes a well-formed history, one operation at a time. Thread-safe. */
-    public static final class Builder implements Activity.Builder {
+    public static final class Builder implements Consumer<Operation> {
         private final RunInfo info;
         private final Map<Integer, Operation> pending = new LinkedHashMap<>();
         private final RunMetrics.Builder metrics = new RunMetrics.Builder();
@@ -135,19 +136,22 @@ public record Aggregates(
             }
         }
 
-        @Override
+        /**
+         * Returns the nemesis operations so far, followed by one that marks the time of the last operation, where
+         * unhealed faults end.
+         */
         public synchronized History nemesisHistory() {
             List<Operation> operations = new ArrayList<>(nemesis);
             operations.add(new Operation(size, end, Operation.NEMESIS, Operation.Type.INFO, "end", null, null, null));
             return History.of(operations);
         }
 
-        @Override
+        /** Returns the number of client invocations so far. */
         public synchronized long invocations() {
             return invocations;
         }
 
-        @Override
+        /** Ends the history. Calls that are still pending count as indeterminate. */
         public synchronized Aggregates build() {
             pending.values().forEach(invocation -> add(new RecordedCall(invocation, null)));
             pending.clear();

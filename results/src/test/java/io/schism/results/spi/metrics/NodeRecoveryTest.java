@@ -1,4 +1,4 @@
-package io.schism.results.internal.metrics;
+package io.schism.results.spi.metrics;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

@@ -1,10 +1,10 @@
-package io.schism.results.internal.metrics;
+package io.schism.results.spi.metrics;
 
 import io.schism.checkers.history.History;
 import io.schism.checkers.history.Operation;
 import io.schism.checkers.history.OperationKind;
 import io.schism.results.RecordedCall;
-import io.schism.results.internal.metrics.OperationMetrics.Count;
+import io.schism.results.spi.metrics.OperationMetrics.Count;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;

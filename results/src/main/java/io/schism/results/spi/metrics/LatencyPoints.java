@@ -1,6 +1,6 @@
-package io.schism.results.internal.metrics;
+package io.schism.results.spi.metrics;
 
-import io.schism.results.internal.metrics.TimeSeries.Point;
+import io.schism.results.spi.metrics.TimeSeries.Point;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;

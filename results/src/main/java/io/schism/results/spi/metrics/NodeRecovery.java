@@ -1,4 +1,4 @@
-package io.schism.results.internal.metrics;
+package io.schism.results.spi.metrics;
 
 import io.schism.checkers.history.FaultPeriod;
 import io.schism.checkers.history.OperationKind;

@@ -1,8 +1,8 @@
-package io.schism.results.internal.metrics;
+package io.schism.results.spi.metrics;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.schism.results.internal.metrics.TimeSeries.Point;
+import io.schism.results.spi.metrics.TimeSeries.Point;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;

@@ -1,4 +1,4 @@
-package io.schism.results.internal.metrics;
+package io.schism.results.spi.metrics;
 
 import io.schism.checkers.history.ErrorKind;
 import io.schism.checkers.history.Operation;
