@@ -57,6 +57,7 @@
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
     <sat4j.version>2.3.6</sat4j.version>
     <jmustache.version>1.16</jmustache.version>
+    <snakeyaml.version>2.5</snakeyaml.version>
     <d3.version>7.9.0</d3.version>
     <slf4j.version>2.0.17</slf4j.version>
     <jspecify.version>1.0.0</jspecify.version>
@@ -271,6 +272,11 @@
         <groupId>com.samskivert</groupId>
         <artifactId>jmustache</artifactId>
         <version>${jmustache.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.yaml</groupId>
+        <artifactId>snakeyaml</artifactId>
+        <version>${snakeyaml.version}</version>
       </dependency>
       <dependency>
         <groupId>org.webjars.npm</groupId>

@@ -31,6 +31,10 @@
       <groupId>com.samskivert</groupId>
       <artifactId>jmustache</artifactId>
     </dependency>
+    <dependency>
+      <groupId>org.yaml</groupId>
+      <artifactId>snakeyaml</artifactId>
+    </dependency>
     <!-- Charts: inlined into the pages. -->
     <dependency>
       <groupId>org.webjars.npm</groupId>

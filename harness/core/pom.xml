@@ -40,10 +40,6 @@
       <artifactId>schism-contract</artifactId>
     </dependency>
     <dependency>
-      <groupId>info.picocli</groupId>
-      <artifactId>picocli</artifactId>
-    </dependency>
-    <dependency>
       <groupId>io.schism</groupId>
       <artifactId>schism-state-machine</artifactId>
     </dependency>

@@ -1,6 +1,10 @@
 package io.schism.results;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
+import io.schism.results.spec.FaultPlan;
+import io.schism.results.spec.TestFile;
+import io.schism.results.spec.TestKey;
+import io.schism.results.spec.TestSpec;
 import java.time.Instant;
 import java.util.Collections;
 import java.util.LinkedHashMap;
@@ -40,6 +44,8 @@ public record RunInfo(
         List<String> commandLine,
         Map<String, @Nullable Object> configuration,
         Map<String, String> versions) {
+    private static final String IMPLIED = "implied";
+
     public RunInfo {
         nodes = List.copyOf(nodes);
         if (concurrency < 0) {
@@ -49,6 +55,35 @@ public record RunInfo(
         commandLine = List.copyOf(commandLine);
         configuration = Collections.unmodifiableMap(new LinkedHashMap<>(configuration));
         versions = Collections.unmodifiableMap(new LinkedHashMap<>(versions));
+    }
+
+    /**
+     * Returns the {@code configuration} of a run as a new, mutable map.
+     *
+     * @param implied the settings and the image that Schism has chosen, which do not identify the target
+     */
+    public static Map<String, @Nullable Object> configurationOf(TestSpec effective, TestSpec implied) {
+        TestSpec all = effective.overriddenBy(implied).only(TestKey::isOption);
+        if (all.inlinePlan().isPresent()) {
+            all = all.withPlan(new FaultPlan.Reference(TestFile.NAME));
+        }
+        Map<String, @Nullable Object> configuration = new LinkedHashMap<>(all.toMap());
+        if (!implied.equals(TestSpec.EMPTY)) {
+            configuration.put(IMPLIED, implied.toMap());
+        }
+        return configuration;
+    }
+
+    /**
+     * Returns the test with the defaults that applied, but without the settings and the image that Schism has chosen.
+     *
+     * @throws IllegalArgumentException if the configuration is damaged
+     */
+    public TestSpec test() {
+        TestSpec all = TestSpec.fromMap(configuration);
+        return configuration.get(IMPLIED) instanceof Map<?, ?> implied
+                ? all.differenceFrom(TestSpec.fromMap(implied))
+                : all;
     }
 
     /** Returns a copy with the given end time. */

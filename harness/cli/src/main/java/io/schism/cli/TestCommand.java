@@ -8,18 +8,24 @@ import io.schism.cli.spi.console.HelpPosition;
 import io.schism.cli.spi.console.LivePage;
 import io.schism.cli.spi.console.RunSeries;
 import io.schism.cli.spi.console.Subcommand;
+import io.schism.cli.spi.console.TestOptions;
 import io.schism.cli.spi.console.UsageException;
 import io.schism.core.spi.options.RunConfiguration;
 import io.schism.core.spi.options.RunOptions;
 import io.schism.core.spi.verdict.Baseline;
+import io.schism.results.spec.TestKey;
+import io.schism.results.spec.TestSpec;
 import io.schism.results.spi.report.CommandLine;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.ServiceLoader;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
 
 /** {@code schism test}: runs a test against a cluster. */
 @Command(
@@ -32,9 +38,21 @@ import picocli.CommandLine.Option;
         footer = {"", "Exit codes: 0 valid, 1 invalid, 2 unknown, 64 usage error, 70 harness error."})
 @HelpPosition(group = HelpPosition.Group.START, value = 10)
 final class TestCommand extends Subcommand {
-    /** The options that {@code --plan} replaces. */
-    private static final List<String> REPLACED_BY_PLAN =
-            List.of("--faults", "--optional-faults", "--intensity", "--targets", "--keep-quorum", "--fault-interval");
+
+    /** The keys that a plan replaces. */
+    private static final List<TestKey<?>> REPLACED_BY_PLAN = List.of(
+            TestKey.FAULTS,
+            TestKey.OPTIONAL_FAULTS,
+            TestKey.INTENSITY,
+            TestKey.TARGETS,
+            TestKey.KEEP_QUORUM,
+            TestKey.FAULT_INTERVAL);
+
+    @Parameters(
+            arity = "0..1",
+            paramLabel = "FILE",
+            description = "A YAML test file, such as a run's test.yaml. Options override its keys.")
+    private Optional<Path> file = Optional.empty();
 
     @Option(names = "--json", description = "Print the result as one JSON object.")
     private boolean json;
@@ -51,15 +69,17 @@ final class TestCommand extends Subcommand {
     @Option(names = "--help-all", description = "Show all options, workloads, faults and settings.")
     private boolean helpAll;
 
-    @Mixin
-    private RunOptions run = new RunOptions();
-
     @Option(
             names = "--baseline",
             paramLabel = "FILE",
             description = "Failures that neither fail the run nor trigger --fail-fast, as for nightly; repeatable. "
                     + "builtin:known-bugs has the known bugs of released systems.")
     private List<String> baselines = List.of();
+
+    @Spec
+    void addTestOptions(CommandSpec command) {
+        TestOptions.addTo(command, key -> true);
+    }
 
     @Override
     public Integer call() {
@@ -68,16 +88,32 @@ final class TestCommand extends Subcommand {
             spec.commandLine().usage(spec.commandLine().getOut());
             return 0;
         }
-        List<String> command = new ArrayList<>(List.of(CommandLine.launcher()));
-        command.addAll(spec.commandLine().getParent().getParseResult().originalArgs());
+        TestSpec test = TestOptions.given(spec, file);
         Optional<Baseline> baseline = BaselineReader.load(plugins(), baselines, json ? line -> {} : err()::println);
         Optional<LivePage> page = live ? Optional.of(installedPage()) : Optional.empty();
         RunSeries series = new RunSeries(out(), err(), json, repeat, page, baseline);
         try {
-            return series.execute(run.plugins(plugins()), command, isSpecified("--seed"), this::rejectIgnoredOptions);
+            return series.execute(
+                    new RunOptions().plugins(plugins()).with(test),
+                    commandLine(test),
+                    run -> rejectIgnoredOptions(test, run));
         } finally {
             page.ifPresent(LivePage::close);
         }
+    }
+
+    /** Returns the command that repeats the run. It spells out a file where possible, because that may change. */
+    private List<String> commandLine(TestSpec test) {
+        List<String> command = new ArrayList<>(List.of(CommandLine.launcher()));
+        if (file.isEmpty() || test.inlinePlan().isPresent()) {
+            command.addAll(spec.commandLine().getParent().getParseResult().originalArgs());
+        } else {
+            command.addAll(((Main) spec.root().userObject()).globalOptions());
+            command.add(spec.name());
+            command.addAll(test.arguments());
+            baselines.forEach(source -> command.addAll(List.of("--baseline", source)));
+        }
+        return command;
     }
 
     private static LivePage installedPage() {
@@ -92,40 +128,37 @@ final class TestCommand extends Subcommand {
         return plugins().userSystems().stream().map(DatabaseProvider::name).toList();
     }
 
-    private void rejectIgnoredOptions(RunConfiguration configuration) {
-        if (isSpecified("--plan")) {
-            for (String option : REPLACED_BY_PLAN) {
-                reject(option, "--plan", "the plan defines the faults, their times and their targets");
+    private static void rejectIgnoredOptions(TestSpec test, RunConfiguration configuration) {
+        if (test.has(TestKey.PLAN)) {
+            for (TestKey<?> key : REPLACED_BY_PLAN) {
+                reject(test, key, "--plan", "the plan defines the faults, their times and their targets");
             }
         }
         String system = configuration.system().name();
-        if (isSpecified("--client")
-                && !system.equals(spec.commandLine().getParseResult().matchedOptionValue("--system", system))) {
-            reject("--system", "--client", "your program is the adapter");
+        if (test.has(TestKey.CLIENT) && !system.equals(test.find(TestKey.SYSTEM).orElse(system))) {
+            reject(test, TestKey.SYSTEM, "--client", "your program is the adapter");
         }
         String environmentOption = "--env " + configuration.environment();
         if (configuration.keepData() && configuration.placement() != Placement.PROCESSES) {
             reject(
-                    "--keep-data",
+                    test,
+                    TestKey.KEEP_DATA,
                     environmentOption,
                     "node data is removed with the nodes; only --env local can keep it");
         }
         if (configuration.placement() != Placement.CONTAINERS) {
-            reject("--image", environmentOption, "only --env docker runs nodes from an image");
+            reject(test, TestKey.IMAGE, environmentOption, "only --env docker runs nodes from an image");
             if (!(configuration.system() instanceof OwnEnvironment)) {
-                reject("--helper-image", environmentOption, "only containers have helpers");
+                reject(test, TestKey.HELPER_IMAGE, environmentOption, "only containers have helpers");
             }
         }
     }
 
     /** Rejects an explicit option that another option, explicit or default, would override. */
-    private void reject(String option, String other, String reason) {
-        if (isSpecified(option)) {
-            throw new UsageException(option + " has no effect with " + other + " (" + reason + "); remove one of them");
+    private static void reject(TestSpec test, TestKey<?> key, String other, String reason) {
+        if (test.has(key)) {
+            throw new UsageException(
+                    key.option() + " has no effect with " + other + " (" + reason + "); remove one of them");
         }
-    }
-
-    private boolean isSpecified(String option) {
-        return spec.commandLine().getParseResult().hasMatchedOption(option);
     }
 }

@@ -1,8 +1,12 @@
 package io.schism.cli;
 
+import io.schism.results.spec.TestKey;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.stream.Stream;
 import picocli.CommandLine;
 import picocli.CommandLine.Help;
 import picocli.CommandLine.Help.Column;
@@ -17,38 +21,14 @@ import picocli.CommandLine.Model.UsageMessageSpec;
 public final class TestHelp {
     private static final int NAME_WIDTH = 26;
 
-    private static final List<Section> SECTIONS = List.of(
-            new Section(
-                    "Cluster",
-                    List.of("--system", "--nodes", "--env", "--binary", "--set"),
-                    List.of(
-                            "--endpoints",
-                            "--hosts",
-                            "--compose",
-                            "--compose-nodes",
-                            "--client",
-                            "--image",
-                            "--helper-image",
-                            "--arg",
-                            "--ready-timeout")),
-            new Section(
-                    "Workload",
-                    List.of("--workload", "--time-limit", "--rate", "--concurrency", "--seed", "--repeat"),
-                    List.of("--ops-per-key", "--call-timeout", "--check-budget", "--protocol")),
-            new Section(
-                    "Faults",
-                    List.of("--faults", "--intensity", "--plan"),
-                    List.of("--targets", "--fault-interval", "--keep-quorum", "--optional-faults")),
-            new Section("Limits", List.of(), List.of("--max-p99", "--max-outage", "--max-errors")),
-            new Section("Long runs", List.of(), List.of("--fail-fast", "--preload", "--disk-budget", "--track-heap")),
-            new Section(
-                    "Output",
-                    List.of("--runs", "--json", "--live", "--help-all"),
-                    List.of("--baseline", "--keep-data")));
+    /** The common options that belong to the command rather than to the test. */
+    private static final Map<TestKey.Section, List<String>> COMMAND_OPTIONS = Map.of(
+            TestKey.Section.WORKLOAD,
+            List.of("--repeat"),
+            TestKey.Section.OUTPUT,
+            List.of("--json", "--live", "--help-all"));
 
     private TestHelp() {}
-
-    private record Section(String heading, List<String> common, List<String> rare) {}
 
     /** Makes the command's usage message show the common options. */
     static void showCommon(CommandLine test) {
@@ -63,19 +43,24 @@ public final class TestHelp {
     private static String options(Help help, boolean all) {
         List<OptionSpec> remaining = new ArrayList<>(help.commandSpec().options());
         StringBuilder text = new StringBuilder();
-        for (Section section : SECTIONS) {
-            List<String> names = new ArrayList<>(section.common);
-            if (all) {
-                names.addAll(section.rare);
-            }
-            List<OptionSpec> options =
-                    names.stream().map(help.commandSpec()::findOption).toList();
+        for (TestKey.Section section : TestKey.Section.values()) {
+            Stream<String> keys = TestKey.all().stream()
+                    .filter(key -> key.section() == section && key.isOption() && (all || key.is(TestKey.Trait.COMMON)))
+                    .map(TestKey::option);
+            List<OptionSpec> options = Stream.concat(keys, COMMAND_OPTIONS.getOrDefault(section, List.of()).stream())
+                    .map(help.commandSpec()::findOption)
+                    .toList();
             remaining.removeAll(options);
             if (!options.isEmpty()) {
-                text.append(section(help, section.heading, options, all));
+                text.append(section(help, heading(section), options, all));
             }
         }
         return all ? text + section(help, "Other", remaining, true) : text.toString();
+    }
+
+    private static String heading(TestKey.Section section) {
+        return section.name().charAt(0)
+                + section.name().substring(1).toLowerCase(Locale.ROOT).replace('_', ' ');
     }
 
     private static String section(Help help, String heading, List<OptionSpec> options, boolean all) {

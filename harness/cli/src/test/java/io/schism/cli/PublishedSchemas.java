@@ -19,6 +19,7 @@ import java.util.regex.Pattern;
 public enum PublishedSchemas {
     VERDICT("verdict", InputFormat.JSON),
     RESOURCES("resources", InputFormat.JSON),
+    TEST("test", InputFormat.YAML),
     NIGHTLY("nightly", InputFormat.YAML);
 
     private final String file;

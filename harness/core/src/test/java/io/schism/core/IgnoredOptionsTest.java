@@ -17,6 +17,7 @@ import io.schism.core.internal.plugin.ClusterProvider;
 import io.schism.core.spi.options.RunOptions;
 import io.schism.core.spi.plugin.Plugins;
 import io.schism.core.spi.run.TestRun;
+import io.schism.results.spec.TestSpec;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -27,7 +28,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import picocli.CommandLine;
 
 class IgnoredOptionsTest {
     @TempDir
@@ -75,7 +75,7 @@ class IgnoredOptionsTest {
 
     private TestRun prepare(DatabaseProvider system, String arguments) throws IOException {
         Plugins plugins = ListedPlugins.of(classPath, EnvironmentProvider.class, Docker.class, Ssh.class);
-        RunOptions options = CommandLine.populateCommand(new RunOptions(), arguments.split(" "));
+        RunOptions options = new RunOptions().with(TestSpec.parse(arguments));
         return new TestRun(options.plugins(plugins).system(system).build(), line -> {});
     }
 

@@ -1,5 +1,6 @@
 package io.schism.api.system;
 
+import io.schism.checkers.spi.Spelling;
 import io.schism.nemesis.schedule.Parameter;
 import java.util.Collections;
 import java.util.LinkedHashMap;

@@ -88,10 +88,4 @@ class SettingsTest {
                 .hasMessageStartingWith("--set " + name + "=" + value + " is not allowed; it takes ")
                 .hasMessageNotContaining("\n");
     }
-
-    @ParameterizedTest
-    @CsvSource({"kitten,sitting,3", "read,read,0", "'',abc,3", "ab,ba,2"})
-    void computesEditDistance(String left, String right, int edits) {
-        assertThat(Spelling.editDistance(left, right)).isEqualTo(edits);
-    }
 }

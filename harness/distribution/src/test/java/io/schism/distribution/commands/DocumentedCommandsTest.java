@@ -3,11 +3,15 @@ package io.schism.distribution.commands;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.schism.cli.Main;
+import io.schism.cli.spi.console.TestOptions;
+import io.schism.cli.spi.console.UsageException;
 import io.schism.core.spi.options.RunConfiguration;
 import io.schism.core.spi.options.RunOptions;
 import io.schism.core.spi.plugin.Plugins;
 import io.schism.nemesis.spi.crash.CrashPointSweep;
 import io.schism.nemesis.spi.run.Scenarios;
+import io.schism.results.spec.TestKey;
+import io.schism.results.spec.TestSpec;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -113,26 +117,28 @@ class DocumentedCommandsTest {
         List<String> arguments = command.arguments.subList(plugin ? 2 : 0, command.arguments.size());
         try {
             ParseResult parsed = Main.commandLineFor(arguments).parseArgs(arguments.toArray(String[]::new));
+            if (parsed.hasSubcommand() && arguments.get(0).equals("test")) {
+                var unused = TestOptions.given(parsed.subcommand().commandSpec());
+            }
             if (parsed.hasSubcommand() && !plugin && arguments.stream().noneMatch(PLACEHOLDER.asMatchPredicate())) {
                 checkNames(parsed.subcommand().commandSpec());
             }
             return Optional.empty();
         } catch (MissingParameterException e) {
             return command.inText ? Optional.empty() : Optional.of(e.getMessage());
-        } catch (ParameterException | IllegalArgumentException e) {
+        } catch (ParameterException | UsageException | IllegalArgumentException e) {
             return Optional.of(e.getMessage());
         }
     }
 
     /** Checks the system, workload and faults of a run, which the parser accepts as any text. */
     private static void checkNames(CommandSpec command) {
-        for (CommandSpec mixin : command.mixins().values()) {
-            if (mixin.userObject() instanceof RunOptions options) {
-                options.compose(null).composeNodes(List.of()); // reading the file needs Compose and an engine
-                RunConfiguration run = options.build();
-                if (!List.of(Scenarios.ID, CrashPointSweep.ID).contains(run.faults())) {
-                    Plugins.installed().faults().parse(run.faults());
-                }
+        if (command.name().equals("test")) {
+            // Reading a Compose file needs an engine.
+            TestSpec test = TestOptions.given(command).without(TestKey.COMPOSE, TestKey.COMPOSE_NODES);
+            RunConfiguration run = new RunOptions().with(test).build();
+            if (!List.of(Scenarios.ID, CrashPointSweep.ID).contains(run.faults())) {
+                Plugins.installed().faults().parse(run.faults());
             }
         }
     }

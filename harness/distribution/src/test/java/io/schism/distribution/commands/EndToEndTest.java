@@ -7,6 +7,8 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import io.schism.cli.CommandRun;
 import io.schism.cli.PublishedSchemas;
 import io.schism.cli.spi.console.ExitCode;
+import io.schism.results.spec.TestFile;
+import io.schism.results.spec.TestKey;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -39,6 +41,8 @@ class EndToEndTest {
         assertThat(directory.resolve("run.json"))
                 .content(StandardCharsets.UTF_8)
                 .contains("\"--seed\", \"7\"");
+        assertThat(TestFile.read(directory.resolve(TestFile.NAME)).get(TestKey.SEED))
+                .isEqualTo(7);
     }
 
     /** The seeded bug: a transfer reads and then writes without a transaction, so concurrent transfers collide. */

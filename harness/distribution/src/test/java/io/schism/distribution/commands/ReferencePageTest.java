@@ -65,6 +65,9 @@ class ReferencePageTest {
         TestHelp.showAll(schism.getSubcommands().get("test"));
         describe(schism, commands);
         pages.put("reference/commands.md", commands.toString());
+        pages.put(
+                "reference/schemas/test.schema.json",
+                TestSchema.text(schism.getSubcommands().get("test").getCommandSpec()));
         LessonPages.all(DOCS.resolve("learn")).forEach((file, text) -> pages.put("learn/" + file, text));
         return pages;
     }

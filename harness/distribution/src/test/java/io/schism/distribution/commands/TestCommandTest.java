@@ -4,13 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.schism.cli.CommandRun;
 import io.schism.cli.Main;
-import io.schism.core.spi.options.RunConfiguration;
+import io.schism.results.spec.TestKey;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -125,25 +124,15 @@ class TestCommandTest {
     }
 
     @Test
-    void recordsEveryOptionThatAffectsTheRun() {
-        Set<String> recorded = RunConfiguration.builder().build().toMap().keySet();
-
+    void everyOptionThatAffectsTheRunIsAKeyOfTheTest() {
         assertThat(Main.commandLine()
                         .getSubcommands()
                         .get("test")
                         .getCommandSpec()
                         .options())
                 .map(option -> option.longestName().substring(2))
-                // --arg and --client are recorded as settings.
-                .filteredOn(name -> !Set.of(
-                                "help", "help-all", "version", "json", "live", "baseline", "arg", "client", "repeat")
-                        .contains(name))
-                // These are recorded only if they are given.
-                .filteredOn(name -> !Set.of("compose", "compose-nodes", "helper-image", "scenarios", "target-name")
-                        .contains(name))
-                // Their effects are recorded: the timeouts as settings, and the crash points in the plan.
-                .filteredOn(name -> !Set.of("keep-timeouts", "crash-points").contains(name))
-                .allSatisfy(name -> assertThat(recorded).contains(name));
+                .filteredOn(name -> TestKey.named(name).isEmpty())
+                .containsExactlyInAnyOrder("help", "help-all", "version", "json", "live", "baseline", "repeat");
     }
 
     @Test

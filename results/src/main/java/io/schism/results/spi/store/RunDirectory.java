@@ -25,6 +25,8 @@ import io.schism.results.internal.store.PolledRoles;
 import io.schism.results.internal.store.VerdictFile;
 import io.schism.results.logs.LogFormat;
 import io.schism.results.logs.NodeEvents;
+import io.schism.results.spec.TestFile;
+import io.schism.results.spec.TestSpec;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -187,6 +189,11 @@ public final class RunDirectory {
                 readResources(),
                 readEvents(info, result, format),
                 null);
+    }
+
+    /** Writes or replaces {@code test.yaml}. */
+    public void writeTest(TestSpec test) {
+        AtomicFile.write(path.resolve(TestFile.NAME), TestFile.format(test));
     }
 
     /** Writes or replaces {@code run.json}. */

@@ -1,6 +1,5 @@
 package io.schism.cli.internal.check;
 
-import io.schism.api.system.Spelling;
 import io.schism.checkers.Budget;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Checker;
@@ -12,6 +11,7 @@ import io.schism.checkers.catalog.CheckerOptions;
 import io.schism.checkers.history.History;
 import io.schism.checkers.history.HistoryArchive;
 import io.schism.checkers.history.HistoryStream.NotStreamableException;
+import io.schism.checkers.spi.Spelling;
 import io.schism.cli.spi.console.UsageException;
 import io.schism.core.spi.plugin.Plugins;
 import io.schism.workloads.SessionWorkload;

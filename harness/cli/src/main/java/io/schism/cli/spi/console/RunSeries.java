@@ -16,6 +16,8 @@ import io.schism.results.Assessment;
 import io.schism.results.BugLabel;
 import io.schism.results.Failure;
 import io.schism.results.RunInfo;
+import io.schism.results.spec.TestKey;
+import io.schism.results.spec.TestSpec;
 import io.schism.results.spi.report.CommandLine;
 import io.schism.results.spi.report.ConsoleSummary;
 import io.schism.results.spi.store.Json;
@@ -66,17 +68,17 @@ public record RunSeries(
     }
 
     /**
-     * Executes the runs.
+     * Executes the runs. The first has the test's seed or a random one, and each further run increments it.
      *
      * @param commandLine the command line, starting with {@code ./schism}
-     * @param seeded whether the user gave a seed; the first run uses it, and each further run increments it
      * @param check validates a configuration and throws {@link IllegalArgumentException} to reject it
      * @return the numeric value of the worst run's {@link ExitCode}; unknown if the series was interrupted and no run
      *     was invalid
      */
-    public int execute(RunOptions options, List<String> commandLine, boolean seeded, Consumer<RunConfiguration> check) {
+    public int execute(RunOptions options, List<String> commandLine, Consumer<RunConfiguration> check) {
         try {
-            long seed = seeded ? options.build().seed() : new SecureRandom().nextInt(SEED_BOUND);
+            long seed =
+                    options.test().find(TestKey.SEED).orElseGet(() -> (long) new SecureRandom().nextInt(SEED_BOUND));
             if (maxRuns > 1) {
                 options.failFastByDefault();
             }
@@ -98,7 +100,7 @@ public record RunSeries(
             }
             RunOutcome shown = Objects.requireNonNull(worst, "most is positive");
             if (!json) {
-                printSummary(shown);
+                printSummary(options.test(), shown);
             }
             out.flush();
             if (completedRuns < maxRuns && verdict(shown) != Verdict.INVALID) {
@@ -167,7 +169,7 @@ public record RunSeries(
                 + reason;
     }
 
-    private void printSummary(RunOutcome outcome) {
+    private void printSummary(TestSpec test, RunOutcome outcome) {
         // Bypass escaping: the summary contains its own color codes and sanitizes the text that it quotes.
         SafeWriter.printTrusted(
                 out,
@@ -178,7 +180,7 @@ public record RunSeries(
                                 outcome.cards(),
                                 outcome.directory().toString(),
                                 Terminal.OUT.supportsColor()));
-        out.print(suggestion(outcome.record().info()));
+        out.print(suggestion(test, outcome.record().info()));
         if (baseline.isPresent() && !outcome.verdict().decisions().isEmpty()) {
             printDecisions(outcome.verdict());
         }
@@ -203,12 +205,10 @@ public record RunSeries(
      * Returns a hint to add faults if the run had none by default. Some systems default to no faults to keep a first
      * run quick.
      */
-    static String suggestion(RunInfo run) {
-        boolean faultsSpecified = run.commandLine().stream()
-                .anyMatch(argument -> List.of("--faults", "--plan", "--nemesis").contains(argument.split("=", 2)[0]));
-        return "none".equals(run.configuration().get("faults"))
-                        && List.of().equals(run.configuration().getOrDefault("endpoints", List.of()))
-                        && !faultsSpecified
+    private static String suggestion(TestSpec requested, RunInfo run) {
+        return run.test().find(TestKey.FAULTS).equals(Optional.of("none"))
+                        && !requested.has(TestKey.FAULTS)
+                        && !requested.has(TestKey.ENDPOINTS)
                         && run.nodes().size() > 1
                 ? "next    No faults were injected. Add --faults partition to partition the network.\n"
                 : "";

@@ -1,6 +1,7 @@
 package io.schism.core.internal.faults;
 
 import io.schism.core.spi.plugin.Plugins;
+import io.schism.results.spec.TestSpec;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -13,7 +14,6 @@ import java.util.Optional;
  * plug-in can ship one as {@code META-INF/schism/plans/NAME.jsonl}.
  */
 public final class BugPlans {
-    static final String PREFIX = "builtin:";
 
     private BugPlans() {}
 
@@ -25,10 +25,10 @@ public final class BugPlans {
      * @throws IllegalArgumentException if there is no such built-in plan
      */
     public static Optional<List<String>> lines(Plugins plugins, String plan) {
-        if (!plan.startsWith(PREFIX)) {
+        if (!plan.startsWith(TestSpec.BUILTIN)) {
             return Optional.empty();
         }
-        String name = plan.substring(PREFIX.length());
+        String name = plan.substring(TestSpec.BUILTIN.length());
         try (InputStream found =
                 plugins.classLoader().getResourceAsStream("META-INF/schism/plans/" + name + ".jsonl")) {
             if (found == null) {

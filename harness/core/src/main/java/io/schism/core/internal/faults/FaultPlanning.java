@@ -39,6 +39,7 @@ import io.schism.nemesis.spi.run.FaultSource;
 import io.schism.nemesis.spi.run.Nemesis;
 import io.schism.nemesis.spi.run.NemesisSummary;
 import io.schism.nemesis.spi.run.Scenarios;
+import io.schism.results.spec.TestSpec;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashSet;
@@ -126,11 +127,11 @@ public final class FaultPlanning {
 
     private static Scenarios scenarios(RunConfiguration configuration, FaultCatalog catalog) {
         Optional<Path> file = configuration.scenarios();
-        if (file.isPresent() && !file.get().toString().startsWith(BugPlans.PREFIX)) {
+        if (file.isPresent() && !file.get().toString().startsWith(TestSpec.BUILTIN)) {
             return Scenarios.read(file.get(), catalog);
         }
         Scenarios builtIn = Scenarios.named(configuration.selectedWorkload().scenarios(), catalog);
-        return file.map(names -> names.toString().substring(BugPlans.PREFIX.length()))
+        return file.map(names -> names.toString().substring(TestSpec.BUILTIN.length()))
                 .map(names -> builtIn.only(List.of(names.split(",", -1))))
                 .orElse(builtIn);
     }

@@ -11,6 +11,8 @@ import io.schism.nemesis.schedule.PlannedFault;
 import io.schism.nemesis.spi.run.FaultSource;
 import io.schism.nemesis.spi.run.Nemesis;
 import io.schism.nemesis.spi.run.NemesisSummary;
+import io.schism.results.spec.FaultPlan;
+import io.schism.results.spec.TestFile;
 import io.schism.results.spi.store.Json;
 import io.schism.results.spi.store.RunStore;
 import java.io.IOException;
@@ -23,6 +25,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 
 /** The faults of {@code --plan}: a run's {@code faults.jsonl}, a handwritten file, or a built-in plan. */
 final class PlanFile implements FaultSource {
@@ -36,16 +39,37 @@ final class PlanFile implements FaultSource {
      *
      * @throws IllegalArgumentException if the file is unreadable, invalid, or empty without being that of a run
      */
-    PlanFile(Plugins plugins, Path file, Duration timeLimit) {
-        List<Map<String, Object>> lines = objects(plugins, file);
+    PlanFile(Plugins plugins, FaultPlan source, Duration timeLimit) {
+        FaultPlan.Inline faults = source instanceof FaultPlan.Reference file
+                ? read(plugins, Path.of(file.location()))
+                : (FaultPlan.Inline) source;
         this.catalog = plugins.faults();
         this.timeLimit = timeLimit;
-        this.plan = Plan.fromMaps(lines);
-        this.optional = Plan.optionalIds(lines);
+        this.plan = faults.plan();
+        this.optional = faults.steps().stream()
+                .filter(FaultPlan.Step::optional)
+                .map(step -> step.fault().id())
+                .collect(Collectors.toSet());
         catalog.check(plan);
-        if (plan.faults().isEmpty() && !RunStore.isFaultLog(file)) {
+    }
+
+    /** Reads a built-in plan, a file in JSON Lines, or the plan of a test file. */
+    static FaultPlan.Inline read(Plugins plugins, Path file) {
+        if (TestFile.hasExtension(file)) {
+            return TestFile.read(file)
+                    .inlinePlan()
+                    .orElseThrow(() -> new IllegalArgumentException(
+                            "--plan " + file + " lists no faults under plan; run it with schism test FILE"));
+        }
+        List<Map<String, Object>> lines = objects(plugins, file);
+        List<PlannedFault> faults = Plan.fromMaps(lines).faults();
+        if (faults.isEmpty() && !RunStore.isFaultLog(file)) {
             throw new IllegalArgumentException("--plan " + file + " has no faults; add one, or use --faults none");
         }
+        Set<Integer> optional = Plan.optionalIds(lines);
+        return new FaultPlan.Inline(faults.stream()
+                .map(fault -> new FaultPlan.Step(fault, "", optional.contains(fault.id())))
+                .toList());
     }
 
     @Override

@@ -7,6 +7,7 @@ import io.schism.api.system.Database;
 import io.schism.api.system.DatabaseProvider;
 import io.schism.api.system.SystemOptions;
 import io.schism.core.spi.options.RunConfiguration;
+import io.schism.results.spec.TestKey;
 import java.util.stream.Collectors;
 
 /** The defaults and restrictions of a run against a cluster that has other users ({@code --endpoints}). */
@@ -41,7 +42,7 @@ public final class ExternalCluster {
                 run.plan().isPresent() ? "--plan" : "--faults",
                 "Schism injects no faults into a running cluster; omit it, and inject them with your own tools");
         refuse(run.rate() == 0, "--rate 0", "the load on a running cluster is bounded; give a rate such as 500");
-        refuse(run.soak().preload() > 0, "--preload", "it could fill the cluster's storage; omit it");
+        refuse(run.get(TestKey.PRELOAD) > 0, "--preload", "it could fill the cluster's storage; omit it");
         refuse(
                 run.operationsPerKey() > MAX_OPERATIONS_PER_KEY,
                 "--ops-per-key above " + MAX_OPERATIONS_PER_KEY,

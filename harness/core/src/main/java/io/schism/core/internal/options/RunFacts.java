@@ -15,12 +15,12 @@ import io.schism.core.spi.options.RunConfiguration;
 import io.schism.nemesis.control.Node;
 import io.schism.process.spi.Sha256;
 import io.schism.results.RunInfo;
+import io.schism.results.spec.TestKey;
+import io.schism.results.spec.TestSpec;
 import io.schism.workloads.Workload;
 import io.schism.workloads.WorkloadOptions;
 import io.schism.workloads.client.KeyValue;
 import io.schism.workloads.client.RevisionedStore.Feature;
-import java.nio.file.Path;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -59,8 +59,7 @@ public final class RunFacts {
     /** Leaves out ranges without an end if they would cover the keys of a {@link Preload}. */
     private static Set<Feature> features(RunConfiguration configuration, Database system) {
         return StoreFeatures.of(system).stream()
-                .filter(feature ->
-                        feature != Feature.OPEN_RANGES || configuration.soak().preload() == 0)
+                .filter(feature -> feature != Feature.OPEN_RANGES || configuration.get(TestKey.PRELOAD) == 0)
                 .collect(Collectors.toSet());
     }
 
@@ -83,7 +82,7 @@ public final class RunFacts {
                 });
         Database system = configuration.createSystem(versionsChange, progress);
         requireCapabilities(workload, system);
-        if (configuration.soak().preload() > 0 && !system.capabilities().contains(KeyValue.class)) {
+        if (configuration.get(TestKey.PRELOAD) > 0 && !system.capabilities().contains(KeyValue.class)) {
             throw new IllegalArgumentException(
                     "--preload writes keys and values, which " + system.name() + " does not support; omit it");
         }
@@ -135,16 +134,14 @@ public final class RunFacts {
     }
 
     /** Returns the parameters of an interactive run, changed to those of the planned run that repeats its faults. */
-    public static RunInfo asReplay(RunInfo info, Path plan, Duration elapsed) {
-        String timeLimit = elapsed.toSeconds() + 1 + "s";
+    public static RunInfo asReplay(RunInfo info, TestSpec changes) {
         Map<String, @Nullable Object> options = new LinkedHashMap<>(info.configuration());
-        List.of("faults", "optional-faults", "intensity", "targets", "keep-quorum")
-                .forEach(option -> options.put(option, null));
-        options.put("plan", plan.toString());
-        options.put("time-limit", timeLimit);
+        TestKey.all().forEach(key -> options.remove(key.name()));
+        options.putAll(
+                TestSpec.fromMap(info.configuration()).overriddenBy(changes).toMap());
         List<String> command = new ArrayList<>(info.commandLine());
         if (!command.isEmpty()) {
-            command.addAll(List.of("--time-limit", timeLimit, "--plan", plan.toString()));
+            command.addAll(changes.arguments());
         }
         return new RunInfo(
                 info.workload(),
@@ -195,13 +192,13 @@ public final class RunFacts {
                 .ifPresent(digest -> versions.putIfAbsent("sha256", digest));
         versions.put("schism", Version.ofSchism());
         versions.put("machine", Version.ofMachine());
-        Map<String, @Nullable Object> settings = configuration.toMap();
-        settings.put(
-                "image",
-                configuration
-                        .image()
-                        .or(() -> Packaged.of(system).flatMap(Packaged::image))
-                        .orElse(null));
+        TestSpec implied = TestSpec.EMPTY.with(TestKey.SET, configuration.impliedSettings());
+        if (configuration.find(TestKey.IMAGE).isEmpty()) {
+            implied = implied.withOptional(
+                    TestKey.IMAGE,
+                    configuration.image().or(() -> Packaged.of(system).flatMap(Packaged::image)));
+        }
+        Map<String, @Nullable Object> settings = RunInfo.configurationOf(configuration.effective(), implied);
         Map<String, Integer> randomizedOptions =
                 configuration.selectedWorkload().seededParameters(workload(configuration, system));
         if (!randomizedOptions.isEmpty()) {

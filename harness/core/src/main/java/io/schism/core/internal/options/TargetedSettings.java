@@ -77,7 +77,7 @@ public final class TargetedSettings {
     }
 
     /** Returns those of the settings that a targeted run may have chosen. None names a program or a host. */
-    public static Map<String, String> among(DatabaseProvider system, Map<String, String> settings) {
+    private static Map<String, String> among(DatabaseProvider system, Map<String, String> settings) {
         TestDefaults defaults = TestDefaults.of(system);
         Map<String, String> chosen = new HashMap<>(settings);
         chosen.keySet()

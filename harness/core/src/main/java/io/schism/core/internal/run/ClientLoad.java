@@ -18,6 +18,7 @@ import io.schism.core.internal.recording.OnlineChecking;
 import io.schism.core.internal.recording.RunRecording;
 import io.schism.core.spi.options.RunConfiguration;
 import io.schism.core.spi.run.RunProgress.Phase;
+import io.schism.results.spec.TestKey;
 import io.schism.workloads.FinalPhase;
 import io.schism.workloads.Workload;
 import io.schism.workloads.WorkloadOptions;
@@ -64,7 +65,7 @@ public final class ClientLoad {
 
     /** Preloads a cluster that is ready, and narrows the workload to what its server implements. */
     public void prepare(Environment environment) {
-        long bytes = configuration.soak().preload();
+        long bytes = configuration.get(TestKey.PRELOAD);
         if (bytes > 0) {
             run.progress().enter(Phase.PRELOADING);
             run.progressLog().accept("preloading " + Formats.bytes(bytes));
@@ -89,7 +90,7 @@ public final class ClientLoad {
                         options, SystemWorkloads.of(configuration.system()).guarantees(configuration.settings())),
                 Budget.ofDefaults().withTime(configuration.checkBudget()),
                 configuration.timeLimit(),
-                configuration.soak().diskBudget());
+                configuration.get(TestKey.DISK_BUDGET));
     }
 
     /** Creates the engine for the main phase and the final reads. The caller closes it. */

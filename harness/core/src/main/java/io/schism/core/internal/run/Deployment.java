@@ -34,6 +34,7 @@ import io.schism.nemesis.control.Control;
 import io.schism.nemesis.control.Node;
 import io.schism.nemesis.family.Controls;
 import io.schism.nemesis.schedule.Durations;
+import io.schism.results.spec.TestKey;
 import io.schism.results.spi.store.RunDirectory;
 import io.schism.results.spi.store.RunStore;
 import io.schism.workloads.client.Replica;
@@ -97,7 +98,7 @@ public final class Deployment implements AutoCloseable {
                 .map(RunExtension.class::cast)
                 .forEach(this::attach);
         ProtocolExtension protocol = new ProtocolExtension(
-                configuration.protocol(), configuration.soak().diskBudget(), messages, raftObserver);
+                configuration.protocol(), configuration.get(TestKey.DISK_BUDGET), messages, raftObserver);
         attach(protocol);
         run.events().addBacklog(protocol::behind);
         configuration.plugins().services(RunExtension.class).forEach(this::attach);
@@ -174,14 +175,15 @@ public final class Deployment implements AutoCloseable {
     }
 
     public ResourceWatch watchResources() {
-        return ResourceWatch.start(environment(), events, configuration.soak().trackHeap());
+        return ResourceWatch.start(environment(), events, configuration.get(TestKey.TRACK_HEAP));
     }
 
     /** Starts polling the status of the nodes. Returns null if the system does not support {@link Replica}. */
-    @Nullable public ReplicaWatch watchReplicas() {
+    @Nullable
+    public ReplicaWatch watchReplicas() {
         return system.capabilities().contains(Replica.class)
                 ? ReplicaWatch.start(
-                        system, environment(), events, configuration.soak().preload(), configuration.sweeps())
+                        system, environment(), events, configuration.get(TestKey.PRELOAD), configuration.sweeps())
                 : null;
     }
 

@@ -5,13 +5,13 @@ import io.schism.api.event.EventStream;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Verdict;
 import io.schism.checkers.spi.Formats;
-import io.schism.core.internal.options.SoakOptions;
 import io.schism.core.spi.recording.InterimVerdict;
 import io.schism.core.spi.run.RunProgress;
 import io.schism.core.spi.run.RunProgress.Phase;
 import io.schism.core.spi.verdict.Baseline.Decision;
 import io.schism.nemesis.Polling;
 import io.schism.nemesis.spi.thread.DaemonThread;
+import io.schism.results.spec.TestKey;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -37,7 +37,8 @@ public final class FailFast {
         List<Decision> decide(List<String> violated);
     }
 
-    private final SoakOptions options;
+    private final boolean enabled;
+    private final boolean keepsData;
     private final Duration timeLimit;
     private final RunProgress progress;
     private final Consumer<String> progressLog;
@@ -52,7 +53,8 @@ public final class FailFast {
 
     public FailFast(RunContext run) {
         this.interactive = run.planning().interactive();
-        this.options = run.configuration().soak();
+        this.enabled = run.configuration().get(TestKey.FAIL_FAST);
+        this.keepsData = run.configuration().test().find(TestKey.KEEP_DATA).orElse(true);
         this.timeLimit = run.configuration().timeLimit();
         this.progress = run.progress();
         this.progressLog = run.progressLog();
@@ -74,7 +76,7 @@ public final class FailFast {
         String found = String.join(" and ", verdict.violated()) + " found a violation after "
                 + Formats.duration(elapsed.toNanos());
         Thread thread = reviewer;
-        if (!options.failFast()) {
+        if (!enabled) {
             progressLog.accept(found + (interactive ? "" : "; continuing (Ctrl-C or --fail-fast stops here)"));
         } else if (thread == null) {
             stoppedAfter = elapsed;
@@ -155,7 +157,7 @@ public final class FailFast {
         Optional.ofNullable(reviewer).ifPresent(Thread::interrupt);
         describe().ifPresent(stopped -> {
             String data = "";
-            if (options.keepDataOnViolation()) {
+            if (keepsData) {
                 data = environment
                         .keepData()
                         .map(path -> "; the nodes' data is in " + path)

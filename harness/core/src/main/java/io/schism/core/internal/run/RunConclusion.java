@@ -24,6 +24,9 @@ import io.schism.results.Classification;
 import io.schism.results.RunInfo;
 import io.schism.results.RunRecord;
 import io.schism.results.logs.LogFormat;
+import io.schism.results.spec.FaultPlan;
+import io.schism.results.spec.TestKey;
+import io.schism.results.spec.TestSpec;
 import io.schism.results.spi.metrics.Aggregates;
 import io.schism.results.spi.store.ClusterLog;
 import io.schism.results.spi.store.RunDirectory;
@@ -77,8 +80,14 @@ public final class RunConclusion {
 
     /** Stores an interactive run, whose workload has just ended, as the run that replays it. */
     public void storeAsReplay() {
-        info = RunFacts.asReplay(
-                info, directory.faultsFile(), Duration.ofNanos(run.events().nanos()));
+        TestSpec changes = TestSpec.EMPTY
+                .with(
+                        TestKey.TIME_LIMIT,
+                        Duration.ofSeconds(
+                                Duration.ofNanos(run.events().nanos()).toSeconds() + 1))
+                .withPlan(new FaultPlan.Reference(directory.faultsFile().toString()));
+        info = RunFacts.asReplay(info, changes);
+        directory.writeTest(run.configuration().test().overriddenBy(changes));
     }
 
     /** Makes {@link #check} compare the replicas, whose final states have been recorded. */

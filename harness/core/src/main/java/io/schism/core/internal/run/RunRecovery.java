@@ -18,6 +18,7 @@ import io.schism.core.spi.run.RunProgress;
 import io.schism.nemesis.control.Node;
 import io.schism.nemesis.event.Problem;
 import io.schism.nemesis.spi.run.NemesisSummary;
+import io.schism.results.spec.TestKey;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
@@ -70,7 +71,7 @@ public final class RunRecovery implements RecoveryCheck.Run {
         Duration elections =
                 ElectionTimeout.of(run.system()).orElse(Duration.ZERO).multipliedBy(MIN_STALL_ELECTIONS);
         this.stallLimit = Collections.max(List.of(MIN_STALL, elections))
-                .plusSeconds(configuration.soak().preload() / SNAPSHOT_BYTES_PER_SECOND);
+                .plusSeconds(configuration.get(TestKey.PRELOAD) / SNAPSHOT_BYTES_PER_SECOND);
         this.check = new RecoveryCheck(supervisor, stallLimit, this);
         this.healedAsPlanned = obstacle().isEmpty();
     }

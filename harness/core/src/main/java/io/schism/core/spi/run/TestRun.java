@@ -93,6 +93,7 @@ public final class TestRun {
         runner = Thread.currentThread();
         RunInfo info = RunFacts.of(configuration(), run.system(), load.concurrency());
         RunDirectory directory = RunStore.at(configuration().runs()).create(info);
+        directory.writeTest(configuration().test());
         run.progressLog()
                 .accept("run " + directory.path() + ", seed " + configuration().seed());
         run.events().start();

@@ -2,6 +2,8 @@ package io.schism.core.spi.verdict;
 
 import io.schism.results.Failure;
 import io.schism.results.RunInfo;
+import io.schism.results.spec.TestKey;
+import io.schism.results.spec.TestSpec;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.security.MessageDigest;
@@ -178,7 +180,7 @@ public final class Fingerprint {
         binary.filter(value -> value.contains("/")).ifPresent(path -> name.append(" custom"));
         new TreeMap<>(settings)
                 .forEach(
-                        (key, value) -> name.append(' ').append(key).append('=').append(value));
+                        (key, value) -> name.append(' ').append(key).append('=').append(value.replace('\n', ' ')));
         return name + ", " + environment;
     }
 
@@ -188,34 +190,23 @@ public final class Fingerprint {
      * @param selfChecks the settings that a campaign adds to some runs of a target, which are not part of its name
      */
     public static String target(RunInfo run, Map<String, String> selfChecks) {
-        if (run.configuration().get("target-name") instanceof String name) {
-            return name;
-        }
-        Map<String, String> settings = new TreeMap<>(run.settings());
-        // Targeted faults choose further settings, which differ from run to run.
-        settings.entrySet()
-                .removeIf(setting -> !run.commandLine().isEmpty()
-                        && run.commandLine().stream().noneMatch(argument -> argument.endsWith(setting.toString())));
-        settings.entrySet().removeAll(selfChecks.entrySet());
-        return target(
-                run.system(),
-                run.versions().getOrDefault("version", ""),
-                Optional.ofNullable(run.configuration().get("binary")).map(String::valueOf),
-                settings,
-                environment(
-                        run.environment(),
-                        Optional.ofNullable(run.configuration().get("compose")).map(String::valueOf),
-                        Optional.ofNullable(run.configuration().get("image")).map(String::valueOf)));
+        TestSpec test = run.test().differenceFrom(TestSpec.EMPTY.withSettings(selfChecks));
+        return test.find(TestKey.TARGET_NAME)
+                .orElseGet(() -> target(
+                        run.system(),
+                        run.versions().getOrDefault("version", ""),
+                        test.find(TestKey.BINARY),
+                        test.get(TestKey.SET),
+                        environment(run.environment(), test.find(TestKey.COMPOSE), test.find(TestKey.IMAGE))));
     }
 
-    /** Returns the environment in a target's name, with its Compose file or its image, whose tag changes with upgrades. */
+    /**
+     * Returns the environment in a target's name, with its Compose file or its image. The file's directory differs between
+     * machines and the image's tag changes with upgrades, so both are left out.
+     */
     public static String environment(String name, Optional<String> compose, Optional<String> image) {
         return name
-                + compose.map(file -> " "
-                                + Path.of("")
-                                        .toAbsolutePath()
-                                        .relativize(
-                                                Path.of(file).toAbsolutePath().normalize()))
+                + compose.map(file -> " " + Path.of(file).getFileName())
                         .or(() -> image.map(reference -> " " + reference.replaceFirst("[:@][^/]*$", "")))
                         .orElse("");
     }

@@ -1,5 +1,6 @@
 package io.schism.core.internal.faults;
 
+import io.schism.results.spec.FaultPlan;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
@@ -22,6 +23,7 @@ import io.schism.nemesis.spi.run.FaultSource;
 import io.schism.nemesis.spi.run.Nemesis;
 import io.schism.nemesis.spi.run.NemesisSummary;
 import io.schism.nemesis.spi.run.NemesisSummary.Missed;
+import io.schism.results.spec.TestKey;
 import java.io.IOException;
 import java.lang.reflect.Proxy;
 import java.nio.file.Files;
@@ -38,7 +40,6 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
-import picocli.CommandLine;
 
 /** Tests which faults a run must exercise, because it is unknown otherwise. */
 class MissingFaultsTest {
@@ -74,10 +75,8 @@ class MissingFaultsTest {
 
     @Test
     void requiresAnyOneOfOptionalFaults() {
-        for (RunOptions options : List.of(
-                run(),
-                run().faults("all"),
-                CommandLine.populateCommand(run().faults("kill,pause"), "--optional-faults"))) {
+        for (RunOptions options :
+                List.of(run(), run().faults("all"), run().faults("kill,pause").with(TestKey.OPTIONAL_FAULTS, true))) {
             assertThat(missing(options, fault -> fault.id() > 1)).isEmpty();
             assertThat(missing(options, fault -> true)).hasValue("no fault was injected: no luck");
         }
@@ -116,10 +115,10 @@ class MissingFaultsTest {
         Path plan = Files.writeString(directory.resolve("faults.jsonl"), "");
 
         assertThatIllegalArgumentException()
-                .isThrownBy(() -> new PlanFile(Plugins.installed(), plan, Duration.ofSeconds(1)))
+                .isThrownBy(() -> new PlanFile(Plugins.installed(), new FaultPlan.Reference(plan.toString()), Duration.ofSeconds(1)))
                 .withMessageEndingWith("has no faults; add one, or use --faults none");
         Files.writeString(directory.resolve("run.json"), "{}");
-        assertThat(new PlanFile(Plugins.installed(), plan, Duration.ofSeconds(1)).needs())
+        assertThat(new PlanFile(Plugins.installed(), new FaultPlan.Reference(plan.toString()), Duration.ofSeconds(1)).needs())
                 .isEmpty();
     }
 
@@ -129,7 +128,7 @@ class MissingFaultsTest {
         Path plan = plan(KILL.formatted(1, 5, "") + KILL.formatted(2, 9, "").replace("\"event\":\"planned\",", event));
 
         assertThatIllegalArgumentException()
-                .isThrownBy(() -> new PlanFile(Plugins.installed(), plan, Duration.ofMinutes(1)))
+                .isThrownBy(() -> new PlanFile(Plugins.installed(), new FaultPlan.Reference(plan.toString()), Duration.ofMinutes(1)))
                 .withMessageStartingWith("plan line 2: \"event\"");
     }
 

@@ -20,6 +20,7 @@ import io.schism.etcd.internal.CertificateAuthority;
 import io.schism.grpc.spi.PinnedChannel;
 import io.schism.process.spi.SearchPath;
 import io.schism.results.RoleChange.Role;
+import io.schism.results.spec.TestKey;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.ServerSocket;
@@ -41,7 +42,6 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import picocli.CommandLine;
 
 /** Tests {@code --endpoints} against etcd processes that the test starts itself. */
 class ExternalClusterIT {
@@ -222,7 +222,8 @@ class ExternalClusterIT {
     }
 
     private RunOptions options(String... endpoints) {
-        return CommandLine.populateCommand(RunConfiguration.builder(), "--endpoints=" + String.join(",", endpoints))
+        return RunConfiguration.builder()
+                .with(TestKey.ENDPOINTS, List.of(endpoints))
                 .system("etcd")
                 .timeLimit(Duration.ofMillis(1500))
                 .callTimeout(Duration.ofSeconds(10))

@@ -17,6 +17,7 @@ import io.schism.linux.Requires;
 import io.schism.nemesis.Coverage;
 import io.schism.nemesis.catalog.FaultCatalog;
 import io.schism.nemesis.spi.run.Scenarios;
+import io.schism.results.spec.TestKey;
 import io.schism.results.spi.CoverageSummary;
 import io.schism.results.spi.store.RunStore;
 import java.io.IOException;
@@ -33,7 +34,6 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
-import picocli.CommandLine;
 
 /** Runs the store workload on real clusters: linearizable configurations pass, and weaker ones are detected. */
 @Timeout(600)
@@ -91,7 +91,8 @@ class StoreRunIT {
                 {"hold": "1T", "fault": "partition", "variant": "client-node", "until": {"event": "role"}}
                 """);
 
-        RunOutcome outcome = WholeRun.of(CommandLine.populateCommand(store("ratis"), "--scenarios=" + scenarios)
+        RunOutcome outcome = WholeRun.of(store("ratis")
+                .with(TestKey.SCENARIOS, scenarios.toString())
                 .settings(Map.of("read", "logged"))
                 .seed(1)
                 .timeLimit(Duration.ofSeconds(10)));
@@ -189,7 +190,7 @@ class StoreRunIT {
     void startsFromPreloadedDataThatTheCheckersDoNotSee() {
         Requires.etcd();
         RunOptions options = store("etcd").faults("none").rate(100).timeLimit(Duration.ofSeconds(3));
-        CommandLine.populateCommand(options, "--preload=5MB");
+        options.with(TestKey.PRELOAD, 5_000_000L);
 
         RunOutcome outcome = WholeRun.of(options);
 

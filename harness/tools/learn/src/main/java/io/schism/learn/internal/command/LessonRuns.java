@@ -1,7 +1,6 @@
 package io.schism.learn.internal.command;
 
 import io.schism.api.environment.EnvironmentException;
-import io.schism.cli.Main;
 import io.schism.cli.spi.console.Interrupts;
 import io.schism.cli.spi.console.ProgressLine;
 import io.schism.core.spi.options.RunConfiguration;
@@ -13,13 +12,15 @@ import io.schism.learn.internal.lessons.Inspection;
 import io.schism.learn.internal.lessons.LessonResult;
 import io.schism.learn.internal.lessons.Phrases;
 import io.schism.learn.internal.lessons.Playthrough;
+import io.schism.results.spec.TestKey;
+import io.schism.results.spec.TestSpec;
+import io.schism.results.spi.report.CommandLine;
 import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.function.Supplier;
-import picocli.CommandLine;
 
 /** Runs the experiments of a lesson and shows their progress. Ctrl-C stops both the run and the lesson. */
 final class LessonRuns implements Playthrough.ExperimentRunner {
@@ -36,13 +37,12 @@ final class LessonRuns implements Playthrough.ExperimentRunner {
 
     /** Returns the configuration of one attempt at an experiment. */
     private static RunConfiguration configuration(ClusterRun run, int attempt, Path runs) {
-        RunOptions options = new RunOptions();
-        List<String> arguments = new ArrayList<>(List.of(run.arguments().split(" ")));
-        arguments.addAll(List.of("--seed", Integer.toString(attempt), "--runs", runs.toString()));
-        Main.withConventions(new CommandLine(options)).parseArgs(arguments.toArray(new String[0]));
-        List<String> command = new ArrayList<>(List.of(io.schism.results.spi.report.CommandLine.launcher(), "test"));
-        command.addAll(arguments);
-        return options.commandLine(command).build();
+        TestSpec test = TestSpec.parse(run.arguments())
+                .with(TestKey.SEED, (long) attempt)
+                .with(TestKey.RUNS, runs.toString());
+        List<String> command = new ArrayList<>(List.of(CommandLine.launcher(), "test"));
+        command.addAll(test.arguments());
+        return new RunOptions().with(test).commandLine(command).build();
     }
 
     @Override

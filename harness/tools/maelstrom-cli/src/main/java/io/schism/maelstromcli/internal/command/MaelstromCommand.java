@@ -201,8 +201,7 @@ public final class MaelstromCommand extends Subcommand {
             if (ignoredSshOption != null || ignoredJepsenFlag) {
                 err().println("schism: options for remote machines have no effect here");
             }
-            return new RunSeries(out(), err(), false, count)
-                    .execute(options(), command, seed != null, configuration -> {});
+            return new RunSeries(out(), err(), false, count).execute(options(), command, configuration -> {});
         }
 
         private RunOptions options() {
@@ -216,8 +215,10 @@ public final class MaelstromCommand extends Subcommand {
                     .timeLimit(seconds(timeLimit))
                     .rate(rate)
                     .concurrency(concurrency)
-                    .faults(faults.isEmpty() ? "none" : String.join(",", faults))
                     .settings(changedSettings());
+            if (!faults.isEmpty()) {
+                options.faults(String.join(",", faults));
+            }
             return seed == null
                     ? options.faultInterval(seconds(interval))
                     : options.faultInterval(seconds(interval)).seed(seed);

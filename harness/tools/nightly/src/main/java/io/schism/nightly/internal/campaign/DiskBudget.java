@@ -3,6 +3,7 @@ package io.schism.nightly.internal.campaign;
 import io.schism.checkers.Verdict;
 import io.schism.nightly.internal.report.CampaignDirectory;
 import io.schism.nightly.internal.report.CampaignRun;
+import io.schism.results.spec.TestFile;
 import io.schism.results.spi.file.DirectoryTree;
 import io.schism.results.spi.store.RunStoreException;
 import java.io.IOException;
@@ -20,7 +21,8 @@ import java.util.stream.Stream;
  * exceeded a latency, outage or error limit, are kept in full.
  */
 final class DiskBudget {
-    private static final Set<String> SUMMARY = Set.of("run.json", "verdict.json", "faults.jsonl", "report.html");
+    private static final Set<String> SUMMARY =
+            Set.of(TestFile.NAME, "run.json", "verdict.json", "faults.jsonl", "report.html");
 
     private final CampaignDirectory campaignDirectory;
     private final long maxBytes;

@@ -6,7 +6,7 @@ import com.fasterxml.jackson.annotation.JsonProperty;
 import io.schism.api.environment.provider.EnvironmentProvider;
 import io.schism.api.environment.provider.Placement;
 import io.schism.api.spi.client.ClientProgramProvider;
-import io.schism.api.system.Spelling;
+import io.schism.checkers.spi.Spelling;
 import io.schism.core.spi.plugin.Plugins;
 import io.schism.core.spi.verdict.Baseline;
 import io.schism.core.spi.verdict.Limits;

@@ -1,4 +1,4 @@
-package io.schism.api.system;
+package io.schism.checkers.spi;
 
 import java.util.Collection;
 import java.util.Comparator;
@@ -24,7 +24,7 @@ public final class Spelling {
     }
 
     /** Returns the name with the smallest edit distance, or empty if there are no names. */
-    static Optional<String> nearest(String input, Collection<String> names) {
+    public static Optional<String> nearest(String input, Collection<String> names) {
         return names.stream().min(Comparator.comparingInt(name -> editDistance(input, name)));
     }
 

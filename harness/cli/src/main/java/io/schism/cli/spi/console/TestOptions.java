@@ -1,0 +1,109 @@
+package io.schism.cli.spi.console;
+
+import io.schism.api.environment.provider.EnvironmentProvider;
+import io.schism.api.system.SystemWorkloads;
+import io.schism.core.spi.plugin.Plugins;
+import io.schism.nemesis.family.FaultFamily;
+import io.schism.nemesis.schedule.Intensity;
+import io.schism.nemesis.schedule.Parameter;
+import io.schism.nemesis.schedule.Target;
+import io.schism.results.spec.TestFile;
+import io.schism.results.spec.TestKey;
+import io.schism.results.spec.TestSpec;
+import io.schism.workloads.Workload;
+import java.nio.file.Path;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Model.OptionSpec;
+
+/** The command-line options that derive from the {@link TestKey}s. */
+public final class TestOptions {
+
+    private TestOptions() {}
+
+    /** Adds the option of every key to a command. Its help lists only those that are {@code shown}. */
+    public static void addTo(CommandSpec command, Predicate<TestKey<?>> shown) {
+        TestKey.all().stream()
+                .filter(TestKey::isOption)
+                .forEach(key ->
+                        command.addOption(option(key).hidden(!shown.test(key)).build()));
+    }
+
+    private static OptionSpec.Builder option(TestKey<?> key) {
+        OptionSpec.Builder option = OptionSpec.builder(key.option())
+                .paramLabel(key.label())
+                .description(key.help().stream()
+                        .map(text -> text.replace("%", "%%").replace("{values}", "${COMPLETION-CANDIDATES}"))
+                        .toArray(String[]::new));
+        if (key.help().stream().anyMatch(text -> text.contains("{values}"))) {
+            option.completionCandidates(() -> values(key).iterator());
+        }
+        return switch (key.syntax()) {
+            case SWITCH ->
+                option.type(Boolean.class).negatable(key.defaultValue().isEmpty());
+            // The shell completes a path.
+            case SINGLE -> option.type(List.of("FILE", "DIR").contains(key.label()) ? Path.class : String.class);
+            case REPEATABLE -> option.type(List.class).auxiliaryTypes(String.class);
+        };
+    }
+
+    /**
+     * Returns the test that the parsed options of a command describe.
+     *
+     * @throws UsageException if a value is malformed
+     */
+    public static TestSpec given(CommandSpec command) {
+        Map<TestKey<?>, List<String>> arguments = new LinkedHashMap<>();
+        for (OptionSpec option : command.commandLine().getParseResult().matchedOptions()) {
+            Object value = option.getValue();
+            TestKey.named(option.longestName().substring("--".length()))
+                    .ifPresent(key -> arguments.put(
+                            key, value instanceof Boolean on ? List.of(on.toString()) : option.originalStringValues()));
+        }
+        return UsageException.ifInvalid(() -> TestSpec.ofArguments(arguments));
+    }
+
+    /**
+     * Returns the test in a file, if there is one, overridden by the parsed options of a command.
+     *
+     * @throws UsageException if the file or a value is malformed
+     */
+    public static TestSpec given(CommandSpec command, Optional<Path> file) {
+        return UsageException.ifInvalid(() -> file.map(TestFile::read).orElse(TestSpec.EMPTY))
+                .overriddenBy(given(command));
+    }
+
+    /** Returns what help and completion offer. Only installed plug-ins count, so that neither depends on {@code --plugin}. */
+    private static Stream<String> values(TestKey<?> key) {
+        Plugins plugins = Plugins.installed();
+        return switch (key.name()) {
+            case "system" -> plugins.systemNames().stream();
+            case "env" -> plugins.environments().stream().map(EnvironmentProvider::name);
+            case "workload" ->
+                plugins.systems().stream()
+                        .flatMap(system -> SystemWorkloads.of(system).workloads().stream())
+                        .filter(workload -> !workload.description().lesson())
+                        .map(Workload::name)
+                        .distinct();
+            case "faults" -> plugins.faults().families().stream().map(FaultFamily::name);
+            case "intensity" ->
+                Stream.of(Intensity.values())
+                        .map(intensity -> intensity.id() + " (a fault every "
+                                + intensity.interval().toSeconds() + " s)");
+            case "targets" -> Stream.of(Target.values()).map(Target::id);
+            case "set" ->
+                plugins.systems().stream()
+                        .map(system -> "for " + system.name() + " "
+                                + system.parameters().stream()
+                                        .map(Parameter::name)
+                                        .collect(Collectors.joining(", ")));
+            default -> throw new IllegalStateException("the help of " + key + " lists values, but there are none");
+        };
+    }
+}

@@ -1,0 +1,134 @@
+package io.schism.core.spi.options;
+
+import io.schism.api.environment.provider.EnvironmentProvider;
+import io.schism.api.environment.provider.EnvironmentRequest.Compose;
+import io.schism.api.environment.provider.EnvironmentRequest.Containers;
+import io.schism.api.environment.provider.Placement;
+import io.schism.api.spi.client.ClientProgramProvider;
+import io.schism.api.system.DatabaseProvider;
+import io.schism.api.system.TestDefaults;
+import io.schism.core.internal.options.ExternalCluster;
+import io.schism.core.internal.options.TargetedSettings;
+import io.schism.nemesis.schedule.Intensity;
+import io.schism.nemesis.spi.crash.CrashPointSweep;
+import io.schism.nemesis.spi.run.Scenarios;
+import io.schism.results.spec.FaultPlan;
+import io.schism.results.spec.TestKey;
+import io.schism.results.spec.TestSpec;
+import io.schism.workloads.SessionWorkload;
+import java.nio.file.Path;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+
+/** Completes a test with the defaults that depend on its system, its workload and its environment. */
+record RunDefaults(
+        TestSpec test,
+        DatabaseProvider system,
+        SessionWorkload workload,
+        EnvironmentProvider environment,
+        Containers containers) {
+
+    /** Returns the test with every default but the {@linkplain #impliedSettings implied settings}. */
+    TestSpec applied() {
+        TestDefaults defaults = TestDefaults.of(system);
+        boolean external = test.has(TestKey.ENDPOINTS);
+        int perNode = external ? workload.defaultProcessesPerNode() : defaults.defaultProcessesPerNode(workload);
+        String concurrency = test.find(TestKey.CONCURRENCY).orElse(perNode + "n");
+        String faults = targeted() ? Scenarios.ID : external ? ExternalCluster.FAULTS : defaults.defaultFaults();
+        return test.with(TestKey.ENV, environment.name())
+                .with(TestKey.NODES, nodes())
+                .withOptional(TestKey.COMPOSE_NODES, containers.compose().map(Compose::services))
+                .withDefault(TestKey.FAULTS, faults)
+                .with(TestKey.OPTIONAL_FAULTS, test.get(TestKey.OPTIONAL_FAULTS) || !test.has(TestKey.FAULTS))
+                .withDefault(TestKey.RATE, external ? ExternalCluster.RATE : workload.defaultRate())
+                .with(TestKey.CONCURRENCY, processes(concurrency))
+                .withDefault(TestKey.CALL_TIMEOUT, defaults.defaultCallTimeout(workload, test.get(TestKey.SET)))
+                .withDefault(TestKey.FAIL_FAST, false)
+                .withDefault(TestKey.KEEP_DATA, false)
+                .withSettings(programSettings())
+                .without(TestKey.CLIENT, TestKey.ARG)
+                .withDefaults();
+    }
+
+    private int nodes() {
+        List<String> members = test.get(test.has(TestKey.ENDPOINTS) ? TestKey.ENDPOINTS : TestKey.HOSTS);
+        return test.find(TestKey.NODES)
+                .or(() -> containers.compose().map(Compose::nodes))
+                .orElseGet(
+                        () -> members.isEmpty() ? TestDefaults.of(system).defaultNodeCount(workload) : members.size());
+    }
+
+    /** Multiplies out a concurrency such as {@code 3n}. */
+    private String processes(String concurrency) {
+        return concurrency.endsWith("n")
+                ? Long.toString(Long.parseLong(concurrency.replace("n", "")) * nodes())
+                : concurrency;
+    }
+
+    /** Returns the settings for which {@code --client} and {@code --arg} are shorthand. */
+    private Map<String, String> programSettings() {
+        Map<String, String> settings = new LinkedHashMap<>();
+        test.find(TestKey.CLIENT).ifPresent(client -> settings.put(ClientProgramProvider.SETTING, client));
+        test.find(TestKey.ARG).ifPresent(arguments -> settings.put("args", String.join("\n", arguments)));
+        return settings;
+    }
+
+    /**
+     * Returns the settings that the faults call for and the test does not have. They depend on the seed and on the load of
+     * the machine. A cluster that Schism does not start has none.
+     */
+    Map<String, String> impliedSettings() {
+        if (containers.definedByUser() || test.has(TestKey.ENDPOINTS)) {
+            return Map.of();
+        }
+        Map<String, String> explicit = test.get(TestKey.SET);
+        Map<String, String> implied = new TreeMap<>();
+        if (test.has(TestKey.PLAN)) {
+            if (test.get(TestKey.PLAN) instanceof FaultPlan.Reference plan) {
+                implied.putAll(TargetedSettings.ofReplay(system, Path.of(plan.location()), explicit));
+            }
+        } else if (targeted() || faultsAre(CrashPointSweep.ID)) {
+            TestDefaults defaults = TestDefaults.of(system);
+            implied.putAll(targeted() ? defaults.frequentSnapshotSettings() : defaults.crashPointSettings());
+            // The timers of a client library do not shrink with those of the servers, and other machines are not
+            // measured.
+            if (!workload.testsClients() && environment.placement() == Placement.PROCESSES) {
+                implied.putAll(TargetedSettings.varied(defaults, test.get(TestKey.SEED), explicit));
+                if (!test.get(TestKey.KEEP_TIMEOUTS)) {
+                    implied.putAll(TargetedSettings.shortTimeouts(defaults, nodes(), explicit));
+                }
+            }
+        }
+        implied.keySet().removeAll(explicit.keySet());
+        return implied;
+    }
+
+    /**
+     * Returns whether the run uses {@code --faults targeted}. Some workloads default to targeted faults, unless an
+     * option configures random faults.
+     */
+    private boolean targeted() {
+        boolean randomFaultsConfigured = !test.get(TestKey.INTENSITY).equals(Intensity.MEDIUM.id())
+                || test.has(TestKey.TARGETS)
+                || test.has(TestKey.FAULT_INTERVAL)
+                || test.get(TestKey.KEEP_QUORUM);
+        if ((faultsAre(Scenarios.ID) || faultsAre(CrashPointSweep.ID)) && randomFaultsConfigured) {
+            throw new IllegalArgumentException("--faults " + test.get(TestKey.FAULTS)
+                    + " chooses its own targets and timing; omit --intensity, --targets,"
+                    + " --fault-interval and --keep-quorum");
+        }
+        if (test.has(TestKey.ENDPOINTS) || test.has(TestKey.PLAN)) {
+            return false;
+        }
+        boolean byDefault =
+                test.has(TestKey.SCENARIOS) || TestDefaults.of(system).defaultsToTargetedFaults(workload);
+        return test.has(TestKey.FAULTS) ? faultsAre(Scenarios.ID) : byDefault && !randomFaultsConfigured;
+    }
+
+    private boolean faultsAre(String source) {
+        return test.find(TestKey.FAULTS).equals(Optional.of(source));
+    }
+}
