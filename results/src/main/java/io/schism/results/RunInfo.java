@@ -60,7 +60,7 @@ public record RunInfo(
     /**
      * Returns the {@code configuration} of a run as a new, mutable map.
      *
-     * @param implied the settings and the image that Schism has chosen, which do not identify the target
+     * @param implied the settings, image and services that Schism has chosen, which do not identify the target
      */
     public static Map<String, @Nullable Object> configurationOf(TestSpec effective, TestSpec implied) {
         TestSpec all = effective.overriddenBy(implied).only(TestKey::isOption);
@@ -75,7 +75,7 @@ public record RunInfo(
     }
 
     /**
-     * Returns the test with the defaults that applied, but without the settings and the image that Schism has chosen.
+     * Returns the test with the defaults that applied, but without the settings, image and services that Schism has chosen.
      *
      * @throws IllegalArgumentException if the configuration is damaged
      */

@@ -5,22 +5,26 @@ import io.schism.cli.spi.console.ExitCode;
 import io.schism.cli.spi.console.HelpPosition;
 import io.schism.cli.spi.console.Interrupts;
 import io.schism.cli.spi.console.Subcommand;
+import io.schism.cli.spi.console.TestOptions;
 import io.schism.cli.spi.console.UsageException;
 import io.schism.core.spi.run.Replayer;
 import io.schism.core.spi.verdict.Baseline;
+import io.schism.results.spec.TestKey;
+import io.schism.results.spec.TestSpec;
 import io.schism.results.spi.report.CommandLine;
 import io.schism.results.spi.store.Json;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Consumer;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.ParentCommand;
+import picocli.CommandLine.Spec;
 
 /** {@code schism replay}: plays a run or a reproducer again, on one build or alternately on two. */
 @Command(
@@ -29,7 +33,8 @@ import picocli.CommandLine.ParentCommand;
         description = {
             "Play a run or a reproducer again, on the same or another build.",
             "A schedule of explore is played step by step. Otherwise, the same faults hit the same roles, with the same"
-                    + " settings and seed. A replay that does not reach the bug's condition is unknown, unless it has a violation."
+                    + " settings and seed. A replay that does not reach the bug's condition is unknown, unless it has a violation.",
+            "Any option of schism test overrides the recorded one. Programs and hosts come only from these options."
         },
         footer = {"", "Exit codes: 0 valid, 1 invalid, 2 unknown, 64 usage error, 70 harness error."})
 @HelpPosition(group = HelpPosition.Group.INVESTIGATE, value = 55)
@@ -39,20 +44,8 @@ final class ReplayCommand extends Subcommand {
     @Parameters(
             index = "0",
             paramLabel = "FILE|RUN",
-            description = "A reproducer of explore or shrink, or a run directory.")
+            description = "A run directory, a test file such as a reproducer, a plan, or a schedule.")
     private Path path = Path.of("");
-
-    @Parameters(
-            index = "1..*",
-            paramLabel = "TEST_OPTION",
-            description = "After --, options of schism test that override the recorded ones, such as --hosts a,b,c.")
-    private List<String> testOptions = List.of();
-
-    @Option(
-            names = "--binary",
-            paramLabel = "PATH",
-            description = "Program that nodes run: a path, or a version of the system (3.7).")
-    private Optional<String> binary = Optional.empty();
 
     @Option(
             names = "--against",
@@ -68,25 +61,10 @@ final class ReplayCommand extends Subcommand {
     private Optional<Integer> repeat = Optional.empty();
 
     @Option(
-            names = "--set",
-            paramLabel = "KEY=VALUE",
-            description = "A setting that overrides the recorded one; repeatable.")
-    private Map<String, String> settings = new LinkedHashMap<>();
-
-    @Option(
             names = "--baseline",
             paramLabel = "FILE",
             description = "Failures that do not fail the run, as for test; repeatable.")
     private List<String> baselines = List.of();
-
-    @Option(
-            names = "--target-name",
-            paramLabel = "NAME",
-            description = "Name from which the ids of failures are derived.")
-    private Optional<String> targetName = Optional.empty();
-
-    @Option(names = "--runs", paramLabel = "DIR", description = "Directory for runs (default: ./runs).")
-    private Path runs = Path.of("runs");
 
     @Option(names = "--json", description = "Print the result as one JSON object.")
     private boolean json;
@@ -95,8 +73,16 @@ final class ReplayCommand extends Subcommand {
     @SuppressWarnings("NullAway.Init") // picocli sets it
     private Main main;
 
+    @Spec
+    void addTestOptions(CommandSpec command) {
+        TestOptions.addTo(
+                command, Set.<TestKey<?>>of(TestKey.BINARY, TestKey.SET, TestKey.TARGET_NAME, TestKey.RUNS)::contains);
+    }
+
     @Override
     public Integer call() {
+        TestSpec given = TestOptions.given(spec);
+        Optional<String> binary = given.find(TestKey.BINARY);
         int times = repeat.orElse(against.isPresent() ? DEFAULT_COMPARISONS : 1);
         if (times < 1) {
             throw new UsageException("--repeat (" + times + ") must be at least 1");
@@ -104,7 +90,7 @@ final class ReplayCommand extends Subcommand {
         if (against.isPresent() && (binary.isEmpty() || binary.equals(against))) {
             throw new UsageException("--against needs another build to compare with; name the fixed one with --binary");
         }
-        Replayer.Recording recording = UsageException.ifInvalid(() -> Replayer.open(path, options()));
+        Replayer.Recording recording = UsageException.ifInvalid(() -> Replayer.open(path, options(given)));
         Replays replays = new Replays(recording, binary, against, times);
         try (Interrupts interrupts = Interrupts.handledBy(replays::stop)) {
             Consumer<String> progress = json || (times == 1 && against.isEmpty()) ? line -> {} : out()::println;
@@ -115,7 +101,7 @@ final class ReplayCommand extends Subcommand {
         }
     }
 
-    private Replayer.Options options() {
+    private Replayer.Options options(TestSpec given) {
         List<String> command = new ArrayList<>(List.of(CommandLine.launcher()));
         command.addAll(spec.commandLine().getParent().getParseResult().originalArgs());
         Baseline baseline = BaselineReader.load(plugins(), baselines, json ? line -> {} : err()::println)
@@ -123,12 +109,10 @@ final class ReplayCommand extends Subcommand {
         return new Replayer.Options(
                 plugins(),
                 main.relaunchCommand(),
-                settings,
-                testOptions,
-                targetName,
+                given.without(TestKey.BINARY, TestKey.RUNS),
                 baseline,
                 baselines,
-                runs,
+                Path.of(given.get(TestKey.RUNS)),
                 command);
     }
 }

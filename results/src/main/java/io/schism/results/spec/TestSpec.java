@@ -231,6 +231,11 @@ public final class TestSpec {
         return of(bindings.values().stream().filter(Binding::isExternal));
     }
 
+    /** Returns those of the {@link #external} keys that say what the nodes run, and where. */
+    public TestSpec programsAndHosts() {
+        return external().only(key -> key.section() == TestKey.Section.CLUSTER);
+    }
+
     /** Returns a copy whose paths are absolute, taking relative ones to start in a directory. */
     public TestSpec resolvedAgainst(Path directory) {
         return of(bindings.values().stream().map(binding -> binding.resolve(directory.toAbsolutePath())));

@@ -1,7 +1,8 @@
 package io.schism.api.bugs;
 
+import io.schism.results.spec.TestKey;
+import io.schism.results.spec.TestSpec;
 import io.schism.results.spi.report.CommandLine;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -18,8 +19,8 @@ import org.jspecify.annotations.Nullable;
  * @param upstream the upstream reports, as {@code owner/repository#123} or URLs; empty if unreported
  * @param expected the expected outcome of the reproduction
  * @param attempts the maximum number of reproduction attempts
- * @param reproduction the arguments of {@code ./schism test} that trigger the bug
- * @param control the arguments of the control run, which lacks only the cause of the bug and must be valid
+ * @param reproduction the test that triggers the bug
+ * @param control the test of the control run, which lacks only the cause of the bug and must be valid
  * @param measured the last measured reproduction rate
  * @param signature identifies the bug in a failed run; null if it cannot be identified reliably
  * @param documented whether this is no bug, but the documented effect of a setting or of a misuse
@@ -34,8 +35,8 @@ public record KnownBug(
         List<String> upstream,
         Expected expected,
         int attempts,
-        List<String> reproduction,
-        List<String> control,
+        TestSpec reproduction,
+        TestSpec control,
         Measured measured,
         @Nullable Signature signature,
         boolean documented) {
@@ -45,8 +46,6 @@ public record KnownBug(
         }
 
         upstream = List.copyOf(upstream);
-        reproduction = List.copyOf(reproduction);
-        control = List.copyOf(control);
     }
 
     /**
@@ -117,7 +116,7 @@ public record KnownBug(
 
     /** Returns the workload that reproduces the bug. */
     public String workload() {
-        return argument(reproduction, "--workload").orElse("register");
+        return reproduction.find(TestKey.WORKLOAD).orElse("register");
     }
 
     /**
@@ -142,26 +141,20 @@ public record KnownBug(
                 documented);
     }
 
-    private static List<String> withWorkload(String workloadName, List<String> arguments) {
-        List<String> result = new ArrayList<>();
-        for (int i = 0; i < arguments.size(); i += 2) {
-            if (!List.of("--workload", "--rate", "--concurrency").contains(arguments.get(i))) {
-                result.addAll(arguments.subList(i, i + 2));
-            }
-        }
-        result.addAll(List.of("--workload", workloadName));
-        return result;
+    private static TestSpec withWorkload(String workloadName, TestSpec test) {
+        return test.without(TestKey.RATE, TestKey.CONCURRENCY).with(TestKey.WORKLOAD, workloadName);
     }
 
     /** Returns the value of {@code --system}. */
     public String system() {
-        return argument(reproduction, "--system")
+        return reproduction
+                .find(TestKey.SYSTEM)
                 .orElseThrow(() -> new IllegalStateException("the reproduction of " + name + " has no --system"));
     }
 
-    /** Returns the command line for a run with these arguments. */
-    public String command(List<String> arguments) {
-        return CommandLine.schism(List.of()) + "test " + String.join(" ", arguments);
+    /** Returns the command line that runs a test. */
+    public String command(TestSpec test) {
+        return CommandLine.schism(List.of()) + "test " + CommandLine.of(test.arguments());
     }
 
     /** Describes the software required to reproduce the bug. */
@@ -170,10 +163,10 @@ public record KnownBug(
             return requirement.description();
         }
         List<String> versions = requirement.versions();
-        Optional<String> binary = argument(reproduction, "--binary");
+        Optional<String> binary = reproduction.find(TestKey.BINARY);
         return binary.map(version -> system() + " " + version)
                         .orElse(versions.isEmpty() ? "any " + system() : system() + " " + String.join(" or ", versions))
-                + argument(control, "--binary")
+                + control.find(TestKey.BINARY)
                         .filter(version -> !binary.equals(Optional.of(version)))
                         .map(version -> ", and " + system() + " " + version + " for the control run")
                         .orElse("");
@@ -195,11 +188,6 @@ public record KnownBug(
                 .map(known -> new KnownBugs.Recognizable(name, known, workaround(), documented));
     }
 
-    private static Optional<String> argument(List<String> arguments, String option) {
-        int index = arguments.indexOf(option);
-        return index < 0 ? Optional.empty() : Optional.of(arguments.get(index + 1));
-    }
-
     /** Describes a workaround, derived from the options in which the control run differs from the reproduction. */
     private String workaround() {
         String addedOptions = difference(control, reproduction);
@@ -207,15 +195,8 @@ public record KnownBug(
     }
 
     /** Returns the options and values that are in {@code some} but not in {@code others}. */
-    private static String difference(List<String> some, List<String> others) {
-        List<String> options = new ArrayList<>();
-        for (int i = 0; i < some.size(); i += 2) {
-            String option = some.get(i) + " " + some.get(i + 1);
-            if (!String.join(" ", others).contains(option)) {
-                options.add(option);
-            }
-        }
-        return String.join(" ", options);
+    private static String difference(TestSpec some, TestSpec others) {
+        return String.join(" ", some.differenceFrom(others).arguments());
     }
 
     /** Starts building a bug; the parameters are those of the record. */
@@ -237,8 +218,8 @@ public record KnownBug(
         private String guarantee = "";
         private String explanation = "";
         private List<String> upstream = List.of();
-        private List<String> reproduction = List.of();
-        private List<String> control = List.of();
+        private TestSpec reproduction = TestSpec.EMPTY;
+        private TestSpec control = TestSpec.EMPTY;
         private @Nullable Signature signature;
         private boolean documented;
 
@@ -279,15 +260,15 @@ public record KnownBug(
             return this;
         }
 
-        /** Sets the arguments that trigger the bug: options and their values, separated by single spaces. */
+        /** Sets the test that triggers the bug, as options that {@link TestSpec#parse} accepts. */
         public Builder reproduction(String arguments) {
-            reproduction = List.of(arguments.split(" "));
+            reproduction = TestSpec.parse(arguments);
             return this;
         }
 
         /** Sets the arguments of the control run, in the form of {@link #reproduction}. */
         public Builder control(String arguments) {
-            control = List.of(arguments.split(" "));
+            control = TestSpec.parse(arguments);
             return this;
         }
 

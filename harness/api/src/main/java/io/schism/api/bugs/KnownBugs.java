@@ -7,6 +7,7 @@ import io.schism.checkers.raft.RaftRule.Deviation;
 import io.schism.results.BugLabel;
 import io.schism.results.Cause;
 import io.schism.results.RunRecord;
+import io.schism.results.spec.TestSpec;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -132,14 +133,9 @@ public interface KnownBugs {
      * its matrix that has one, with that target's {@code --binary}, and otherwise that of the default system.
      *
      * @param description the system and the setting that causes the stale reads
-     * @param workload the workload that the arguments select
-     * @param arguments the arguments of {@code schism test}
+     * @param workload the workload that the test runs
      */
-    record Canary(String description, String workload, List<String> arguments) {
-        public Canary {
-            arguments = List.copyOf(arguments);
-        }
-    }
+    record Canary(String description, String workload, TestSpec test) {}
 
     /** Returns the provider's implementation, or one without bugs. */
     static KnownBugs of(DatabaseProvider provider) {

@@ -106,8 +106,9 @@ class KnownBugsTest {
     private static List<Object[]> commandLines() {
         List<Object[]> commandLines = new ArrayList<>();
         BUGS.all().forEach(bug -> {
-            commandLines.add(new Object[] {bug.name(), bug.reproduction()});
-            commandLines.add(new Object[] {bug.name() + ", control", bug.control()});
+            commandLines.add(new Object[] {bug.name(), bug.reproduction().arguments()});
+            commandLines.add(
+                    new Object[] {bug.name() + ", control", bug.control().arguments()});
         });
         return commandLines;
     }

@@ -4,9 +4,9 @@ import io.schism.api.bugs.KnownBug;
 import io.schism.api.bugs.KnownBug.Expected;
 import io.schism.core.spi.plugin.Plugins;
 import io.schism.nightly.internal.campaign.BugCatalog;
+import io.schism.results.spec.TestSpec;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.stream.Collectors;
 
 /** Generates {@code bugs.md} from the {@link BugCatalog}. */
@@ -242,14 +242,8 @@ final class BugPage {
     }
 
     /** Returns the options, with their values, that only the first command line has. */
-    private static String difference(List<String> arguments, List<String> others) {
-        return options(arguments).stream()
-                .filter(option -> !options(others).contains(option))
-                .collect(Collectors.joining(" "));
-    }
-
-    private static List<String> options(List<String> arguments) {
-        return List.of(String.join(" ", arguments).split(" (?=--)"));
+    private static String difference(TestSpec test, TestSpec other) {
+        return String.join(" ", test.differenceFrom(other).arguments());
     }
 
     /** Links {@code owner/repository#number} to GitHub. */

@@ -1,11 +1,12 @@
 package io.schism.results.spi.report;
 
 import io.schism.results.RunInfo;
+import io.schism.results.spec.TestKey;
+import io.schism.results.spec.TestSpec;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -25,10 +26,6 @@ public final class CommandLine {
     private static final Pattern UNBREAKABLE = Pattern.compile(EMBEDDED + "|" + QUANTITY);
     private static final Pattern PART = Pattern.compile("(?:" + UNBREAKABLE + "|[^ ])++");
 
-    /** The options of {@code schism test}, besides {@code --binary}, that name a host, an image or a file. */
-    private static final List<String> PLACEMENT =
-            List.of("hosts", "endpoints", "image", "helper-image", "compose", "compose-nodes");
-
     private static final Pattern PLAIN = Pattern.compile("\\d[\\d.]*(ns|us|ms|s|m|h|[kKMGT]B|%)?|on|off|true|false");
 
     private CommandLine() {}
@@ -38,46 +35,28 @@ public final class CommandLine {
         return PLAIN.matcher(value).matches();
     }
 
-    /** Returns the options of a run, other than {@code --binary}, that name a host, an image or a file. They have no dashes. */
-    public static Map<String, String> placement(RunInfo run) {
-        Map<String, String> options = new LinkedHashMap<>();
-        for (String name : PLACEMENT) {
-            Object value = run.configuration().get(name);
-            String text = value instanceof List<?> values
-                    ? values.stream().map(String::valueOf).collect(Collectors.joining(","))
-                    : Objects.toString(value, "");
-            // A run also records the image that Schism has chosen.
-            if (!text.isEmpty()
-                    && (!name.equals("image")
-                            || run.commandLine().stream().anyMatch(argument -> argument.startsWith("--image")))) {
-                options.put(name, text);
-            }
-        }
-        return options;
-    }
-
     /**
      * Returns the command that replays a run, or its reproducer, on the same build. It repeats whatever could name a
      * program, because {@code schism replay} takes that only from its user.
      */
     public static String replay(RunInfo run, String path) {
-        List<String> arguments = new ArrayList<>();
-        if (run.commandLine().indexOf("--plugin") == 1) {
-            arguments.addAll(run.commandLine().subList(1, 3));
-        }
+        Map<String, String> settings = new LinkedHashMap<>(run.settings());
+        settings.values().removeIf(CommandLine::isPlain);
+        return replay(run.commandLine().stream().skip(1).toList(), run.test().with(TestKey.SET, settings), path);
+    }
+
+    /**
+     * Returns the command that replays a path with the programs, hosts and settings of a test.
+     *
+     * @param original the arguments with which Schism ran the test; a leading {@code --plugin} is repeated
+     */
+    public static String replay(List<String> original, TestSpec test, String path) {
+        List<String> arguments = new ArrayList<>(original.stream()
+                .limit(original.indexOf("--plugin") == 0 ? 2 : 0)
+                .toList());
         arguments.addAll(List.of("replay", path));
-        if (run.configuration().get("binary") instanceof String binary) {
-            arguments.addAll(List.of("--binary", binary));
-        }
-        run.settings().forEach((name, value) -> {
-            if (!isPlain(value)) {
-                arguments.addAll(List.of("--set", name + "=" + value));
-            }
-        });
-        if (!placement(run).isEmpty()) {
-            arguments.add("--");
-            placement(run).forEach((name, value) -> arguments.addAll(List.of("--" + name, value)));
-        }
+        arguments.addAll(
+                test.programsAndHosts().withSettings(test.get(TestKey.SET)).arguments());
         return schism(arguments);
     }
 

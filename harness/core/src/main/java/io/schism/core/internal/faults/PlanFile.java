@@ -13,6 +13,8 @@ import io.schism.nemesis.spi.run.Nemesis;
 import io.schism.nemesis.spi.run.NemesisSummary;
 import io.schism.results.spec.FaultPlan;
 import io.schism.results.spec.TestFile;
+import io.schism.results.spec.TestKey;
+import io.schism.results.spec.TestSpec;
 import io.schism.results.spi.store.Json;
 import io.schism.results.spi.store.RunStore;
 import java.io.IOException;
@@ -20,6 +22,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -28,7 +31,11 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /** The faults of {@code --plan}: a run's {@code faults.jsonl}, a handwritten file, or a built-in plan. */
-final class PlanFile implements FaultSource {
+public final class PlanFile implements FaultSource {
+
+    /** The load that follows the last fault of a plan that is run on its own. */
+    private static final Duration TAIL = Duration.ofSeconds(3);
+
     private final FaultCatalog catalog;
     private final Duration timeLimit;
     private final Plan plan;
@@ -53,8 +60,18 @@ final class PlanFile implements FaultSource {
         catalog.check(plan);
     }
 
+    /** Returns the test that injects a plan. A fault that waits for an event gets the default time limit to do so. */
+    public static TestSpec asTest(Plugins plugins, Path file) {
+        FaultPlan.Inline faults = read(plugins, file);
+        Duration limit = faults.plan().faults().stream()
+                .map(fault -> fault.end().plus(fault.on().isPresent() ? TestSpec.EMPTY.get(TestKey.TIME_LIMIT) : TAIL))
+                .max(Comparator.naturalOrder())
+                .orElse(TAIL);
+        return TestSpec.EMPTY.with(TestKey.TIME_LIMIT, limit).withPlan(faults);
+    }
+
     /** Reads a built-in plan, a file in JSON Lines, or the plan of a test file. */
-    static FaultPlan.Inline read(Plugins plugins, Path file) {
+    private static FaultPlan.Inline read(Plugins plugins, Path file) {
         if (TestFile.hasExtension(file)) {
             return TestFile.read(file)
                     .inlinePlan()

@@ -193,6 +193,9 @@ public final class RunFacts {
         versions.put("schism", Version.ofSchism());
         versions.put("machine", Version.ofMachine());
         TestSpec implied = TestSpec.EMPTY.with(TestKey.SET, configuration.impliedSettings());
+        if (!configuration.test().has(TestKey.COMPOSE_NODES)) {
+            implied = implied.with(TestKey.COMPOSE_NODES, configuration.get(TestKey.COMPOSE_NODES));
+        }
         if (configuration.find(TestKey.IMAGE).isEmpty()) {
             implied = implied.withOptional(
                     TestKey.IMAGE,

@@ -1,8 +1,11 @@
 package io.schism.core.spi.run;
 
 import io.schism.checkers.Verdict;
+import io.schism.core.internal.faults.PlanFile;
 import io.schism.core.spi.plugin.Plugins;
 import io.schism.core.spi.verdict.Baseline;
+import io.schism.results.spec.TestKey;
+import io.schism.results.spec.TestSpec;
 import io.schism.results.spi.replay.ViewerRecording;
 import io.schism.results.spi.store.RunStore;
 import io.schism.results.spi.store.RunStoreException;
@@ -28,7 +31,7 @@ public interface Replayer {
     /**
      * Reads a recording, without running anything.
      *
-     * @param path a run directory, or a regular file of at most {@link #MAX_FILE_BYTES}
+     * @param path {@code builtin:NAME}, a run directory, or a regular file of at most {@link #MAX_FILE_BYTES}
      * @return empty if it is of another kind
      * @throws IllegalArgumentException if it is damaged, or needs something that the options lack
      */
@@ -42,7 +45,9 @@ public interface Replayer {
     static Recording open(Path given, Options options) {
         Path path = RunStore.directoryOf(given);
         try {
-            if (Files.isDirectory(path) || (Files.isRegularFile(path) && Files.size(path) <= MAX_FILE_BYTES)) {
+            if (path.toString().startsWith(TestSpec.BUILTIN)
+                    || Files.isDirectory(path)
+                    || (Files.isRegularFile(path) && Files.size(path) <= MAX_FILE_BYTES)) {
                 for (Replayer replayer : ServiceLoader.load(Replayer.class)) {
                     Optional<Recording> recording = replayer.read(path, options);
                     if (recording.isPresent()) {
@@ -56,15 +61,24 @@ public interface Replayer {
             throw new IllegalArgumentException(path + ": " + e.getMessage(), e);
         }
         throw new IllegalArgumentException(path + " is nothing that this Schism can replay; specify a run directory,"
-                + " or a reproducer that explore or shrink has written");
+                + " a test file, a plan or a schedule");
+    }
+
+    /**
+     * Returns the test that injects a plan and lasts until all of its faults have ended.
+     *
+     * @param plan a value of {@code --plan}
+     * @throws IllegalArgumentException if it is missing or invalid
+     */
+    static TestSpec testOfPlan(Plugins plugins, Path plan) {
+        return PlanFile.asTest(plugins, plan);
     }
 
     /**
      * What the user says about a replay.
      *
      * @param schism the command that starts Schism, without a subcommand
-     * @param settings the values of {@code --set}, which override those of the recording
-     * @param testOptions further options of {@code schism test}, which override those of the recording
+     * @param overrides the keys that override those of the recording, apart from the binary
      * @param baselineSources the values of {@code --baseline}, which yield {@code baseline}
      * @param runs the directory for runs
      * @param commandLine the user's command
@@ -72,21 +86,24 @@ public interface Replayer {
     record Options(
             Plugins plugins,
             List<String> schism,
-            Map<String, String> settings,
-            List<String> testOptions,
-            Optional<String> targetName,
+            TestSpec overrides,
             Baseline baseline,
             List<String> baselineSources,
             Path runs,
             List<String> commandLine) {
         /** Creates options without a baseline. */
-        public Options(
-                Plugins plugins,
-                List<String> schism,
-                Map<String, String> settings,
-                List<String> testOptions,
-                Path runs) {
-            this(plugins, schism, settings, testOptions, Optional.empty(), Baseline.EMPTY, List.of(), runs, List.of());
+        public Options(Plugins plugins, List<String> schism, TestSpec overrides, Path runs) {
+            this(plugins, schism, overrides, Baseline.EMPTY, List.of(), runs, List.of());
+        }
+
+        /** Returns the values of {@code --set}. */
+        public Map<String, String> settings() {
+            return overrides.get(TestKey.SET);
+        }
+
+        /** Returns the value of {@code --target-name}. */
+        public Optional<String> targetName() {
+            return overrides.find(TestKey.TARGET_NAME);
         }
     }
 

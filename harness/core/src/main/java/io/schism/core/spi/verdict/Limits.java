@@ -5,9 +5,10 @@ import io.schism.checkers.Verdict;
 import io.schism.checkers.availability.AvailabilityMetrics;
 import io.schism.checkers.spi.Formats;
 import io.schism.checkers.stats.StatisticsMetrics;
-import io.schism.nemesis.schedule.Durations;
 import io.schism.results.Assessment;
 import io.schism.results.Failure;
+import io.schism.results.spec.TestKey;
+import io.schism.results.spec.TestSpec;
 import java.math.BigDecimal;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -31,9 +32,6 @@ import java.util.stream.Collectors;
 public record Limits(Optional<Duration> p99, Optional<Duration> outage, Optional<Double> errors) {
     public static final Limits NONE = new Limits(Optional.empty(), Optional.empty(), Optional.empty());
 
-    /** The options of {@code schism test} that set limits, without dashes. */
-    public static final List<String> OPTIONS = List.of("max-p99", "max-outage", "max-errors");
-
     private static final Pattern PERCENTAGE = Pattern.compile("(\\d+(?:\\.\\d+)?) ?%");
 
     /** The findings after which a measurement may reflect the harness rather than the system. */
@@ -52,26 +50,12 @@ public record Limits(Optional<Duration> p99, Optional<Duration> outage, Optional
         return BigDecimal.valueOf(percent).stripTrailingZeros().toPlainString();
     }
 
-    /** Returns the limits that are set, as values of the {@link #OPTIONS}. */
-    public Map<String, String> options() {
-        Map<String, String> options = new LinkedHashMap<>();
-        p99.ifPresent(limit -> options.put(OPTIONS.get(0), Durations.format(limit)));
-        outage.ifPresent(limit -> options.put(OPTIONS.get(1), Durations.format(limit)));
-        errors.ifPresent(limit -> options.put(OPTIONS.get(2), plain(limit) + "%"));
-        return options;
-    }
-
-    /** Returns a command line with these limits in place of any that it has. */
-    public List<String> applyTo(List<String> arguments) {
-        List<String> result = new ArrayList<>(arguments);
-        for (String option : OPTIONS) {
-            int index = result.indexOf("--" + option);
-            if (index >= 0 && index + 1 < result.size()) {
-                result.subList(index, index + 2).clear();
-            }
-        }
-        options().forEach((option, value) -> result.addAll(List.of("--" + option, value)));
-        return result;
+    /** Returns a test with these limits in place of any that it has. */
+    public TestSpec applyTo(TestSpec test) {
+        return test.only(key -> key.section() != TestKey.Section.LIMITS)
+                .withOptional(TestKey.MAX_P99, p99)
+                .withOptional(TestKey.MAX_OUTAGE, outage)
+                .withOptional(TestKey.MAX_ERRORS, errors.map(limit -> plain(limit) + "%"));
     }
 
     /**

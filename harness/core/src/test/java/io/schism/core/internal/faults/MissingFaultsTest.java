@@ -1,6 +1,5 @@
 package io.schism.core.internal.faults;
 
-import io.schism.results.spec.FaultPlan;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
@@ -23,6 +22,7 @@ import io.schism.nemesis.spi.run.FaultSource;
 import io.schism.nemesis.spi.run.Nemesis;
 import io.schism.nemesis.spi.run.NemesisSummary;
 import io.schism.nemesis.spi.run.NemesisSummary.Missed;
+import io.schism.results.spec.FaultPlan;
 import io.schism.results.spec.TestKey;
 import java.io.IOException;
 import java.lang.reflect.Proxy;
@@ -115,10 +115,12 @@ class MissingFaultsTest {
         Path plan = Files.writeString(directory.resolve("faults.jsonl"), "");
 
         assertThatIllegalArgumentException()
-                .isThrownBy(() -> new PlanFile(Plugins.installed(), new FaultPlan.Reference(plan.toString()), Duration.ofSeconds(1)))
+                .isThrownBy(() -> new PlanFile(
+                        Plugins.installed(), new FaultPlan.Reference(plan.toString()), Duration.ofSeconds(1)))
                 .withMessageEndingWith("has no faults; add one, or use --faults none");
         Files.writeString(directory.resolve("run.json"), "{}");
-        assertThat(new PlanFile(Plugins.installed(), new FaultPlan.Reference(plan.toString()), Duration.ofSeconds(1)).needs())
+        assertThat(new PlanFile(Plugins.installed(), new FaultPlan.Reference(plan.toString()), Duration.ofSeconds(1))
+                        .needs())
                 .isEmpty();
     }
 
@@ -128,7 +130,8 @@ class MissingFaultsTest {
         Path plan = plan(KILL.formatted(1, 5, "") + KILL.formatted(2, 9, "").replace("\"event\":\"planned\",", event));
 
         assertThatIllegalArgumentException()
-                .isThrownBy(() -> new PlanFile(Plugins.installed(), new FaultPlan.Reference(plan.toString()), Duration.ofMinutes(1)))
+                .isThrownBy(() -> new PlanFile(
+                        Plugins.installed(), new FaultPlan.Reference(plan.toString()), Duration.ofMinutes(1)))
                 .withMessageStartingWith("plan line 2: \"event\"");
     }
 

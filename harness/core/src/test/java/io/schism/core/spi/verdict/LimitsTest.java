@@ -9,6 +9,7 @@ import io.schism.checkers.stats.StatisticsMetrics;
 import io.schism.checkers.stats.UnexpectedErrors;
 import io.schism.results.Assessment;
 import io.schism.results.Failure;
+import io.schism.results.spec.TestSpec;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -67,10 +68,9 @@ class LimitsTest {
     }
 
     @Test
-    void replacesTheLimitsOfACommandLine() {
-        assertThat(LIMITS.applyTo(List.of("test", "--max-p99", "1ms", "--seed", "1")))
-                .containsExactly(
-                        "test", "--seed", "1", "--max-p99", "2s", "--max-outage", "5s", "--max-errors", "0.5%");
+    void replacesTheLimitsOfATest() {
+        assertThat(LIMITS.applyTo(TestSpec.parse("--max-p99 1ms --seed 1")))
+                .isEqualTo(TestSpec.parse("--seed 1 --max-p99 2s --max-outage 5s --max-errors 0.5%"));
     }
 
     private static List<String> verdicts(CheckResult result) {

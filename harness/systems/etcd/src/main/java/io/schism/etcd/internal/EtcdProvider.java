@@ -25,6 +25,7 @@ import io.schism.results.NodeEvent;
 import io.schism.results.RunRecord;
 import io.schism.results.logs.LogFormat;
 import io.schism.results.logs.LogLine;
+import io.schism.results.spec.TestSpec;
 import io.schism.workloads.SessionWorkload;
 import io.schism.workloads.Workload;
 import java.nio.file.Files;
@@ -368,7 +369,7 @@ public final class EtcdProvider
     public Optional<Canary> canary() {
         String arguments = "--system etcd --nodes 3 --set read=serializable --workload register"
                 + " --faults partition@one --fault-interval 3s --time-limit 12s";
-        return Optional.of(new Canary("etcd with read=serializable", "register", List.of(arguments.split(" "))));
+        return Optional.of(new Canary("etcd with read=serializable", "register", TestSpec.parse(arguments)));
     }
 
     @Override

@@ -10,6 +10,7 @@ import io.schism.api.bugs.Symptom;
 import io.schism.checkers.raft.RaftRule;
 import io.schism.checkers.raft.RaftRule.Circumstance;
 import io.schism.results.Cause;
+import io.schism.results.spec.TestSpec;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -24,9 +25,8 @@ final class RatisBugs {
     static final Canary CANARY = new Canary(
             "ratis with read=stale",
             "register",
-            List.of(
-                    "--system ratis --nodes 3 --set read=stale --faults partition@one --fault-interval 3s --time-limit 12s"
-                            .split(" ")));
+            TestSpec.parse(
+                    "--system ratis --nodes 3 --set read=stale --faults partition@one --fault-interval 3s --time-limit 12s"));
 
     private static final String SLOW_SYNC =
             "--workload set --concurrency 1 --plan builtin:power-failure-while-syncing --time-limit 6s";

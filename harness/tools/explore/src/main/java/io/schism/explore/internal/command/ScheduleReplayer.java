@@ -13,6 +13,8 @@ import io.schism.explore.internal.run.InteractivePlayer;
 import io.schism.explore.internal.run.LockStepTarget;
 import io.schism.explore.internal.run.Replaying;
 import io.schism.explore.internal.schedule.Reproducer;
+import io.schism.results.spec.TestFile;
+import io.schism.results.spec.TestKey;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -45,12 +47,14 @@ public final class ScheduleReplayer implements Replayer, Replayer.Stepwise {
             return Optional.empty();
         }
         String text = new String(Files.readAllBytes(file), StandardCharsets.UTF_8);
-        if (text.stripLeading().startsWith("{")) {
-            return Optional.empty(); // a reproducer of shrink
+        if (TestFile.hasExtension(file) || text.stripLeading().startsWith("{")) {
+            return Optional.empty(); // a test file or a plan
         }
-        if (!options.testOptions().isEmpty()) {
-            throw new IllegalArgumentException("a schedule takes no options of schism test; remove "
-                    + options.testOptions().get(0));
+        List<TestKey<?>> unsupported =
+                options.overrides().without(TestKey.SET, TestKey.TARGET_NAME).keys();
+        if (!unsupported.isEmpty()) {
+            throw new IllegalArgumentException(
+                    "a schedule takes no " + unsupported.get(0).option() + "; remove it");
         }
         return Optional.of(new RecordedSchedule(Reproducer.parse(text), options));
     }

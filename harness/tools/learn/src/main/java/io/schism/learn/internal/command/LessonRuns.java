@@ -37,9 +37,7 @@ final class LessonRuns implements Playthrough.ExperimentRunner {
 
     /** Returns the configuration of one attempt at an experiment. */
     private static RunConfiguration configuration(ClusterRun run, int attempt, Path runs) {
-        TestSpec test = TestSpec.parse(run.arguments())
-                .with(TestKey.SEED, (long) attempt)
-                .with(TestKey.RUNS, runs.toString());
+        TestSpec test = run.test().with(TestKey.SEED, (long) attempt).with(TestKey.RUNS, runs.toString());
         List<String> command = new ArrayList<>(List.of(CommandLine.launcher(), "test"));
         command.addAll(test.arguments());
         return new RunOptions().with(test).commandLine(command).build();

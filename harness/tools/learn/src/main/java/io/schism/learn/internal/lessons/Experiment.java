@@ -1,11 +1,10 @@
 package io.schism.learn.internal.lessons;
 
+import io.schism.results.spec.TestKey;
+import io.schism.results.spec.TestSpec;
 import java.util.List;
 import java.util.Locale;
-import java.util.regex.MatchResult;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
-import java.util.stream.Collectors;
+import java.util.Set;
 
 /** An experiment that a lesson runs to answer a question. Immutable. */
 public sealed interface Experiment {
@@ -42,35 +41,35 @@ public sealed interface Experiment {
     /**
      * A run on real servers.
      *
-     * @param arguments the arguments of {@code ./schism test}, without the seed and the run directory
+     * @param test the test, without the seed and the run directory
      * @param requiredEvent the event that must occur for a valid run to be conclusive
      */
-    record ClusterRun(String arguments, RequiredEvent requiredEvent, Outcome expected) implements Experiment {
+    record ClusterRun(TestSpec test, RequiredEvent requiredEvent, Outcome expected) implements Experiment {
         /** Approximate time for startup, shutdown and checking on two cores, in seconds. */
         private static final int OVERHEAD_SECONDS = 14;
 
-        private static final Pattern TIME_LIMIT = Pattern.compile("--time-limit (\\d{1,6})s");
-        private static final Pattern CLUSTER_OPTION = Pattern.compile("--(system|nodes|set) \\S+");
+        /** The keys that {@code schism play} also takes. */
+        private static final Set<TestKey<?>> PLAYABLE = Set.of(TestKey.SYSTEM, TestKey.NODES, TestKey.SET);
+
+        /** Returns the options of {@code schism test} that run it. */
+        public String arguments() {
+            return String.join(" ", test.arguments());
+        }
 
         /** Returns the approximate duration of the run. */
         public long expectedSeconds() {
-            Matcher limit = TIME_LIMIT.matcher(arguments);
-            return (limit.find() ? Long.parseLong(limit.group(1)) : 0) + OVERHEAD_SECONDS;
+            return test.get(TestKey.TIME_LIMIT).toSeconds() + OVERHEAD_SECONDS;
         }
 
         /** Returns the command that starts the same cluster, to break it by hand. */
         String playCommand() {
-            return CLUSTER_OPTION
-                    .matcher(arguments)
-                    .results()
-                    .map(MatchResult::group)
-                    .collect(Collectors.joining(" ", "./schism play ", ""));
+            return "./schism play "
+                    + String.join(" ", test.only(PLAYABLE::contains).arguments());
         }
 
-        /** Returns the value of {@code --system}, which the arguments must include. */
+        /** Returns the system, which the test must name. */
         String system() {
-            List<String> words = List.of(arguments.split(" "));
-            return words.get(words.indexOf("--system") + 1);
+            return test.get(TestKey.SYSTEM);
         }
     }
 

@@ -8,6 +8,7 @@ import io.schism.learn.internal.lessons.Experiment.Stepped;
 import io.schism.learn.internal.lessons.Lesson.Prediction;
 import io.schism.learn.internal.lessons.Lesson.Remedy;
 import io.schism.learn.internal.lessons.Lesson.Scene;
+import io.schism.results.spec.TestSpec;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -140,7 +141,7 @@ final class LessonFile {
         if (what.startsWith("test ")) {
             RequiredEvent event =
                     line.group(2) == null ? RequiredEvent.FAULTS : constant(RequiredEvent.values(), line.group(2));
-            return new ClusterRun(what.substring("test ".length()), event, expected);
+            return new ClusterRun(TestSpec.parse(what.substring("test ".length())), event, expected);
         }
         if (what.startsWith("history ")) {
             return new HandWritten(List.of(what.substring("history ".length()).split(", ")), expected);

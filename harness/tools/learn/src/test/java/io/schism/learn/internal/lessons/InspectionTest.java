@@ -17,6 +17,7 @@ import io.schism.results.RoleChange;
 import io.schism.results.RoleChange.Role;
 import io.schism.results.RunInfo;
 import io.schism.results.RunRecord;
+import io.schism.results.spec.TestSpec;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -134,7 +135,7 @@ class InspectionTest {
                 new RunRecord(info, History.of(operations), List.of(partition), result, List.of(), List.of(roles));
         Outcome expected = result.verdict() == Verdict.VALID ? Outcome.VALID : Outcome.INVALID;
         return Inspection.of(
-                new ClusterRun("", requiredEvent, expected),
+                new ClusterRun(TestSpec.EMPTY, requiredEvent, expected),
                 new RunOutcome(Path.of("run"), RunVerdict.of(result), record));
     }
 }

@@ -7,6 +7,8 @@ import io.schism.learn.internal.lessons.Experiment.Outcome;
 import io.schism.learn.internal.lessons.Experiment.RequiredEvent;
 import io.schism.learn.internal.lessons.Lesson.Prediction;
 import io.schism.learn.internal.lessons.Lesson.Remedy;
+import io.schism.results.spec.TestKey;
+import io.schism.results.spec.TestSpec;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -17,10 +19,12 @@ import org.junit.jupiter.api.Test;
 
 /** Tests the flow of a lesson with scripted experiment outcomes. */
 class PlaythroughTest {
-    private static final Experiment BROKEN = new ClusterRun("broken", RequiredEvent.FAULTS, Outcome.INVALID);
-    private static final Experiment STILL_BROKEN =
-            new ClusterRun("still broken", RequiredEvent.FAULTS, Outcome.INVALID);
-    private static final Experiment FIXED = new ClusterRun("fixed", RequiredEvent.FAULTS, Outcome.VALID);
+    private static final Experiment BROKEN =
+            new ClusterRun(TestSpec.EMPTY.with(TestKey.WORKLOAD, "broken"), RequiredEvent.FAULTS, Outcome.INVALID);
+    private static final Experiment STILL_BROKEN = new ClusterRun(
+            TestSpec.EMPTY.with(TestKey.WORKLOAD, "still broken"), RequiredEvent.FAULTS, Outcome.INVALID);
+    private static final Experiment FIXED =
+            new ClusterRun(TestSpec.EMPTY.with(TestKey.WORKLOAD, "fixed"), RequiredEvent.FAULTS, Outcome.VALID);
     private static final Lesson LESSON = new Lesson(
             3,
             List.of(new Prediction("q1", 'b', BROKEN), new Remedy("q2", 'b', List.of(STILL_BROKEN, FIXED))),

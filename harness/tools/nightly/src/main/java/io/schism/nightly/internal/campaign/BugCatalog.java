@@ -6,6 +6,7 @@ import io.schism.api.system.DatabaseProvider;
 import io.schism.api.system.Settings;
 import io.schism.core.spi.plugin.Plugins;
 import io.schism.core.spi.verdict.Baseline;
+import io.schism.results.spec.TestKey;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -92,9 +93,6 @@ public final class BugCatalog {
 
     private static KnownBugs.Canary withBinary(KnownBugs.Canary canary, String binary) {
         return new KnownBugs.Canary(
-                canary.description(),
-                canary.workload(),
-                Stream.concat(canary.arguments().stream(), Stream.of("--binary", binary))
-                        .toList());
+                canary.description(), canary.workload(), canary.test().with(TestKey.BINARY, binary));
     }
 }

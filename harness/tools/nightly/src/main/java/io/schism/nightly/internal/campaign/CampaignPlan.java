@@ -50,7 +50,7 @@ final class CampaignPlan {
     List<String> lines(long runs) {
         List<String> lines = new ArrayList<>();
         for (CampaignTarget target : targets) {
-            lines.add(target.name() + ": " + String.join(" ", target.options()));
+            lines.add(target.name() + ": " + String.join(" ", target.options().arguments()));
             lines.add("  workloads  " + String.join(", ", target.workloads()));
             lines.add("  faults     " + faults(target));
             if (target.explores()) {

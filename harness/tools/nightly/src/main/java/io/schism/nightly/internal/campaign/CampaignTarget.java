@@ -9,6 +9,8 @@ import io.schism.nemesis.spi.run.Scenarios;
 import io.schism.nightly.internal.report.CampaignDirectory;
 import io.schism.nightly.internal.report.CampaignRun;
 import io.schism.nightly.internal.report.Scope;
+import io.schism.results.spec.TestKey;
+import io.schism.results.spec.TestSpec;
 import io.schism.results.spi.store.Json;
 import io.schism.results.spi.store.JsonLines;
 import java.nio.file.Path;
@@ -18,16 +20,15 @@ import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.stream.IntStream;
-import java.util.stream.Stream;
 
 /**
  * A campaign target: one version of a system in one environment. Immutable.
  *
  * @param name the display name, such as {@code etcd 3.4.23, local}
- * @param options the command-line options that select the target
+ * @param options the keys of a test that select the target
  * @param workloads the supported workloads, excluding those that exist only for {@code schism learn}
  * @param faults the labels of the available fault variants
  * @param weight the target's relative share of the runs
@@ -37,7 +38,7 @@ import java.util.stream.Stream;
  */
 record CampaignTarget(
         String name,
-        List<String> options,
+        TestSpec options,
         List<String> workloads,
         List<String> faults,
         int weight,
@@ -54,7 +55,7 @@ record CampaignTarget(
     private static final Scenarios SCENARIOS = Scenarios.forCluster(FaultCatalog.standard());
 
     CampaignTarget {
-        options = List.copyOf(options);
+        options = Objects.requireNonNullElse(options, TestSpec.EMPTY);
         workloads = List.copyOf(workloads);
         faults = List.copyOf(faults);
         leftOut = Collections.unmodifiableMap(new TreeMap<>(leftOut));
@@ -66,40 +67,15 @@ record CampaignTarget(
     }
 
     /** Returns the options without {@code --env}. They select the system, its version and its settings. */
-    List<String> optionsWithoutEnvironment() {
-        List<String> rest = new ArrayList<>(options);
-        int environment = rest.indexOf("--env");
-        if (environment >= 0) {
-            rest.subList(environment, environment + 2).clear();
-        }
-        return rest;
+    TestSpec optionsWithoutEnvironment() {
+        return options.without(TestKey.ENV);
     }
 
-    /** Returns the values of one of the target's options. */
-    private List<String> values(String option) {
-        return IntStream.range(1, options.size())
-                .filter(i -> options.get(i - 1).equals(option))
-                .mapToObj(options::get)
-                .toList();
-    }
-
-    /** Returns the value of an option, such as {@code --binary}. */
-    Optional<String> option(String name) {
-        return values(name).stream().findFirst();
-    }
-
-    /** Returns the values of {@code --set}. */
-    Map<String, String> settings() {
-        Map<String, String> settings = new TreeMap<>();
-        values("--set").stream().map(setting -> setting.split("=", 2)).forEach(pair -> settings.put(pair[0], pair[1]));
-        return settings;
-    }
-
-    /** Returns the options that say where the nodes run. */
-    List<String> placement() {
-        return Stream.of("--env", "--hosts", "--compose", "--image")
-                .flatMap(name -> option(name).stream().flatMap(value -> Stream.of(name, value)))
-                .toList();
+    /** Returns what a replay takes from this target instead of its recording: the environment, programs, hosts and settings. */
+    TestSpec replayOverrides() {
+        return options.programsAndHosts()
+                .withOptional(TestKey.ENV, options.find(TestKey.ENV))
+                .withSettings(options.get(TestKey.SET));
     }
 
     /** Returns a copy that is not explored, and lists the reason among what it leaves out. */
@@ -187,21 +163,19 @@ record CampaignTarget(
     }
 
     /**
-     * Returns the options that enable the system's internal assertions; empty if the target already sets one of these
-     * options, or if a Compose file configures its nodes.
+     * Returns the settings that enable the system's internal assertions; empty if the target already has one of them, or
+     * if a Compose file configures its nodes.
      */
-    List<String> selfChecks(Plugins plugins) {
-        Map<String, String> settings = new TreeMap<>();
-        plugins.systems().stream()
-                .filter(type -> Collections.indexOfSubList(options, List.of("--system", type.name())) >= 0)
-                .forEach(type -> settings.putAll(TestDefaults.of(type).selfCheckSettings()));
-        if (options.contains("--compose")
-                || options.stream().anyMatch(option -> settings.containsKey(option.split("=", 2)[0]))) {
-            return List.of();
-        }
-        return settings.entrySet().stream()
-                .flatMap(setting -> Stream.of("--set", setting.getKey() + "=" + setting.getValue()))
-                .toList();
+    Map<String, String> selfChecks(Plugins plugins) {
+        Map<String, String> settings = options.find(TestKey.SYSTEM)
+                .flatMap(plugins::findSystem)
+                .map(system -> TestDefaults.of(system).selfCheckSettings())
+                .orElse(Map.of());
+        return options.has(TestKey.COMPOSE)
+                        || !Collections.disjoint(
+                                settings.keySet(), options.get(TestKey.SET).keySet())
+                ? Map.of()
+                : new TreeMap<>(settings);
     }
 
     /**

@@ -6,6 +6,7 @@ import io.schism.core.spi.run.Replayer;
 import io.schism.nightly.internal.report.CampaignDirectory;
 import io.schism.nightly.internal.report.CampaignReport;
 import io.schism.nightly.internal.report.CampaignRun;
+import io.schism.results.spec.TestKey;
 import io.schism.results.spi.store.RunStore;
 import io.schism.results.spi.store.RunStoreException;
 import java.nio.file.Path;
@@ -108,7 +109,7 @@ final class FailureShrinker {
                     .resolve(run.trustedDirectory()
                             .orElseThrow(() -> new IllegalArgumentException("it is outside the campaign's runs")));
             RecordedIncident incident = new RecordedIncident(plugins, RunStore.open(directory), Optional.of(id));
-            if (!target.option("--system").equals(Optional.of(incident.system()))) {
+            if (!target.options().find(TestKey.SYSTEM).equals(Optional.of(incident.system()))) {
                 throw new IllegalArgumentException("its run.json is of another system");
             }
             // The run's files may come from another machine, so only the matrix names programs and hosts.
@@ -116,8 +117,11 @@ final class FailureShrinker {
                     incident,
                     directory,
                     new Replayer.Options(
-                            plugins, schism, target.settings(), target.placement(), Shrink.trialsIn(directory)),
-                    target.option("--binary"),
+                            plugins,
+                            schism,
+                            target.replayOverrides().without(TestKey.BINARY),
+                            Shrink.trialsIn(directory)),
+                    target.options().find(TestKey.BINARY),
                     share,
                     line -> progress.accept("        " + line));
             shrinking = Optional.of(shrink);

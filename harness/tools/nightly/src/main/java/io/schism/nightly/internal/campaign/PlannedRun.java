@@ -1,15 +1,18 @@
 package io.schism.nightly.internal.campaign;
 
+import io.schism.api.bugs.KnownBugs;
 import io.schism.api.system.TestDefaults;
 import io.schism.core.spi.plugin.Plugins;
 import io.schism.nemesis.spi.crash.CrashPointSweep;
 import io.schism.nemesis.spi.run.Scenarios;
 import io.schism.nightly.internal.report.CampaignRun;
+import io.schism.results.spec.TestKey;
+import io.schism.results.spec.TestSpec;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.UUID;
 import java.util.stream.Stream;
 
@@ -19,23 +22,26 @@ import java.util.stream.Stream;
  * @param target the name of the target
  * @param workload the name of the workload, or {@value CampaignRun#EXPLORE}
  * @param faults the fault labels, {@code "targeted"} or {@code "crash-point"}
- * @param arguments the command line starting at the subcommand, without {@code --runs}
+ * @param command the subcommand and, for a replay, its file
+ * @param test the test or, for a replay, what overrides its file
+ * @param extensible whether the campaign has chosen the time limit, and so may raise it
  */
-record PlannedRun(String target, String workload, List<String> faults, List<String> arguments) {
-    private static final List<String> RANDOM_FAULT_OPTIONS = List.of("--optional-faults", "--fault-interval", "2s");
-    private static final String RANDOM_TIME_LIMIT = "20s";
+record PlannedRun(
+        String target, String workload, List<String> faults, List<String> command, TestSpec test, boolean extensible) {
+    private static final Duration RANDOM_FAULT_INTERVAL = Duration.ofSeconds(2);
+    private static final Duration RANDOM_TIME_LIMIT = Duration.ofSeconds(20);
 
     /** A time limit that fits the scenarios of {@code --faults targeted} that provoke the main conditions. */
-    private static final String TARGETED_TIME_LIMIT = "35s";
+    private static final Duration TARGETED_TIME_LIMIT = Duration.ofSeconds(35);
 
     /** A time limit that leaves most of the run for crashes, after the points have been discovered. */
-    private static final String SWEEP_TIME_LIMIT = "90s";
+    private static final Duration SWEEP_TIME_LIMIT = Duration.ofSeconds(90);
 
     /** A sweep crashes one node at a time and then waits for all, so more nodes and their clients only slow it down. */
     private static final int SWEEP_NODES = 3;
 
     /** The time limit of a search in lock-step, which needs almost no time for setup and checking. */
-    private static final String EXPLORE_TIME_LIMIT = "30s";
+    private static final Duration EXPLORE_TIME_LIMIT = Duration.ofSeconds(30);
 
     /**
      * One run in this many enables the system's internal assertions. The other runs match production, where the
@@ -52,7 +58,6 @@ record PlannedRun(String target, String workload, List<String> faults, List<Stri
     /** The smallest budget per target that still tests several combinations with {@link #LONG_TIME_LIMIT}. */
     private static final Duration BUDGET_FOR_LONG_RUNS = Duration.ofMinutes(20);
 
-    private static final String RATE = "--rate";
     private static final double LOWEST_RATE = 50;
     private static final double HIGHEST_RATE = 3000;
     /** The median latency in milliseconds below which the request rate is raised. */
@@ -62,41 +67,56 @@ record PlannedRun(String target, String workload, List<String> faults, List<Stri
 
     PlannedRun {
         faults = List.copyOf(faults);
-        arguments = List.copyOf(arguments);
+        command = List.copyOf(command);
     }
 
     static PlannedRun of(Plugins plugins, CampaignTarget target, String workload, List<String> faults, long seed) {
-        List<String> arguments = new ArrayList<>(List.of("test"));
-        arguments.addAll(target.options());
-        arguments.addAll(List.of("--workload", workload, "--faults", String.join(",", faults)));
+        TestSpec test =
+                target.options().with(TestKey.WORKLOAD, workload).with(TestKey.FAULTS, String.join(",", faults));
         boolean targeted = faults.contains(Scenarios.ID);
         boolean sweep = faults.contains(CrashPointSweep.ID);
         if (!targeted && !sweep) {
-            arguments.addAll(RANDOM_FAULT_OPTIONS);
+            test = test.with(TestKey.OPTIONAL_FAULTS, true).with(TestKey.FAULT_INTERVAL, RANDOM_FAULT_INTERVAL);
         }
         if (sweep && defaultNodeCount(plugins, target, workload) > SWEEP_NODES) {
-            arguments.addAll(List.of("--nodes", Integer.toString(SWEEP_NODES)));
+            test = test.with(TestKey.NODES, SWEEP_NODES);
         }
-        if (!arguments.contains("--time-limit")) {
-            arguments.addAll(List.of(
-                    "--time-limit", targeted ? TARGETED_TIME_LIMIT : sweep ? SWEEP_TIME_LIMIT : RANDOM_TIME_LIMIT));
-        }
+        test = test.withDefault(
+                TestKey.TIME_LIMIT, targeted ? TARGETED_TIME_LIMIT : sweep ? SWEEP_TIME_LIMIT : RANDOM_TIME_LIMIT);
         if (targeted && seed % PRODUCTION_TIMEOUTS_PERIOD == 0) {
-            arguments.add("--keep-timeouts");
+            test = test.with(TestKey.KEEP_TIMEOUTS, true);
         }
         if (seed % SELF_CHECK_PERIOD == 0) {
-            arguments.addAll(target.selfChecks(plugins));
+            test = test.withSettings(target.selfChecks(plugins));
         }
-        arguments.addAll(List.of("--seed", Long.toString(seed)));
-        return new PlannedRun(target.name(), workload, faults, arguments);
+        return new PlannedRun(
+                target.name(),
+                workload,
+                faults,
+                List.of(CampaignRun.TEST),
+                test.with(TestKey.SEED, seed),
+                !target.options().has(TestKey.TIME_LIMIT));
+    }
+
+    /** Returns the run with which a campaign verifies that it can detect a bug. */
+    static PlannedRun canary(KnownBugs.Canary canary) {
+        return new PlannedRun(
+                "canary, " + canary.description(),
+                canary.workload(),
+                List.of(),
+                List.of(CampaignRun.TEST),
+                canary.test(),
+                false);
     }
 
     /** Returns the system's default, or 0 if the target has an option that sets or depends on the number of nodes. */
     private static int defaultNodeCount(Plugins plugins, CampaignTarget target, String workload) {
-        if (Stream.of("--nodes", "--concurrency", "--hosts", "--compose").anyMatch(target.options()::contains)) {
+        if (Stream.of(TestKey.NODES, TestKey.CONCURRENCY, TestKey.HOSTS, TestKey.COMPOSE)
+                .anyMatch(target.options()::has)) {
             return 0;
         }
-        return target.option("--system")
+        return target.options()
+                .find(TestKey.SYSTEM)
                 .flatMap(plugins::findSystem)
                 .map(system -> TestDefaults.of(system).defaultNodeCount(plugins.workload(workload)))
                 .orElse(0);
@@ -104,37 +124,42 @@ record PlannedRun(String target, String workload, List<String> faults, List<Stri
 
     /** Returns a run of {@code schism explore} on a target that {@linkplain CampaignTarget#explores is explored}. */
     static PlannedRun exploring(CampaignTarget target, long seed) {
-        List<String> arguments = new ArrayList<>(List.of(CampaignRun.EXPLORE));
-        arguments.addAll(target.optionsWithoutEnvironment());
-        arguments.addAll(List.of("--seed", Long.toString(seed)));
-        if (!arguments.contains("--time-limit")) {
-            arguments.addAll(List.of("--time-limit", EXPLORE_TIME_LIMIT));
-        }
-        return new PlannedRun(target.exploredAs(), CampaignRun.EXPLORE, List.of(), arguments);
+        TestSpec test = target.optionsWithoutEnvironment().with(TestKey.SEED, seed);
+        return new PlannedRun(
+                target.exploredAs(),
+                CampaignRun.EXPLORE,
+                List.of(),
+                List.of(CampaignRun.EXPLORE),
+                test.withDefault(TestKey.TIME_LIMIT, EXPLORE_TIME_LIMIT),
+                !test.has(TestKey.TIME_LIMIT));
     }
 
     /** Returns the replay of a regression file on a target. */
     static PlannedRun replaying(CampaignTarget target, Path file, boolean lockStep) {
-        List<String> arguments = new ArrayList<>(List.of(CampaignRun.REPLAY, file.toString()));
-        target.option("--binary").ifPresent(binary -> arguments.addAll(List.of("--binary", binary)));
-        target.settings().forEach((name, value) -> arguments.addAll(List.of("--set", name + "=" + value)));
-        if (!lockStep) {
-            arguments.add("--");
-            arguments.addAll(target.placement());
-        }
         return new PlannedRun(
                 lockStep && target.explores() ? target.exploredAs() : target.name(),
                 CampaignRun.REPLAY + " " + file.getFileName(),
                 List.of(),
-                arguments);
+                List.of(CampaignRun.REPLAY, file.toString()),
+                lockStep ? target.replayOverrides().without(TestKey.ENV) : target.replayOverrides(),
+                false);
     }
 
     boolean exploration() {
-        return arguments.get(0).equals(CampaignRun.EXPLORE);
+        return command.get(0).equals(CampaignRun.EXPLORE);
     }
 
     long seed() {
-        return Long.parseLong(arguments.get(arguments.lastIndexOf("--seed") + 1));
+        return test.get(TestKey.SEED);
+    }
+
+    /** Returns the command line that repeats the run, starting at the subcommand. */
+    List<String> arguments() {
+        return Stream.concat(command.stream(), test.arguments().stream()).toList();
+    }
+
+    PlannedRun withTest(TestSpec other) {
+        return new PlannedRun(target, workload, faults, command, other, extensible);
     }
 
     /** Estimates the wall time of a run, for a campaign that has none to measure yet. */
@@ -144,16 +169,9 @@ record PlannedRun(String target, String workload, List<String> faults, List<Stri
 
     /** Returns this run with a longer time limit if the budget of its target allows it. The canary is unchanged. */
     PlannedRun lengthenedFor(Duration budget) {
-        int option = arguments.lastIndexOf("--" + RunReproducer.TIME_LIMIT);
-        // A target's options come first.
-        boolean setByTarget = option < arguments.indexOf(exploration() ? "--seed" : "--workload");
-        boolean canary = faults.isEmpty() && !exploration();
-        if (option < 0 || setByTarget || canary || budget.compareTo(BUDGET_FOR_LONG_RUNS) < 0) {
-            return this;
-        }
-        List<String> longer = new ArrayList<>(arguments);
-        longer.set(option + 1, LONG_TIME_LIMIT.toSeconds() + "s");
-        return new PlannedRun(target, workload, faults, longer);
+        return extensible && budget.compareTo(BUDGET_FOR_LONG_RUNS) >= 0
+                ? withTest(test.with(TestKey.TIME_LIMIT, LONG_TIME_LIMIT))
+                : this;
     }
 
     /**
@@ -162,30 +180,28 @@ record PlannedRun(String target, String workload, List<String> faults, List<Stri
      */
     PlannedRun withAdaptedRate(Plugins plugins, List<CampaignRun> runs) {
         double rate = faults.isEmpty() ? 0 : plugins.workload(workload).defaultRate();
-        if (rate == 0 || arguments.contains(RATE)) {
+        if (rate == 0 || test.has(TestKey.RATE)) {
             return this;
         }
         for (CampaignRun run : runs) {
             double median = run.metrics().getOrDefault(CampaignRun.P50, (LOW_LATENCY_MS + HIGH_LATENCY_MS) / 2);
-            if (run.target().equals(target) && run.arguments().contains(RATE)) {
+            if (run.target().equals(target) && run.test().has(TestKey.RATE)) {
                 rate *= median < LOW_LATENCY_MS ? 1.3 : median > HIGH_LATENCY_MS ? 0.6 : 1;
                 rate = Math.max(LOWEST_RATE, Math.min(HIGHEST_RATE, rate));
             }
         }
-        List<String> withRate = new ArrayList<>(arguments);
-        withRate.addAll(List.of(RATE, Long.toString(Math.round(rate))));
-        return new PlannedRun(target, workload, faults, withRate);
+        return withTest(test.with(TestKey.RATE, Math.rint(rate)));
     }
 
     /**
-     * Returns the options with which a sweep of crash points continues the earlier ones on its target; none for other runs.
+     * Returns the file with which a sweep of crash points continues the earlier ones on its target; none for other runs.
      *
      * @param campaign the campaign's directory; the file is next to it, so that all campaigns share it
      */
-    List<String> sweepOptions(Path campaign) {
+    Optional<String> crashPointsFile(Path campaign) {
         String file = "crash-points-" + UUID.nameUUIDFromBytes(target.getBytes(StandardCharsets.UTF_8)) + ".jsonl";
         return faults.contains(CrashPointSweep.ID)
-                ? List.of("--crash-points", campaign.resolveSibling(file).toString())
-                : List.of();
+                ? Optional.of(campaign.resolveSibling(file).toString())
+                : Optional.empty();
     }
 }

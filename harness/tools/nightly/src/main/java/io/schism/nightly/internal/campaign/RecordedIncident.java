@@ -13,27 +13,28 @@ import io.schism.nemesis.schedule.PlannedFault;
 import io.schism.results.Failure;
 import io.schism.results.RoleChange;
 import io.schism.results.RunInfo;
+import io.schism.results.spec.Expectation;
+import io.schism.results.spec.FaultPlan;
+import io.schism.results.spec.TestKey;
+import io.schism.results.spec.TestSpec;
 import io.schism.results.spi.CoverageSummary;
-import io.schism.results.spi.report.CommandLine;
 import io.schism.results.spi.store.RoleLog;
 import io.schism.results.spi.store.RunDirectory;
 import java.time.Duration;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.EnumSet;
-import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.LongUnaryOperator;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** A stored real-time run and one of its failures, from which reproducers of any size are derived. Immutable. */
@@ -70,7 +71,7 @@ final class RecordedIncident {
     private final String target;
     private final List<InjectedFault> faults;
     private final List<Long> elections;
-    private final RunReproducer.Expected expected;
+    private final Expectation expected;
     private final Optional<Evidence> evidence;
     private final String id;
     private final long timeLimit;
@@ -93,10 +94,10 @@ final class RecordedIncident {
             int holdDivisor,
             boolean stretched,
             int rounds,
-            Map<String, String> options) {
+            TestSpec options) {
         /** Returns all of a run, as it was recorded. */
         static Selection of(List<InjectedFault> faults) {
-            return new Selection(faults, false, 1, false, 1, Map.of());
+            return new Selection(faults, false, 1, false, 1, TestSpec.EMPTY);
         }
 
         Selection withFaults(List<InjectedFault> others) {
@@ -124,10 +125,8 @@ final class RecordedIncident {
             return new Selection(faults, excerpt, holdDivisor, stretched, times, options);
         }
 
-        Selection withOptions(Map<String, String> changes) {
-            Map<String, String> all = new HashMap<>(options);
-            all.putAll(changes);
-            return new Selection(faults, excerpt, holdDivisor, stretched, rounds, all);
+        Selection withOptions(TestSpec changes) {
+            return new Selection(faults, excerpt, holdDivisor, stretched, rounds, options.overriddenBy(changes));
         }
     }
 
@@ -139,7 +138,8 @@ final class RecordedIncident {
      */
     RecordedIncident(Plugins plugins, RunDirectory run, Optional<String> sought) {
         this.info = run.readInfo()
-                .filter(found -> found.configuration().containsKey(RunReproducer.WORKLOAD))
+                .filter(found ->
+                        found.test().has(TestKey.WORKLOAD) && found.test().has(TestKey.TIME_LIMIT))
                 .orElseThrow(() -> new IllegalArgumentException(
                         "its run.json is missing or damaged, or is not that of schism test; choose another run"));
         this.target = Fingerprint.target(
@@ -155,7 +155,7 @@ final class RecordedIncident {
                 .filter(change -> reportsRolesLive && change.role() == RoleChange.Role.LEADER)
                 .map(RoleChange::time)
                 .toList();
-        this.timeLimit = RunReproducer.timeLimit(options()).toNanos();
+        this.timeLimit = info.test().get(TestKey.TIME_LIMIT).toNanos();
         this.failedFast = run.failedFast();
         CheckResult result = run.readVerdict().orElseGet(() -> CheckResult.unknown("run", "no verdict"));
         List<Failure> failures = Failure.chronological(run.readFailures(), result);
@@ -175,7 +175,7 @@ final class RecordedIncident {
                 .flatMap(entry -> entry.getValue().stream())
                 .mapToLong(found -> found.timeIn(result))
                 .reduce(timeLimit, Math::min);
-        this.expected = new RunReproducer.Expected(
+        this.expected = new Expectation(
                 failure.map(Fingerprint::guarantee).orElse(""),
                 failure.map(Failure::bug).orElse(""),
                 failure.map(Failure::message).orElse(""),
@@ -205,7 +205,7 @@ final class RecordedIncident {
 
     /** Returns the value of {@code --system}. */
     String system() {
-        return Objects.toString(info.configuration().get("system"), info.system());
+        return info.test().find(TestKey.SYSTEM).orElse(info.system());
     }
 
     /** Returns the faults that began before the violation was observed. */
@@ -248,22 +248,14 @@ final class RecordedIncident {
                 .collect(Collectors.toSet());
     }
 
-    /** Returns the recorded options that a reproducer may have. */
-    Map<String, String> options() {
-        Map<String, String> options = new TreeMap<>();
-        Stream.concat(RunReproducer.CHOICES.stream(), RunReproducer.QUANTITIES.stream())
-                .forEach(name -> Optional.ofNullable(info.configuration().get(name))
-                        .ifPresent(value -> options.put(name, String.valueOf(value))));
-        options.remove("ops-per-key", "0");
-        return options;
-    }
-
-    private List<String> needs() {
-        List<String> needs = new ArrayList<>(CommandLine.placement(info).keySet());
-        if (info.configuration().get(RunReproducer.BINARY) != null) {
-            needs.add(RunReproducer.BINARY);
-        }
-        return needs;
+    /** Returns the recorded test with all of its settings, but without its faults. */
+    TestSpec options() {
+        return info.test()
+                .only(key -> key.section() != TestKey.Section.FAULTS)
+                .differenceFrom(TestSpec.EMPTY.withDefaults())
+                .with(TestKey.SYSTEM, system())
+                .withSettings(info.settings())
+                .with(TestKey.TARGET_NAME, target);
     }
 
     /** Returns the whole run, as far as it got. */
@@ -277,7 +269,7 @@ final class RecordedIncident {
                         fault -> fault.planned().hold(),
                         true),
                 failedFast ? Math.min(timeLimit, end + 2 * SECOND) : timeLimit,
-                Map.of(),
+                TestSpec.EMPTY,
                 expected);
     }
 
@@ -285,7 +277,7 @@ final class RecordedIncident {
     RunReproducer part(Selection selection) {
         // The recorded nodes do not all exist in a smaller cluster, so the seed chooses again.
         List<InjectedFault> kept = selection.faults().stream()
-                .map(fault -> selection.options().containsKey(RunReproducer.NODES) ? fault.withoutChoice() : fault)
+                .map(fault -> selection.options().has(TestKey.NODES) ? fault.withoutChoice() : fault)
                 .map(fault -> selection.stretched() ? fault.heldForAtLeast(BRIEF_HOLD) : fault)
                 .toList();
         Function<InjectedFault, Duration> hold = fault -> shortenedHold(fault, selection.holdDivisor());
@@ -308,7 +300,7 @@ final class RecordedIncident {
         long round = first - Math.min(start - skipped, tail + SECOND);
         int lastId =
                 faults.stream().mapToInt(fault -> fault.planned().id()).max().orElse(0);
-        List<RunReproducer.Step> steps = new ArrayList<>();
+        List<FaultPlan.Step> steps = new ArrayList<>();
         for (int i = 0; i < selection.rounds(); i++) {
             long shift = i * round - skipped;
             steps.addAll(steps(kept, compress.andThen(time -> time + shift), i * lastId, hold, i == 0));
@@ -327,7 +319,7 @@ final class RecordedIncident {
         return Duration.ofNanos(Math.max(needed / divisor, Math.min(planned, BRIEF_HOLD.toNanos())));
     }
 
-    private List<RunReproducer.Step> steps(
+    private List<FaultPlan.Step> steps(
             List<InjectedFault> kept,
             LongUnaryOperator retime,
             int idOffset,
@@ -344,10 +336,11 @@ final class RecordedIncident {
         return kept.stream()
                 .map(fault -> {
                     PlannedFault timed = afterSameEvent(fault, kept, retime);
-                    return RunReproducer.Step.of(
-                            timed.withHold(hold.apply(fault)).withId(timed.id() + idOffset),
+                    return new FaultPlan.Step(
+                            timed.withHold(hold.apply(fault).truncatedTo(ChronoUnit.MILLIS))
+                                    .withId(timed.id() + idOffset),
                             fault.expectedHits(),
-                            required.contains(fault));
+                            !required.contains(fault));
                 })
                 .toList();
     }
@@ -386,7 +379,7 @@ final class RecordedIncident {
         }
         return new PlannedFault(
                 entry.id(),
-                Duration.ofNanos(retime.applyAsLong(due)),
+                Duration.ofNanos(retime.applyAsLong(due)).truncatedTo(ChronoUnit.MILLIS),
                 entry.hold(),
                 entry.fault(),
                 entry.variant(),
@@ -396,12 +389,12 @@ final class RecordedIncident {
                 entry.until());
     }
 
-    private RunReproducer reproducer(
-            List<RunReproducer.Step> steps, long nanos, Map<String, String> changes, RunReproducer.Expected failure) {
-        Map<String, String> options = options();
-        options.putAll(changes);
-        options.put(RunReproducer.TIME_LIMIT, (nanos + SECOND - 1) / SECOND + "s");
-        return new RunReproducer(
-                RunReproducer.FORMAT_VERSION, system(), target, failure, needs(), options, info.settings(), steps);
+    private RunReproducer reproducer(List<FaultPlan.Step> steps, long nanos, TestSpec changes, Expectation failure) {
+        TestSpec test = options()
+                .overriddenBy(changes)
+                .with(TestKey.TIME_LIMIT, Duration.ofSeconds((nanos + SECOND - 1) / SECOND))
+                .with(TestKey.EXPECT, failure);
+        return RunReproducer.untrusted(
+                steps.isEmpty() ? test.with(TestKey.FAULTS, "none") : test.withPlan(new FaultPlan.Inline(steps)));
     }
 }

@@ -4,6 +4,8 @@ import io.schism.api.environment.provider.EnvironmentProvider;
 import io.schism.api.environment.provider.Placement;
 import io.schism.core.spi.plugin.Plugins;
 import io.schism.core.spi.run.Replayer;
+import io.schism.results.spec.TestKey;
+import io.schism.results.spec.TestSpec;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -32,16 +34,18 @@ public final class Regressions {
             Path directory, Plugins plugins, List<CampaignTarget> targets, Consumer<String> progress) {
         // A file is only read here. Each replay checks its settings against those of one target.
         Map<String, String> settings = new HashMap<>();
-        targets.forEach(target -> settings.putAll(target.settings()));
-        Replayer.Options options = new Replayer.Options(plugins, List.of(), settings, List.of(), directory);
+        targets.forEach(target -> settings.putAll(target.options().get(TestKey.SET)));
+        Replayer.Options options =
+                new Replayer.Options(plugins, List.of(), TestSpec.EMPTY.withSettings(settings), directory);
         List<PlannedRun> runs = new ArrayList<>();
         for (Path file : files(directory)) {
             Replayer.Recording recording = Replayer.open(file, options);
             List<CampaignTarget> able = targets.stream()
-                    .filter(target ->
-                            target.usable() && target.option("--system").equals(Optional.of(recording.system())))
+                    .filter(target -> target.usable()
+                            && target.options().find(TestKey.SYSTEM).equals(Optional.of(recording.system())))
                     .filter(target -> !recording.lockStep()
-                            || target.option("--env")
+                            || target.options()
+                                    .find(TestKey.ENV)
                                     .map(plugins::environment)
                                     .map(EnvironmentProvider::placement)
                                     .equals(Optional.of(Placement.PROCESSES)))

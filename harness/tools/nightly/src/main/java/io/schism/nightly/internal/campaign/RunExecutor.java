@@ -15,6 +15,8 @@ import io.schism.nightly.internal.report.Gate;
 import io.schism.results.Assessment;
 import io.schism.results.Failure;
 import io.schism.results.Incident;
+import io.schism.results.spec.TestKey;
+import io.schism.results.spec.TestSpec;
 import io.schism.results.spi.store.JsonLines;
 import io.schism.results.spi.store.RunDirectory;
 import io.schism.results.spi.store.RunStore;
@@ -76,10 +78,7 @@ final class RunExecutor {
             progress.accept("no installed system has a canary, so the campaign cannot be valid");
             return;
         }
-        List<String> arguments = new ArrayList<>(List.of("test"));
-        arguments.addAll(canary.get().arguments());
-        PlannedRun planned = new PlannedRun(
-                "canary, " + canary.get().description(), canary.get().workload(), List.of(), arguments);
+        PlannedRun planned = PlannedRun.canary(canary.get());
         long previousAttempts =
                 campaignDirectory.runs().stream().filter(CampaignRun::canary).count();
         boolean detected = campaignDirectory.runs().stream().anyMatch(CampaignRun::detectedCanary);
@@ -193,20 +192,20 @@ final class RunExecutor {
 
     /** Executes the run with the limits of {@code nightly.yaml}, which apply only to planned runs in real time. */
     private CampaignRun execute(int number, PlannedRun planned, Instant started, Gate gate) {
-        List<String> arguments = number <= 0 || planned.exploration()
-                ? planned.arguments()
-                : matrix.limits().applyTo(planned.arguments());
+        TestSpec test = number <= 0 || planned.exploration()
+                ? planned.test()
+                : matrix.limits().applyTo(planned.test());
         Outcome outcome;
         try {
-            List<String> command = new ArrayList<>(arguments);
-            command.addAll(planned.sweepOptions(campaignDirectory.path()));
+            List<String> command = new ArrayList<>(planned.command());
+            TestSpec inCampaign =
+                    test.withOptional(TestKey.CRASH_POINTS, planned.crashPointsFile(campaignDirectory.path()));
             if (number != 0) {
                 // A run ends at its first new failure, so it must reach the same ids and decisions as the campaign.
-                RunProcess.addOptions(command, List.of("--target-name=" + planned.target()));
-                RunProcess.addOptions(
-                        command, BaselineFile.export(matrix.plugins(), gate.baseline(), campaignDirectory));
+                inCampaign = inCampaign.with(TestKey.TARGET_NAME, planned.target());
+                command.addAll(BaselineFile.export(matrix.plugins(), gate.baseline(), campaignDirectory));
             }
-            outcome = process.run(command);
+            outcome = process.run(command, inCampaign);
         } catch (EnvironmentException | RunStoreException e) {
             // A full disk or a lack of memory ends this run, but not the campaign.
             outcome = new Outcome(null, String.valueOf(e.getMessage()), null, Duration.between(started, Instant.now()));
@@ -223,7 +222,8 @@ final class RunExecutor {
                 planned.target(),
                 planned.workload(),
                 planned.faults(),
-                process.userArguments(arguments),
+                process.userArguments(planned.withTest(test).arguments()),
+                test,
                 started,
                 outcome.took().toMillis(),
                 // What is recorded does not depend on the baseline, which a merge may replace.
@@ -276,7 +276,7 @@ final class RunExecutor {
             for (CampaignRun run : campaignDirectory.runs()) {
                 String name = String.valueOf(Path.of(run.directory()).getFileName());
                 if (run.verdict() == Verdict.UNKNOWN
-                        && run.arguments().contains(environment.name())
+                        && run.test().find(TestKey.ENV).equals(Optional.of(environment.name()))
                         && environment
                                 .clean(
                                         Optional.of(name),

@@ -4,9 +4,11 @@ import io.schism.api.environment.EnvironmentException;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Verdict;
 import io.schism.core.spi.verdict.StoredRun;
-import io.schism.nemesis.schedule.Durations;
 import io.schism.nightly.internal.report.CampaignRun;
 import io.schism.process.spi.JvmOptions;
+import io.schism.results.spec.TestFile;
+import io.schism.results.spec.TestKey;
+import io.schism.results.spec.TestSpec;
 import io.schism.results.spi.store.AtomicFile;
 import io.schism.results.spi.store.Json;
 import io.schism.results.spi.store.JsonLines;
@@ -15,6 +17,7 @@ import io.schism.results.spi.store.RunStore;
 import io.schism.results.spi.store.RunStoreException;
 import java.io.File;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -23,6 +26,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.UUID;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -75,8 +79,9 @@ public final class RunProcess {
      * A started child process. It is stored on disk so that, if the parent Schism process is killed, the next one can
      * adopt the run's outcome.
      */
-    private record StartedRun(long pid, Instant at, List<String> command) {
+    private record StartedRun(long pid, Instant at, List<String> command, TestSpec test) {
         StartedRun {
+            Objects.requireNonNull(test, "test");
             Objects.requireNonNull(at, "at");
         }
 
@@ -112,7 +117,7 @@ public final class RunProcess {
         int pluginIndex = schism.indexOf(PLUGIN_OPTION);
         List<String> command =
                 new ArrayList<>(pluginIndex < 0 ? List.of() : schism.subList(pluginIndex, pluginIndex + 2));
-        command.addAll(withoutPlugin(arguments));
+        command.addAll(arguments);
         return command;
     }
 
@@ -139,42 +144,40 @@ public final class RunProcess {
                 && child.onExit().join().exitValue() == USAGE_ERROR;
     }
 
-    /** Returns the options for failing fast. Data is not kept, because there can be hundreds of failing runs. */
-    private List<String> failFastOptions(List<String> arguments) {
-        if (!failFast
-                || arguments.indexOf(CampaignRun.EXPLORE) == 0
-                || arguments.indexOf(CampaignRun.REPLAY) == 0
-                || arguments.contains("--fail-fast")
-                || arguments.contains("--no-fail-fast")) {
-            return List.of();
-        }
-        return arguments.contains("--keep-data") ? List.of("--fail-fast") : List.of("--fail-fast", "--no-keep-data");
+    /** Returns the test as a child runs it. Data is not kept, because there can be hundreds of failing runs. */
+    private TestSpec withFailFast(TestSpec test) {
+        return failFast && !test.has(TestKey.FAIL_FAST)
+                ? test.with(TestKey.FAIL_FAST, true).withDefault(TestKey.KEEP_DATA, false)
+                : test;
     }
 
-    /** Adds options to the end of a command, but before any {@code --}. */
-    static void addOptions(List<String> command, List<String> options) {
-        command.addAll(command.contains("--") ? command.indexOf("--") : command.size(), options);
-    }
-
-    /** Drops a stored {@code --plugin}, so that a rerun uses the plugin of the current campaign. */
-    private static List<String> withoutPlugin(List<String> arguments) {
-        return arguments.subList(arguments.indexOf(PLUGIN_OPTION) == 0 ? 2 : 0, arguments.size());
+    /** Returns where a child finds its test. One that no command line can repeat is kept beside the runs. */
+    private Path testFile(TestSpec test) {
+        return test.inlinePlan().isEmpty()
+                ? baseDirectory.resolve("last-test.yaml")
+                : runs.resolve("tests")
+                        .resolve(UUID.nameUUIDFromBytes(TestFile.format(test).getBytes(StandardCharsets.UTF_8))
+                                + ".yaml");
     }
 
     /**
-     * Runs {@code schism} with arguments that start at the subcommand. If an earlier parent process started the same run
-     * and was then killed, returns the outcome of that run instead. Call {@link #recorded} once the outcome is stored.
+     * Runs a test. If an earlier parent process started the same run and was then killed, returns the outcome of that run
+     * instead. Call {@link #recorded} once the outcome is stored.
+     *
+     * @param arguments the subcommand, and its arguments that are not part of the test
+     * @param requested the test; {@code schism test} receives it as a file, and other subcommands as options
      */
-    public Outcome run(List<String> arguments) {
+    public Outcome run(List<String> arguments, TestSpec requested) {
         cutShort = false;
         child = null;
+        boolean asFile = arguments.get(0).equals(CampaignRun.TEST);
+        TestSpec test = asFile ? withFailFast(requested).resolvedAgainst(Path.of("")) : requested;
         List<String> command = new ArrayList<>(schism);
-        command.addAll(withoutPlugin(arguments));
-        addOptions(command, failFastOptions(arguments));
-        addOptions(command, List.of("--json", "--runs", runs.toString()));
+        command.addAll(arguments);
+        command.addAll(asFile ? List.of(testFile(test).toString()) : test.arguments());
+        command.addAll(List.of("--json", "--runs", runs.toString()));
         try {
-            Optional<Outcome> orphanOutcome = adoptOrphan(command);
-            return orphanOutcome.isPresent() ? orphanOutcome.get() : ended(start(command));
+            return adoptOrphan(command, test).orElseGet(() -> ended(start(command, test)));
         } finally {
             running = null;
         }
@@ -192,9 +195,12 @@ public final class RunProcess {
         }
     }
 
-    private StartedRun start(List<String> command) {
+    private StartedRun start(List<String> command, TestSpec test) {
         try {
             Files.createDirectories(baseDirectory);
+            Path file = testFile(test);
+            Files.createDirectories(file.resolveSibling(""));
+            AtomicFile.write(file, TestFile.format(test));
             child = JvmOptions.withoutInherited(new ProcessBuilder(command))
                     .redirectOutput(out().toFile())
                     .redirectError(err().toFile())
@@ -202,7 +208,7 @@ public final class RunProcess {
                     .start();
             ProcessHandle process = child.toHandle();
             running = process;
-            StartedRun startedRun = new StartedRun(process.pid(), Instant.now(), command);
+            StartedRun startedRun = new StartedRun(process.pid(), Instant.now(), command, test);
             try {
                 AtomicFile.write(markerFile(), Json.line(startedRun));
             } catch (RunStoreException e) {
@@ -218,7 +224,7 @@ public final class RunProcess {
      * Awaits a run whose parent process was killed. Returns empty if there is no such run, or if it had other arguments
      * or left no verdict.
      */
-    private Optional<Outcome> adoptOrphan(List<String> command) {
+    private Optional<Outcome> adoptOrphan(List<String> command, TestSpec test) {
         Optional<StartedRun> startedRun =
                 JsonLines.read(markerFile(), StartedRun.class).stream().findFirst();
         // The marker may have come from another machine, and must not make this one end an unrelated process.
@@ -231,14 +237,16 @@ public final class RunProcess {
             return Optional.empty();
         }
         Outcome ended = ended(startedRun.get());
-        return startedRun.get().command().equals(command) && ended.verdict() != null
+        return startedRun.get().command().equals(command)
+                        && startedRun.get().test().equals(test)
+                        && ended.verdict() != null
                 ? Optional.of(ended)
                 : Optional.empty();
     }
 
     private Outcome ended(StartedRun startedRun) {
         Optional<ProcessHandle> process = startedRun.process();
-        Duration timeout = timeout(startedRun.command());
+        Duration timeout = timeout(startedRun.test());
         boolean inTime =
                 process.map(running -> awaitOrTerminate(running, timeout)).orElse(true);
         Duration took = Duration.between(startedRun.at(), process.isPresent() ? Instant.now() : written(out()));
@@ -273,7 +281,7 @@ public final class RunProcess {
             // The store resolves links, but callers need a path below the directory as they named it.
             Path directory =
                     runs.resolve(runs.toRealPath().relativize(latest.get().path()));
-            boolean failsFast = startedRun.command().contains("--fail-fast");
+            boolean failsFast = startedRun.test().find(TestKey.FAIL_FAST).orElse(false);
             Optional<String> violation = concluded
                     ? latest.get()
                             .readVerdict()
@@ -289,11 +297,8 @@ public final class RunProcess {
     }
 
     /** Returns the time after which a run counts as hung. */
-    static Duration timeout(List<String> command) {
-        int option = command.lastIndexOf("--" + RunReproducer.TIME_LIMIT);
-        return option < 0 || option + 1 == command.size()
-                ? RUN_TIMEOUT
-                : RUN_TIMEOUT.plus(Durations.parse(command.get(option + 1)).orElse(Duration.ZERO));
+    static Duration timeout(TestSpec test) {
+        return RUN_TIMEOUT.plus(test.find(TestKey.TIME_LIMIT).orElse(Duration.ZERO));
     }
 
     /** Returns when an orphaned run wrote its verdict, which is when it ended. */

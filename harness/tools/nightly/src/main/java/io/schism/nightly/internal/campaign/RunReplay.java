@@ -10,15 +10,16 @@ import io.schism.core.spi.run.Replayer.Options;
 import io.schism.core.spi.run.Replayer.Trial;
 import io.schism.nemesis.schedule.PlannedFault;
 import io.schism.nightly.internal.campaign.RunProcess.Outcome;
+import io.schism.nightly.internal.report.CampaignRun;
 import io.schism.results.Assessment;
 import io.schism.results.Failure;
+import io.schism.results.spec.FaultPlan;
+import io.schism.results.spec.TestKey;
+import io.schism.results.spec.TestSpec;
 import io.schism.results.spi.file.DirectoryTree;
-import io.schism.results.spi.store.AtomicFile;
 import io.schism.results.spi.store.RunDirectory;
 import io.schism.results.spi.store.RunStore;
-import io.schism.results.spi.store.RunStoreException;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -28,8 +29,6 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.TreeMap;
-import java.util.UUID;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -43,20 +42,15 @@ final class RunReplay implements Replayer.Recording {
     /** A difference from the recording. It is {@code decisive} if the run then says nothing about the bug. */
     private record Difference(String description, boolean decisive) {}
 
-    /**
-     * Prepares to play a reproducer.
-     *
-     * @throws IllegalArgumentException if it is more than data, or names something unknown
-     */
+    /** Prepares to play a reproducer that is trusted, or has been {@linkplain RunReproducer#validate validated}. */
     RunReplay(RunReproducer reproducer, Options options) {
-        reproducer.validate(options.plugins(), options.settings().keySet());
         this.reproducer = reproducer;
         this.options = options;
     }
 
     @Override
     public String system() {
-        return reproducer.system();
+        return reproducer.system(options);
     }
 
     @Override
@@ -77,14 +71,16 @@ final class RunReplay implements Replayer.Recording {
     }
 
     private Trial play(Optional<String> binary, boolean failFast) {
-        List<String> arguments = arguments(binary);
+        TestSpec test = test(binary);
+        List<String> command = new ArrayList<>(List.of(CampaignRun.TEST));
+        options.baselineSources().forEach(source -> command.addAll(List.of("--baseline", source)));
         try {
             Path scratch = Files.createTempDirectory("schism-replay");
             try {
                 RunProcess process = new RunProcess(options.schism(), scratch, options.runs());
                 process.failFast(failFast);
                 playing = Optional.of(process);
-                Outcome outcome = process.run(arguments);
+                Outcome outcome = process.run(command, test);
                 if (process.rejectedArguments()) {
                     throw new IllegalArgumentException(outcome.reason());
                 }
@@ -103,49 +99,27 @@ final class RunReplay implements Replayer.Recording {
         playing.ifPresent(RunProcess::stop);
     }
 
-    private List<String> arguments(Optional<String> binary) {
-        Map<String, String> values = new TreeMap<>(reproducer.options());
-        binary.ifPresent(program -> values.put(RunReproducer.BINARY, program));
-        for (String option : reproducer.needs()) {
-            if (!values.containsKey(option) && !overridden(option)) {
-                throw new IllegalArgumentException(
-                        "the recording had --" + option + ", which a replay takes only from you; add "
-                                + (option.equals(RunReproducer.BINARY) ? "" : "-- ") + "--" + option + " VALUE");
+    private TestSpec test(Optional<String> binary) {
+        TestSpec given = options.overrides().withOptional(TestKey.BINARY, binary);
+        for (String name : reproducer.test().get(TestKey.NEEDS)) {
+            if (TestKey.named(name).filter(given::has).isEmpty()) {
+                throw new IllegalArgumentException("the recording had --" + name
+                        + ", which a replay takes only from you; add --" + name + " VALUE");
             }
         }
-        values.put("system", reproducer.system());
-        values.keySet().removeIf(this::overridden);
-        List<String> arguments = new ArrayList<>(List.of("test"));
-        values.forEach((name, value) -> arguments.addAll(List.of("--" + name, value)));
-        Map<String, String> settings = new TreeMap<>(reproducer.settings());
-        settings.putAll(options.settings());
-        settings.forEach((name, value) -> arguments.addAll(List.of("--set", name + "=" + value)));
-        arguments.add("--target-name=" + options.targetName().orElse(reproducer.target()));
-        options.baselineSources().forEach(source -> arguments.addAll(List.of("--baseline", source)));
-        arguments.addAll(
-                reproducer.faults().isEmpty()
-                        ? List.of("--faults", "none")
-                        : List.of("--plan", storePlan().toString()));
-        arguments.addAll(options.testOptions());
-        return arguments;
-    }
-
-    private boolean overridden(String option) {
-        return options.testOptions().stream().anyMatch(argument -> argument.split("=", 2)[0].equals("--" + option));
-    }
-
-    /** Stores the plan beside the runs, whose command lines refer to it. */
-    private Path storePlan() {
-        String plan = reproducer.plan();
-        Path directory = options.runs().toAbsolutePath().resolve("plans");
-        try {
-            Files.createDirectories(directory);
-        } catch (IOException e) {
-            throw new RunStoreException("cannot create", directory, e);
+        TestSpec test = reproducer.test().withDefault(TestKey.SYSTEM, system());
+        if (!comparedFaults().isEmpty()) {
+            // The comparison decides which faults are needed, so the run must not.
+            test = test.withPlan(new FaultPlan.Inline(comparedFaults().stream()
+                    .map(step -> new FaultPlan.Step(step.fault(), "", true))
+                    .toList()));
         }
-        Path file = directory.resolve(UUID.nameUUIDFromBytes(plan.getBytes(StandardCharsets.UTF_8)) + ".jsonl");
-        AtomicFile.write(file, plan);
-        return file;
+        return test.overriddenBy(given).without(TestKey.EXPECT, TestKey.NEEDS);
+    }
+
+    /** Returns the faults that a run must repeat to say anything about the expected failure. */
+    private List<FaultPlan.Step> comparedFaults() {
+        return reproducer.test().has(TestKey.EXPECT) ? reproducer.faults() : List.of();
     }
 
     private Trial assess(Outcome outcome) {
@@ -157,7 +131,7 @@ final class RunReplay implements Replayer.Recording {
         }
         List<Difference> differences = differences(stored.orElseThrow(), result.get());
         Optional<Failure> found = stored.orElseThrow().readFailures().stream()
-                .filter(reproducer.expected()::matches)
+                .filter(reproducer::isReproducedBy)
                 .findFirst();
         if (found.isPresent() && verdict == Verdict.INVALID) {
             return trial(Finding.FAILED, verdict, found.get().message(), differences, stored);
@@ -198,13 +172,13 @@ final class RunReplay implements Replayer.Recording {
         Map<Long, String> obstacles = InjectedFault.obstaclesIn(run);
         boolean complete = !run.failedFast();
         List<Difference> differences = new ArrayList<>();
-        for (RunReproducer.Step step : reproducer.faults()) {
+        for (FaultPlan.Step step : comparedFaults()) {
             PlannedFault planned = step.fault();
             difference(step, injected.get(planned.id()), obstacles.get((long) planned.id()))
                     .filter(what -> complete || injected.containsKey(planned.id()))
                     .filter(what -> !planned.fault().equals(FaultPeriod.Family.LAG.id()))
                     .ifPresent(what -> differences.add(new Difference(
-                            "fault " + planned.id() + " (" + planned.label() + ") " + what, step.required())));
+                            "fault " + planned.id() + " (" + planned.label() + ") " + what, !step.optional())));
         }
         List<String> met = RecordedIncident.conditionsIn(result);
         reproducer.expected().conditions().stream()
@@ -215,7 +189,7 @@ final class RunReplay implements Replayer.Recording {
     }
 
     private static Optional<String> difference(
-            RunReproducer.Step step, @Nullable InjectedFault fault, @Nullable String obstacle) {
+            FaultPlan.Step step, @Nullable InjectedFault fault, @Nullable String obstacle) {
         if (fault == null) {
             return Optional.of("was not injected" + (obstacle == null ? "" : ": " + obstacle));
         }
@@ -223,7 +197,7 @@ final class RunReplay implements Replayer.Recording {
             return Optional.of((fault.hits().isEmpty() ? "came while there was no leader" : "hit a " + fault.hits())
                     + ", but the recording has it hit a " + step.hits());
         }
-        return step.required() && !fault.tookEffect() ? Optional.of("had no verified effect") : Optional.empty();
+        return !step.optional() && !fault.tookEffect() ? Optional.of("had no verified effect") : Optional.empty();
     }
 
     private Trial trial(
@@ -234,8 +208,11 @@ final class RunReplay implements Replayer.Recording {
                 .flatMap(directory -> directory.readCards().stream())
                 .filter(found -> verdict == Verdict.INVALID)
                 .min(Comparator.comparing(found -> !found.violation().equals(reason)));
-        List<String> summary =
-                new ArrayList<>(List.of("", verdict.id().toUpperCase(Locale.ROOT) + "  " + reproducer.describe(), ""));
+        List<String> summary = new ArrayList<>(List.of(
+                "",
+                verdict.id().toUpperCase(Locale.ROOT) + "  "
+                        + new RunReproducer(reproducer.test().overriddenBy(options.overrides())).describe(),
+                ""));
         card.ifPresentOrElse(found -> summary.addAll(found.lines()), () -> summary.add("        " + reason));
         card.ifPresent(found -> summary.add("id      " + found.id()));
         if (verdict == Verdict.INVALID && finding != Finding.FAILED) {

@@ -6,13 +6,14 @@ import io.schism.core.spi.plugin.Plugins;
 import io.schism.core.spi.run.Replayer.Finding;
 import io.schism.core.spi.run.Replayer.Options;
 import io.schism.core.spi.run.Replayer.Trial;
-import io.schism.nemesis.schedule.Durations;
 import io.schism.nightly.internal.campaign.RecordedIncident.Selection;
 import io.schism.nightly.internal.report.CampaignRun;
 import io.schism.results.RunInfo;
+import io.schism.results.spec.TestFile;
+import io.schism.results.spec.TestKey;
+import io.schism.results.spec.TestSpec;
 import io.schism.results.spi.report.CommandLine;
 import io.schism.results.spi.store.AtomicFile;
-import io.schism.results.spi.store.Json;
 import io.schism.results.spi.store.JsonLines;
 import io.schism.results.spi.store.RunDirectory;
 import io.schism.results.spi.store.RunStore;
@@ -25,16 +26,13 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.Deque;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Searches for a short run that reliably violates the same guarantee as a failing one. It starts from the smallest run
@@ -123,9 +121,8 @@ public final class Shrink {
         return new Shrink(
                 incident,
                 run.path(),
-                RunReplayer.trusting(info, plugins, schism, trialsIn(run.path())),
-                Optional.ofNullable(info.configuration().get(RunReproducer.BINARY))
-                        .map(String::valueOf),
+                new Options(plugins, schism, RunReplayer.trusting(info), trialsIn(run.path())),
+                info.test().find(TestKey.BINARY),
                 budget,
                 progress);
     }
@@ -142,7 +139,7 @@ public final class Shrink {
             throw new IllegalArgumentException(
                     "it is not invalid, so there is nothing to shrink; specify an invalid run");
         }
-        incident.whole().validate(options.plugins(), options.settings().keySet());
+        incident.whole().validate(options);
         this.incident = incident;
         this.options = options;
         this.binary = binary;
@@ -295,64 +292,64 @@ public final class Shrink {
     }
 
     private Selection repeated(Selection selection) {
-        Duration once =
-                RunReproducer.timeLimit(incident.part(selection.withRounds(1)).options());
+        Duration once = incident.part(selection.withRounds(1)).timeLimit();
         return selection.withRounds((int) Math.max(1, Math.min(ROUNDS, MAX_REPEATED_TIME.dividedBy(once))));
     }
 
     /** Returns the options for the requests of the counterexample alone or, failing that, for fewer clients. */
-    private Map<String, String> lighterLoad(Selection selection) {
-        Map<String, String> narrower = narrowerWorkload(selection);
-        Map<String, String> lighter = new HashMap<>(narrower.isEmpty() ? fewClients(selection) : narrower);
-        Durations.parse(incident.options().getOrDefault(RunReproducer.CALL_TIMEOUT, ""))
-                .filter(recorded -> !lighter.isEmpty() && recorded.compareTo(LIGHT_CALL_TIMEOUT) > 0)
-                .ifPresent(recorded -> lighter.put(RunReproducer.CALL_TIMEOUT, LIGHT_CALL_TIMEOUT.toMillis() + "ms"));
-        return lighter;
+    private TestSpec lighterLoad(Selection selection) {
+        TestSpec current = incident.part(selection).test();
+        Optional<Duration> shorter = incident.options()
+                .find(TestKey.CALL_TIMEOUT)
+                .filter(recorded -> recorded.compareTo(LIGHT_CALL_TIMEOUT) > 0)
+                .map(recorded -> LIGHT_CALL_TIMEOUT);
+        return narrowerWorkload(current)
+                .or(() -> fewClients(current))
+                .map(lighter -> lighter.withOptional(TestKey.CALL_TIMEOUT, shorter))
+                .orElse(TestSpec.EMPTY);
     }
 
-    private Map<String, String> narrowerWorkload(Selection selection) {
-        return workload(incident.options().get(RunReproducer.WORKLOAD))
+    private Optional<TestSpec> narrowerWorkload(TestSpec current) {
+        return workload(incident.options().get(TestKey.WORKLOAD))
                 .flatMap(original -> original.narrowedTo(incident.functions()))
                 .flatMap(this::workload)
-                .map(narrower -> Map.of(
-                        RunReproducer.WORKLOAD, narrower.name(),
-                        RunReproducer.CONCURRENCY,
-                                Integer.toString(
-                                        narrower.defaultProcessesPerNode() * number(selection, RunReproducer.NODES))))
-                .orElse(Map.of());
+                .map(narrower -> withClients(narrower.defaultProcessesPerNode() * nodes(current))
+                        .with(TestKey.WORKLOAD, narrower.name()));
     }
 
-    private Map<String, String> fewClients(Selection selection) {
-        return workload(incident.part(selection).options().get(RunReproducer.WORKLOAD))
+    private Optional<TestSpec> fewClients(TestSpec current) {
+        return workload(current.get(TestKey.WORKLOAD))
                 .map(Workload::defaultProcessesPerNode)
-                .map(usual ->
-                        (usual > FEW_CLIENTS_PER_NODE ? usual / 2 : usual) * number(selection, RunReproducer.NODES))
-                .filter(few -> few < number(selection, RunReproducer.CONCURRENCY))
-                .map(few -> Map.of(RunReproducer.CONCURRENCY, few.toString()))
-                .orElse(Map.of());
+                .map(usual -> (usual > FEW_CLIENTS_PER_NODE ? usual / 2 : usual) * nodes(current))
+                .filter(few -> few < clients(current))
+                .map(Shrink::withClients);
     }
 
     /** Keeps the clients per node, because workloads need a multiple of the node count. */
-    private Map<String, String> fewerNodes(Selection selection) {
-        int nodes = number(selection, RunReproducer.NODES);
-        int clients = Math.max(1, number(selection, RunReproducer.CONCURRENCY) / nodes) * MIN_NODES;
-        return nodes <= MIN_NODES
-                ? Map.of()
-                : Map.of(
-                        RunReproducer.NODES,
-                        Integer.toString(MIN_NODES),
-                        RunReproducer.CONCURRENCY,
-                        Integer.toString(clients));
+    private TestSpec fewerNodes(Selection selection) {
+        TestSpec current = incident.part(selection).test();
+        return nodes(current) <= MIN_NODES
+                ? TestSpec.EMPTY
+                : withClients(Math.max(1, clients(current) / nodes(current)) * MIN_NODES)
+                        .with(TestKey.NODES, MIN_NODES);
     }
 
-    private Optional<SessionWorkload> workload(@Nullable String name) {
+    private Optional<SessionWorkload> workload(String name) {
         return SystemWorkloads.of(options.plugins().system(incident.system())).workloads().stream()
                 .filter(workload -> workload.name().equals(name))
                 .findFirst();
     }
 
-    private int number(Selection selection, String option) {
-        return Integer.parseInt(incident.part(selection).options().getOrDefault(option, "1"));
+    private static int nodes(TestSpec test) {
+        return test.find(TestKey.NODES).orElse(1);
+    }
+
+    private static int clients(TestSpec test) {
+        return test.find(TestKey.CONCURRENCY).map(Integer::valueOf).orElse(1);
+    }
+
+    private static TestSpec withClients(int count) {
+        return TestSpec.EMPTY.with(TestKey.CONCURRENCY, Integer.toString(count));
     }
 
     private Selection best() {
@@ -383,7 +380,7 @@ public final class Shrink {
 
         Tally tally = tally(reproducer);
         while (!enough.test(tally) && tally.inconclusive < MAX_INCONCLUSIVE + tally.runs) {
-            Duration load = RunReproducer.timeLimit(reproducer.options());
+            Duration load = reproducer.timeLimit();
             if (stopped || System.nanoTime() - startNanos + load.toNanos() > budget.toNanos()) {
                 throw new BudgetExhaustedException();
             }
@@ -424,7 +421,8 @@ public final class Shrink {
     }
 
     private String key(RunReproducer reproducer) {
-        return UUID.nameUUIDFromBytes((Json.line(reproducer) + binary.orElse("")).getBytes(StandardCharsets.UTF_8))
+        return UUID.nameUUIDFromBytes(
+                        (TestFile.format(reproducer.test()) + binary.orElse("")).getBytes(StandardCharsets.UTF_8))
                 .toString();
     }
 
@@ -452,7 +450,7 @@ public final class Shrink {
                 .toList();
         RunReproducer measured =
                 reproducer.expecting(reproducer.expected().measured(failed.size(), tally(reproducer).runs, conditions));
-        AtomicFile.write(file, Json.indented(measured) + "\n");
+        AtomicFile.write(file, TestFile.format(measured.test()));
         return measured;
     }
 }

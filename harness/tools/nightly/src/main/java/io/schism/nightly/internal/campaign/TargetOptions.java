@@ -1,12 +1,10 @@
 package io.schism.nightly.internal.campaign;
 
-import io.schism.core.spi.options.RunOptions;
 import io.schism.nemesis.schedule.Durations;
 import io.schism.nightly.internal.campaign.Matrix.InvalidValueException;
-import java.nio.file.Path;
+import io.schism.results.spec.TestKey;
+import io.schism.results.spec.TestSpec;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Optional;
 
 /** The options of {@code schism test} that a target in {@code nightly.yaml} sets under the same names. */
@@ -39,19 +37,11 @@ record TargetOptions(
         return compose.isPresent() || image.isPresent();
     }
 
-    List<String> arguments() {
-        List<String> arguments = new ArrayList<>();
-        compose.ifPresent(file -> arguments.addAll(List.of("--compose", file)));
-        image.ifPresent(name -> arguments.addAll(List.of("--image", name)));
-        nodes.ifPresent(count -> arguments.addAll(List.of("--nodes", count.toString())));
-        timeLimit.ifPresent(limit -> arguments.addAll(List.of("--time-limit", limit)));
-        return arguments;
-    }
-
-    /** Sets the options that determine which faults are available. */
-    void applyTo(RunOptions run) {
-        compose.map(Path::of).ifPresent(run::compose);
-        image.ifPresent(run::image);
-        nodes.ifPresent(run::nodes);
+    TestSpec test() {
+        return TestSpec.EMPTY
+                .withOptional(TestKey.COMPOSE, compose)
+                .withOptional(TestKey.IMAGE, image)
+                .withOptional(TestKey.NODES, nodes)
+                .withOptional(TestKey.TIME_LIMIT, timeLimit.flatMap(Durations::parse));
     }
 }

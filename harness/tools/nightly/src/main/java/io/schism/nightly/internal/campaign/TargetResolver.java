@@ -21,6 +21,8 @@ import io.schism.nemesis.catalog.FaultCatalog;
 import io.schism.nemesis.control.Control;
 import io.schism.nemesis.schedule.FaultLabel;
 import io.schism.nightly.internal.campaign.Matrix.Entry;
+import io.schism.results.spec.TestKey;
+import io.schism.results.spec.TestSpec;
 import io.schism.workloads.SessionWorkload;
 import java.util.ArrayList;
 import java.util.List;
@@ -191,8 +193,8 @@ final class TargetResolver {
      */
     private CampaignTarget probed(Entry entry) {
         Doctor doctor = new Doctor(matrix.plugins(), entry.version(), entry.hosts());
-        RunOptions run = doctor.options(entry.environment(), entry.system());
-        entry.options().applyTo(run);
+        RunOptions run = doctor.options(entry.environment(), entry.system())
+                .with(entry.options().test());
         Database system = entry.options().usesImages()
                 ? run.settings(entry.set()).build().createSystem(false, progress)
                 : matrix.plugins().system(entry.system()).create(SystemOptions.local(entry.set(), entry.version()));
@@ -234,13 +236,13 @@ final class TargetResolver {
                         .nodes()
                         .map(count -> ", " + Formats.count(count, "node"))
                         .orElse("");
-        List<String> options = new ArrayList<>(List.of("--system", type.name(), "--env", entry.environment()));
-        if (!entry.hosts().isEmpty()) {
-            options.addAll(List.of("--hosts", String.join(",", entry.hosts())));
-        }
-        options.addAll(entry.options().arguments());
-        entry.version().ifPresent(version -> options.addAll(List.of("--binary", version)));
-        new TreeMap<>(entry.set()).forEach((key, value) -> options.addAll(List.of("--set", key + "=" + value)));
+        TestSpec options = TestSpec.EMPTY
+                .with(TestKey.SYSTEM, type.name())
+                .with(TestKey.ENV, entry.environment())
+                .with(TestKey.HOSTS, entry.hosts())
+                .overriddenBy(entry.options().test())
+                .withOptional(TestKey.BINARY, entry.version())
+                .withSettings(new TreeMap<>(entry.set()));
         List<SessionWorkload> requestedWorkloads = matrix.workloads().isEmpty()
                 ? SystemWorkloads.of(type).nightlyWorkloads()
                 : SystemWorkloads.of(type).workloads().stream()

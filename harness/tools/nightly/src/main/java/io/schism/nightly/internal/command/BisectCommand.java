@@ -11,7 +11,8 @@ import io.schism.nightly.internal.campaign.Bisect;
 import io.schism.nightly.internal.campaign.RunReplayer;
 import io.schism.process.spi.Sha256;
 import io.schism.results.RunInfo;
-import io.schism.results.spi.report.CommandLine;
+import io.schism.results.spec.TestKey;
+import io.schism.results.spec.TestSpec;
 import io.schism.results.spi.store.RunDirectory;
 import io.schism.results.spi.store.RunStore;
 import io.schism.results.spi.store.RunStoreException;
@@ -19,7 +20,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -106,7 +106,7 @@ public final class BisectCommand extends Subcommand {
                 .filter(found -> !run.readFailures().isEmpty())
                 .orElseThrow(() -> new UsageException(
                         directory + " is not invalid, so there is nothing to bisect; specify an invalid run"));
-        if (!Collections.disjoint(CommandLine.placement(info).keySet(), List.of("image", "compose"))) {
+        if (info.test().has(TestKey.IMAGE) || info.test().has(TestKey.COMPOSE)) {
             throw new UsageException(directory
                     + " took its version from --image or --compose; repeat it with --binary, and bisect that run");
         }
@@ -115,15 +115,8 @@ public final class BisectCommand extends Subcommand {
 
     /** The settings and hosts of a run are trusted, unlike those of a reproducer. */
     private Replayer.Options options(Optional<RunInfo> run, Path runs) {
-        Optional<Replayer.Options> recorded = run.map(info -> RunReplayer.trusting(info, plugins(), List.of(), runs));
-        Map<String, String> all =
-                new LinkedHashMap<>(recorded.map(Replayer.Options::settings).orElse(Map.of()));
-        all.putAll(settings);
-        return new Replayer.Options(
-                plugins(),
-                main.relaunchCommand(),
-                all,
-                recorded.map(Replayer.Options::testOptions).orElse(List.of()),
-                runs);
+        TestSpec overrides =
+                run.map(RunReplayer::trusting).orElse(TestSpec.EMPTY).withSettings(settings);
+        return new Replayer.Options(plugins(), main.relaunchCommand(), overrides, runs);
     }
 }

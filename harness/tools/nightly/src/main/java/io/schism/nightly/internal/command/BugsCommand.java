@@ -12,6 +12,7 @@ import io.schism.cli.spi.console.Subcommand;
 import io.schism.cli.spi.console.UsageException;
 import io.schism.core.spi.plugin.Plugins;
 import io.schism.nightly.internal.campaign.BugCatalog;
+import io.schism.results.spec.TestSpec;
 import io.schism.results.spi.report.CommandLine;
 import io.schism.workloads.catalog.Workloads;
 import java.io.PrintWriter;
@@ -173,7 +174,8 @@ public final class BugsCommand extends Subcommand {
         int maxAttempts = repeat != null ? repeat : attempts != null ? attempts : bug.attempts();
         List<BugReport.Trial> trials = new ArrayList<>();
         for (int seed = 1; seed <= maxAttempts; seed++) {
-            Optional<BugReport.Trial> runTrial = runTrial("reproduction", bug.reproduction(), seed, out, interrupts);
+            Optional<BugReport.Trial> runTrial =
+                    runTrial("reproduction", bug.reproduction().arguments(), seed, out, interrupts);
             if (runTrial.isEmpty()) {
                 long reproductions =
                         trials.stream().filter(trial -> trial.shows(bug)).count();
@@ -187,7 +189,7 @@ public final class BugsCommand extends Subcommand {
                 break;
             }
         }
-        Optional<BugReport.Trial> control = runTrial("control", bug.control(), 1, out, interrupts);
+        Optional<BugReport.Trial> control = runTrial("control", bug.control().arguments(), 1, out, interrupts);
         if (control.isEmpty()) {
             out.println("  stopped before the control run finished");
             out.flush();
@@ -238,11 +240,11 @@ public final class BugsCommand extends Subcommand {
     }
 
     /** Returns the command line of a run. It names the plug-in of this invocation if that provides the system. */
-    private String command(KnownBug bug, List<String> arguments) {
+    private String command(KnownBug bug, TestSpec test) {
         if (Plugins.installed().systemNames().contains(bug.system())) {
-            return bug.command(arguments);
+            return bug.command(test);
         }
-        return CommandLine.schism(Stream.of(globalOptions(), List.of("test"), arguments)
+        return CommandLine.schism(Stream.of(globalOptions(), List.of("test"), test.arguments())
                 .flatMap(List::stream)
                 .toList());
     }

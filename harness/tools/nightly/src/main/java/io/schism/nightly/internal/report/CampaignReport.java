@@ -3,10 +3,10 @@ package io.schism.nightly.internal.report;
 import io.schism.checkers.Verdict;
 import io.schism.checkers.spi.Formats;
 import io.schism.core.spi.verdict.Baseline;
-import io.schism.core.spi.verdict.Limits;
 import io.schism.results.Assessment;
 import io.schism.results.Assessment.Result;
 import io.schism.results.Failure;
+import io.schism.results.spec.TestKey;
 import io.schism.results.spi.page.Page;
 import io.schism.results.spi.report.CommandLine;
 import java.nio.file.Path;
@@ -22,7 +22,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
@@ -96,24 +95,7 @@ public final class CampaignReport {
             return CommandLine.schism(arguments);
         }
         Path path = directory.resolve(reproducer.orElse(Path.of(run.directory())));
-        List<String> replay = new ArrayList<>(options(arguments, "--plugin"));
-        replay.addAll(List.of(CampaignRun.REPLAY, fromWorkingDirectory(path)));
-        replay.addAll(options(arguments, "--binary", "--set"));
-        List<String> placement = options(arguments, "--hosts", "--compose", "--image");
-        if (!placement.isEmpty()) {
-            replay.add("--");
-            replay.addAll(placement);
-        }
-        return CommandLine.schism(replay);
-    }
-
-    /** Returns the options with these names, each followed by its value. */
-    private static List<String> options(List<String> arguments, String... names) {
-        return IntStream.range(1, arguments.size())
-                .filter(i -> List.of(names).contains(arguments.get(i - 1)))
-                .mapToObj(i -> arguments.subList(i - 1, i + 1))
-                .flatMap(List::stream)
-                .toList();
+        return CommandLine.replay(arguments, run.test(), fromWorkingDirectory(path));
     }
 
     /** Returns the failures of earlier campaigns that repeats of their runs on a new build did not have. */
@@ -168,7 +150,7 @@ public final class CampaignReport {
     }
 
     static boolean hasLimits(CampaignRun run) {
-        return Limits.OPTIONS.stream().anyMatch(option -> run.arguments().contains("--" + option))
+        return run.test().keys().stream().anyMatch(key -> key.section() == TestKey.Section.LIMITS)
                 || run.failures().stream().anyMatch(Failure::exceedsLimit);
     }
 

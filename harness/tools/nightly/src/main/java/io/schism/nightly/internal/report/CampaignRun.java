@@ -17,6 +17,8 @@ import io.schism.core.spi.verdict.Fingerprint;
 import io.schism.nemesis.Coverage;
 import io.schism.results.Failure;
 import io.schism.results.RunInfo;
+import io.schism.results.spec.TestKey;
+import io.schism.results.spec.TestSpec;
 import io.schism.results.spi.CoverageSummary;
 import io.schism.results.spi.Thoroughness;
 import io.schism.results.spi.store.RunDirectory;
@@ -44,6 +46,7 @@ import org.jspecify.annotations.Nullable;
  * @param workload the workload name, or {@value #EXPLORE}
  * @param faults the requested faults, in {@code --faults} syntax
  * @param arguments the command line that repeats the run, starting at the subcommand; untrusted, so never execute it
+ * @param test the test that those arguments describe; equally untrusted
  * @param started the start time
  * @param milliseconds the duration, including setup and checking
  * @param verdict the verdict, or null if the run ended without one
@@ -62,12 +65,14 @@ public record CampaignRun(
         String workload,
         List<String> faults,
         List<String> arguments,
+        TestSpec test,
         Instant started,
         @JsonProperty("durationMs") long milliseconds,
 
         @JsonSerialize(nullsUsing = MissingVerdictSerializer.class)
         @JsonDeserialize(converter = VerdictConverter.class)
-        @Nullable Verdict verdict,
+        @Nullable
+        Verdict verdict,
 
         String reason,
         List<Failure> failures,
@@ -112,6 +117,9 @@ public record CampaignRun(
     /** The value stored in {@code campaign.jsonl} in place of the verdict if the run ended without one. */
     private static final String FAILED = "failed";
 
+    /** The command that runs a test in real time. */
+    public static final String TEST = "test";
+
     /** The command that searches in lock-step. It also stands for the workload of such a run. */
     public static final String EXPLORE = "explore";
 
@@ -149,6 +157,7 @@ public record CampaignRun(
     public CampaignRun {
         faults = List.copyOf(faults);
         arguments = List.copyOf(arguments);
+        test = Objects.requireNonNullElse(test, TestSpec.EMPTY);
         Objects.requireNonNull(started, "started");
         failures = verdict == Verdict.INVALID && failures.isEmpty()
                 ? List.of(new Failure("run", "", "", 1, reason))
@@ -178,6 +187,7 @@ public record CampaignRun(
                 workload,
                 faults,
                 arguments,
+                test,
                 started,
                 milliseconds,
                 verdict,
@@ -200,12 +210,9 @@ public record CampaignRun(
                 .filter(path -> path.startsWith("runs") && path.getNameCount() > 1);
     }
 
-    /** Returns the value of {@code --seed}; empty if it is missing or not a number. */
+    /** Returns the seed; empty if the run chose its own. */
     public Optional<Long> seed() {
-        int value = arguments.lastIndexOf("--seed") + 1;
-        return value > 0 && value < arguments.size() && arguments.get(value).matches("\\d{1,18}")
-                ? Optional.of(Long.parseLong(arguments.get(value)))
-                : Optional.empty();
+        return test.find(TestKey.SEED).filter(seed -> seed >= 0);
     }
 
     public Duration duration() {
@@ -229,7 +236,7 @@ public record CampaignRun(
 
     /** Returns the file in which {@code schism shrink} stores the reproducer of a failure, relative to a run directory. */
     public static String shrunkFile(String id) {
-        return "shrunk/reproducer-" + id.replaceAll("[^\\w-]", "-") + ".json";
+        return "shrunk/reproducer-" + id.replaceAll("[^\\w-]", "-") + ".yaml";
     }
 
     /** Returns the build that was tested; empty if unknown. */

@@ -5,13 +5,13 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 
 import io.schism.core.spi.plugin.Plugins;
 import io.schism.core.spi.run.Replayer;
+import io.schism.results.spec.TestSpec;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -21,7 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(300)
 class BisectIT {
     private static final String BEHAVIOR = """
-            case "$*" in
+            case "$test" in
               */binary-bad*) anomaly=stale-read;;
               */binary-other*) anomaly=lease-expired-early;;
               */binary-broken*) echo "schism: no leader" >&2; exit 70;;
@@ -41,11 +41,7 @@ class BisectIT {
         recording = Replayer.open(
                 scripted.run,
                 new Replayer.Options(
-                        Plugins.installed(),
-                        scripted.schism(BEHAVIOR),
-                        Map.of(),
-                        List.of(),
-                        directory.resolve("runs")));
+                        Plugins.installed(), scripted.schism(BEHAVIOR), TestSpec.EMPTY, directory.resolve("runs")));
     }
 
     @Test

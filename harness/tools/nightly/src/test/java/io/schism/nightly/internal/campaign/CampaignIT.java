@@ -11,6 +11,9 @@ import io.schism.core.spi.verdict.Baseline;
 import io.schism.nightly.internal.report.CampaignDirectory;
 import io.schism.nightly.internal.report.CampaignReport;
 import io.schism.nightly.internal.report.CampaignRun;
+import io.schism.results.spec.TestFile;
+import io.schism.results.spec.TestKey;
+import io.schism.results.spec.TestSpec;
 import io.schism.results.spi.store.Json;
 import io.schism.results.spi.store.RunStore;
 import java.io.IOException;
@@ -46,12 +49,12 @@ class CampaignIT {
             # Creates a run directory and prints its verdict, as Schism does.
             for last; do :; done
             run="$last/store/$$"; mkdir -p "$run"; echo '{}' > "$run/run.json"
-            for fault in $(echo "$*" | sed 's/.*--faults //; s/ .*//; s/,/ /g'); do
+            for fault in $(sed -n 's/,/ /g; s/^faults: //p' "$last/../last-test.yaml"); do
               id=$((id + 1))
               echo "$fault" | sed 's/\\(.*\\)[:@]\\(.*\\)/{"id":'$id',"event":"evidence","verified":true,"fault":"\\1","variant":"\\2"}/'
             done > "$run/faults.jsonl"
             verdict=%s
-            case "$*" in *"read=stale"*) verdict=%s;; esac
+            case $(cat "$last/../last-test.yaml") in *"read: stale"*) verdict=%s;; esac
             echo "{\\"verdict\\": \\"$verdict\\", \\"reason\\": \\"scripted verdict\\", \\"checkers\\": []}" > "$run/verdict.json"
             echo "{\\"verdict\\": \\"$verdict\\", \\"reason\\": \\"scripted verdict\\", \\"directory\\": \\"$run\\"}"
             """;
@@ -157,7 +160,7 @@ class CampaignIT {
     void followsGivenPlanAndRejectsAnotherOnResume() throws IOException {
         CampaignTarget target = new CampaignTarget(
                 "elsewhere",
-                List.of("--system", "ratis", "--env", "local"),
+                TestSpec.parse("--system ratis --env local"),
                 List.of("register"),
                 List.of("kill@one"),
                 1,
@@ -185,7 +188,7 @@ class CampaignIT {
     void refusesToResumeAPlanThatNamesAnotherProgram() throws IOException {
         campaign(FAKE_SCHISM.formatted("valid", "invalid"), 2, 1, 1);
         String plan = read(directory().path().resolve("plan.json"));
-        directory().write("plan.json", plan.replace("\"--env\"", "\"--binary\",\"/bin/true\",\"--env\""));
+        directory().write("plan.json", plan.replace("\"env\"", "\"binary\":\"/bin/true\",\"env\""));
 
         assertThatThrownBy(() -> fullCampaign("", BUDGET)).hasMessageContaining("that the matrix does not offer");
     }
@@ -323,7 +326,9 @@ class CampaignIT {
                 "[ $1 != explore ] || { echo 'schism: no lock-step here; use test' >&2; exit " + exitCode + "; }\n";
         return fullCampaign(
                 rejection
-                        + FAKE_SCHISM.replace("read=stale", "read=serializable").formatted("valid", "invalid"),
+                        + FAKE_SCHISM
+                                .replace("read: stale", "read: serializable")
+                                .formatted("valid", "invalid"),
                 Duration.ofDays(1));
     }
 
@@ -363,10 +368,14 @@ class CampaignIT {
 
         assertThat(catalog.canary(MatrixFile.read(Plugins.installed(), matrix))
                         .orElseThrow()
+                        .test()
                         .arguments())
                 .contains("read=serializable")
                 .endsWith("--binary", "3.6");
-        assertThat(catalog.canary(Matrix.all(Plugins.installed())).orElseThrow().arguments())
+        assertThat(catalog.canary(Matrix.all(Plugins.installed()))
+                        .orElseThrow()
+                        .test()
+                        .arguments())
                 .contains("read=stale");
     }
 
@@ -383,7 +392,7 @@ class CampaignIT {
     @Test
     void skipsATargetAfterThreeHarnessErrorsAndSaysSo() throws IOException {
         planOptions = new PlanOptions(Optional.empty(), Optional.empty(), 3, 1, 1);
-        String brokenExceptForCanary = "case \"$*\" in *stale*) ;; *) exit 70;; esac\n";
+        String brokenExceptForCanary = "case $(cat \"$2\") in *stale*) ;; *) exit 70;; esac\n";
 
         CampaignReport report =
                 fullCampaign(brokenExceptForCanary + FAKE_SCHISM.formatted("valid", "invalid"), Duration.ofDays(1));
@@ -396,7 +405,7 @@ class CampaignIT {
     @Test
     void retriesAnInconclusiveRunOnce() throws IOException {
         String unknownOnce =
-                "$([ -e \"$0.tried\" ] && echo valid || echo unknown); case \"$*\" in *stale*) ;; *) touch \"$0.tried\";; esac";
+                "$([ -e \"$0.tried\" ] && echo valid || echo unknown); case $(cat \"$2\") in *stale*) ;; *) touch \"$0.tried\";; esac";
 
         CampaignReport report = fullCampaign(FAKE_SCHISM.formatted(unknownOnce, "invalid"), BUDGET.multipliedBy(2));
 
@@ -431,38 +440,38 @@ class CampaignIT {
 
     @Test
     void replaysTheRegressionFilesOfItsSystemFirst() throws IOException {
-        String file = Json.line(
+        String file = TestFile.format(
                 new RecordedIncident(Plugins.installed(), RunStore.open(new ScriptedRuns(runs).run), Optional.empty())
-                        .whole());
+                        .whole()
+                        .test());
         Path files = Files.createDirectories(runs.resolve("regressions"));
-        Files.writeString(files.resolve("a.json"), file.replace("etcd", "ratis").replace("serializable", "stale"));
-        Files.writeString(files.resolve("b.json"), file);
+        Files.writeString(files.resolve("a.yaml"), file.replace("etcd", "ratis").replace("serializable", "stale"));
+        Files.writeString(files.resolve("b.yaml"), file);
         regressions = Optional.of(files);
-        String failsReplays = FAKE_SCHISM
-                .replace(
-                        "for last; do :; done",
-                        "for argument; do [ \"$previous\" != --runs ] || last=$argument; previous=$argument; done")
-                .formatted("$([ $1 = replay ] && echo invalid || echo valid)", "invalid");
+        String failsReplays = FAKE_SCHISM.formatted("$([ $1 = replay ] && echo invalid || echo valid)", "invalid");
 
         CampaignReport report = fullCampaign(failsReplays, BUDGET.multipliedBy(2));
 
         assertThat(directory().runs()).extracting(CampaignRun::number).startsWith(0, -1, 1);
         assertThat(report.verdict()).isEqualTo(Verdict.INVALID);
-        assertThat(report.consoleLines()).anyMatch(line -> line.matches("NEW  \\w+  replay a.json on ratis.*"));
-        assertThat(lines).anyMatch(line -> line.endsWith("b.json: it is for etcd, which this campaign does not test"));
+        assertThat(report.consoleLines()).anyMatch(line -> line.matches("NEW  \\w+  replay a.yaml on ratis.*"));
+        assertThat(lines).anyMatch(line -> line.endsWith("b.yaml: it is for etcd, which this campaign does not test"));
 
-        Files.writeString(files.resolve("c.json"), file.substring(0, 100));
-        assertThatThrownBy(() -> fullCampaign(failsReplays, BUDGET)).hasMessageContaining("c.json: it is damaged");
+        Files.writeString(files.resolve("c.yaml"), file.substring(0, file.indexOf("hold")));
+        assertThatThrownBy(() -> fullCampaign(failsReplays, BUDGET)).hasMessageContaining("c.yaml: line ");
     }
 
     @Test
     void letsRunsFailFastAtWhatTheBaselineDoesNotAccept() throws IOException {
         baseline = new Baseline(List.of(new Baseline.Entry("3fa9c2d1", "reported", "", "", false)));
 
-        fullCampaign("echo \"$*\" >> \"$0.calls\"\n" + FAKE_SCHISM.formatted("valid", "invalid"), BUDGET);
+        fullCampaign(
+                FAKE_SCHISM.formatted("valid", "invalid")
+                        + "echo \"$*\" $(cat \"$last/../last-test.yaml\") >> \"$0.calls\"\n",
+                BUDGET);
 
         assertThat(Files.readAllLines(runs.resolve("schism.calls")).get(1))
-                .contains("--target-name=ratis 3.3.0, local", "--baseline ", "--fail-fast");
+                .contains("target-name: ratis 3.3.0, local", "--baseline ", "fail-fast: true");
     }
 
     @Test
@@ -475,7 +484,7 @@ class CampaignIT {
         assertThat(TargetResolver.preview(unnamed.read(Plugins.installed()), lines::add))
                 .extracting(
                         CampaignTarget::name,
-                        target -> target.option("--binary").orElseThrow())
+                        target -> target.options().find(TestKey.BINARY).orElseThrow())
                 .containsExactly(tuple("etcd custom, local", "/builds/7/etcd"));
         assertThat(named.read(Plugins.installed()).faults()).containsExactly("kill", "pause");
         assertThat(TargetResolver.preview(named.read(Plugins.installed()), lines::add))
@@ -520,13 +529,18 @@ class CampaignIT {
                                 directory().path().resolve(third.directory()).toString())));
         List<String> command =
                 new ArrayList<>(List.of("sh", runs.resolve("schism").toString()));
-        command.addAll(third.arguments());
-        command.addAll(List.of("--target-name=" + third.target(), "--fail-fast", "--no-keep-data"));
+        command.addAll(
+                List.of("test", directory().path().resolve("last-test.yaml").toString()));
+        TestSpec test = third.test()
+                .with(TestKey.TARGET_NAME, third.target())
+                .with(TestKey.FAIL_FAST, true)
+                .with(TestKey.KEEP_DATA, false);
         command.addAll(
                 List.of("--json", "--runs", directory().path().resolve("runs").toString()));
         Files.writeString(
                 directory().path().resolve("running.json"),
-                Json.line(Map.of("pid", Long.MAX_VALUE, "at", third.started().toString(), "command", command)));
+                Json.line(Map.of(
+                        "pid", Long.MAX_VALUE, "at", third.started().toString(), "command", command, "test", test)));
         // When
         campaign(FAKE_SCHISM.formatted("valid", "invalid"), 1, 1, 1);
         // Then
@@ -575,6 +589,7 @@ class CampaignIT {
                             "store",
                             List.of(),
                             List.of(),
+                            TestSpec.EMPTY,
                             Instant.now(),
                             Duration.ofMinutes(5).toMillis(),
                             number == 1 ? Verdict.INVALID : Verdict.VALID,

@@ -8,6 +8,7 @@ import io.schism.core.spi.plugin.Plugins;
 import io.schism.nightly.internal.report.CampaignDirectory;
 import io.schism.nightly.internal.report.CampaignReport;
 import io.schism.nightly.internal.report.CampaignRun;
+import io.schism.results.spec.TestSpec;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -22,7 +23,13 @@ import org.junit.jupiter.api.io.TempDir;
 class MergedCampaignTest {
     private static final Instant START = Instant.parse("2026-12-17T20:00:00Z");
     private static final CampaignTarget RATIS = new CampaignTarget(
-            "ratis, local", List.of(), List.of("register", "set"), List.of("kill@one", "pause@one"), 1, Map.of(), "");
+            "ratis, local",
+            TestSpec.EMPTY,
+            List.of("register", "set"),
+            List.of("kill@one", "pause@one"),
+            1,
+            Map.of(),
+            "");
 
     @TempDir
     Path root;
@@ -190,6 +197,7 @@ class MergedCampaignTest {
                 "register",
                 List.of("kill@one"),
                 List.of("test", "--seed", Integer.toString(number)),
+                TestSpec.parse("--seed " + Integer.toString(number)),
                 START.plusSeconds(++runCount),
                 30_000,
                 verdict,

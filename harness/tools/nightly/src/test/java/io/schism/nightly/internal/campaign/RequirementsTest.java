@@ -8,6 +8,7 @@ import io.schism.core.spi.plugin.Plugins;
 import io.schism.nemesis.Coverage;
 import io.schism.nemesis.schedule.FaultLabel;
 import io.schism.nightly.internal.report.CampaignRun;
+import io.schism.results.spec.TestSpec;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -55,7 +56,7 @@ class RequirementsTest {
         List<CampaignRun> runs = List.of(run(Map.of("coverage.disk-fault", 0.0)));
         CampaignTarget docker = new CampaignTarget(
                 TARGET,
-                List.of("--system", "ratis", "--env", "docker"),
+                TestSpec.parse("--system ratis --env docker"),
                 List.of("store"),
                 List.of("kill@one"),
                 1,
@@ -71,7 +72,7 @@ class RequirementsTest {
     private static CampaignTarget localWithDisks(String system) {
         return new CampaignTarget(
                 "other",
-                List.of("--system", system, "--env", "local"),
+                TestSpec.parse("--system " + system + " --env local"),
                 List.of("store"),
                 List.of("disk:full"),
                 1,
@@ -138,7 +139,7 @@ class RequirementsTest {
     private String unmet(String yaml, Map<String, String> leftOut, CampaignRun... runs) throws IOException {
         Path file = Files.writeString(directory.resolve("nightly.yaml"), "max-unknown: 5%\n" + yaml);
         CampaignTarget target =
-                new CampaignTarget(TARGET, List.of(), List.of("store"), List.of("pause@leader"), 1, leftOut, "");
+                new CampaignTarget(TARGET, TestSpec.EMPTY, List.of("store"), List.of("pause@leader"), 1, leftOut, "");
         return MatrixFile.read(Plugins.installed(), file).untested(List.of(target), List.of(runs));
     }
 
@@ -147,7 +148,7 @@ class RequirementsTest {
         Path file = Files.writeString(directory.resolve("nightly.yaml"), "max-unknown: 5%\n" + yaml);
         CampaignTarget target = new CampaignTarget(
                 TARGET,
-                List.of(),
+                TestSpec.EMPTY,
                 List.of("set", "store"),
                 List.of("kill@one", "pause@leader", "disk:full"),
                 1,
@@ -170,6 +171,7 @@ class RequirementsTest {
                 "store",
                 faults,
                 List.of(),
+                TestSpec.EMPTY,
                 Instant.EPOCH,
                 1,
                 Verdict.VALID,

@@ -7,6 +7,7 @@ import io.schism.nemesis.catalog.FaultCatalog;
 import io.schism.nemesis.spi.crash.CrashPointSweep;
 import io.schism.nemesis.spi.run.Scenarios;
 import io.schism.nightly.internal.report.Scope;
+import io.schism.results.spec.TestSpec;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
@@ -66,8 +67,8 @@ class RunChooserTest {
         RunChooser chooser = new RunChooser(
                 Plugins.installed(),
                 List.of(
-                        new CampaignTarget("a", List.of(), WORKLOADS, faults, 1, Map.of(), ""),
-                        new CampaignTarget("b", List.of(), List.of("bank"), faults, 1, Map.of(), "")),
+                        new CampaignTarget("a", TestSpec.EMPTY, WORKLOADS, faults, 1, Map.of(), ""),
+                        new CampaignTarget("b", TestSpec.EMPTY, List.of("bank"), faults, 1, Map.of(), "")),
                 7);
         List<PlannedRun> plannedRuns =
                 IntStream.range(0, 4).mapToObj(i -> chooser.next()).toList();
@@ -83,7 +84,7 @@ class RunChooserTest {
                 Plugins.installed(),
                 List.of(new CampaignTarget(
                         "a",
-                        List.of(),
+                        TestSpec.EMPTY,
                         List.of("bank", "register", "append"),
                         List.of("pause@leader", "kill@all", "restart@one"),
                         1,
@@ -128,14 +129,15 @@ class RunChooserTest {
     }
 
     private static CampaignTarget target(String name, int weight) {
-        return new CampaignTarget(name, List.of("--system", name), WORKLOADS, FAULTS, weight, Map.of(), "");
+        return new CampaignTarget(name, TestSpec.parse("--system " + name), WORKLOADS, FAULTS, weight, Map.of(), "");
     }
 
     @Test
     void enablesSelfChecksInSomeRunsUnlessTargetSetsThem() {
-        CampaignTarget etcd = new CampaignTarget("a", List.of("--system", "etcd"), WORKLOADS, FAULTS, 1, Map.of(), "");
+        CampaignTarget etcd =
+                new CampaignTarget("a", TestSpec.parse("--system etcd"), WORKLOADS, FAULTS, 1, Map.of(), "");
         CampaignTarget unchecked = new CampaignTarget(
-                "b", List.of("--system", "etcd", "--set", "verify=off"), WORKLOADS, FAULTS, 1, Map.of(), "");
+                "b", TestSpec.parse("--system etcd --set verify=off"), WORKLOADS, FAULTS, 1, Map.of(), "");
 
         assertThat(PlannedRun.of(Plugins.installed(), etcd, "store", FAULTS, 3).arguments())
                 .contains("verify=on", "catch-up-entries=1000000");
@@ -153,8 +155,9 @@ class RunChooserTest {
         RunChooser chooser = new RunChooser(
                 Plugins.installed(),
                 List.of(
-                        new CampaignTarget("all", List.of(), WORKLOADS, all, 1, Map.of(), ""),
-                        new CampaignTarget("fewer", List.of(), WORKLOADS, all.subList(1, all.size()), 1, Map.of(), "")),
+                        new CampaignTarget("all", TestSpec.EMPTY, WORKLOADS, all, 1, Map.of(), ""),
+                        new CampaignTarget(
+                                "fewer", TestSpec.EMPTY, WORKLOADS, all.subList(1, all.size()), 1, Map.of(), "")),
                 7);
 
         assertThat(IntStream.range(0, 24)
@@ -169,7 +172,8 @@ class RunChooserTest {
 
     @Test
     void lengthensRunsOfLongCampaignsAndKeepsSomeProductionTimeouts() {
-        CampaignTarget target = new CampaignTarget("a", List.of(), WORKLOADS, List.of("kill@one"), 1, Map.of(), "");
+        CampaignTarget target =
+                new CampaignTarget("a", TestSpec.EMPTY, WORKLOADS, List.of("kill@one"), 1, Map.of(), "");
         List<PlannedRun> runs = IntStream.range(0, 8)
                 .mapToObj(seed -> PlannedRun.of(Plugins.installed(), target, "store", List.of("targeted"), seed))
                 .toList();
@@ -190,7 +194,7 @@ class RunChooserTest {
                 .toList();
         Function<String, CampaignTarget> target = reason -> new CampaignTarget(
                 "a",
-                List.of(),
+                TestSpec.EMPTY,
                 WORKLOADS,
                 others,
                 1,
@@ -216,8 +220,7 @@ class RunChooserTest {
         "--system etcd, targeted, ''"
     })
     void sweepsOnThreeNodesUnlessTheMatrixSetsTheirNumber(String options, String faults, String nodes) {
-        CampaignTarget target =
-                new CampaignTarget("a", List.of(options.split(" ")), WORKLOADS, List.of(), 1, Map.of(), "");
+        CampaignTarget target = new CampaignTarget("a", TestSpec.parse(options), WORKLOADS, List.of(), 1, Map.of(), "");
 
         List<String> arguments = PlannedRun.of(Plugins.installed(), target, "register", List.of(faults), 1)
                 .arguments();
@@ -230,7 +233,7 @@ class RunChooserTest {
     void sweepsCrashPointsWithOneFileForAllCampaigns() {
         CampaignTarget target = new CampaignTarget(
                 "a",
-                List.of(),
+                TestSpec.EMPTY,
                 WORKLOADS,
                 CrashPointSweep.FAULTS.stream().sorted().toList(),
                 1,
@@ -244,17 +247,17 @@ class RunChooserTest {
                 .toList();
 
         assertThat(sweeps).hasSize(2);
-        assertThat(sweeps.get(0).sweepOptions(Path.of("campaigns/monday")))
-                .startsWith("--crash-points")
-                .isEqualTo(sweeps.get(1).sweepOptions(Path.of("campaigns/tuesday")));
-        assertThat(new CampaignTarget("a", List.of(), WORKLOADS, List.of("power@one"), 1, Map.of(), "")
+        assertThat(sweeps.get(0).crashPointsFile(Path.of("campaigns/monday")))
+                .isPresent()
+                .isEqualTo(sweeps.get(1).crashPointsFile(Path.of("campaigns/tuesday")));
+        assertThat(new CampaignTarget("a", TestSpec.EMPTY, WORKLOADS, List.of("power@one"), 1, Map.of(), "")
                         .allowsCrashPoints())
                 .isFalse();
     }
 
     @Test
     void exploresInEveryFifthRunOfATargetThatSupportsIt() {
-        List<String> options = List.of("--system", "etcd", "--env", "local", "--binary", "3.7");
+        TestSpec options = TestSpec.parse("--system etcd --env local --binary 3.7");
         CampaignTarget explored = new CampaignTarget("a", options, WORKLOADS, FAULTS, 1, Map.of(), "a, lock-step");
         RunChooser chooser = new RunChooser(Plugins.installed(), List.of(explored, target("b", 1)), 7);
 

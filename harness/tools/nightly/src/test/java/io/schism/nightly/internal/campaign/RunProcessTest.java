@@ -6,6 +6,7 @@ import io.schism.checkers.CheckResult;
 import io.schism.checkers.Verdict;
 import io.schism.nightly.internal.campaign.RunProcess.Outcome;
 import io.schism.results.Classification;
+import io.schism.results.spec.TestSpec;
 import io.schism.results.spi.store.AtomicFile;
 import io.schism.results.spi.store.RunDirectory;
 import io.schism.results.spi.store.RunStore;
@@ -70,7 +71,7 @@ class RunProcessTest {
     }
 
     private Outcome dyingRun() {
-        return new RunProcess(List.of("/bin/sh", "-c", "kill -9 $$"), directory).run(List.of("test"));
+        return new RunProcess(List.of("/bin/sh", "-c", "kill -9 $$"), directory).run(List.of("test"), TestSpec.EMPTY);
     }
 
     @Test
@@ -79,7 +80,8 @@ class RunProcessTest {
 
         for (boolean failedFast : List.of(true, false)) {
             RunProcess process = new RunProcess(List.of("/bin/sh", "-c", print.formatted(failedFast)), directory);
-            assertThat(process.run(List.of("test")).failedFast()).isEqualTo(failedFast);
+            assertThat(process.run(List.of("test"), TestSpec.EMPTY).failedFast())
+                    .isEqualTo(failedFast);
         }
     }
 
@@ -88,14 +90,13 @@ class RunProcessTest {
         RunProcess process = new RunProcess(List.of("/bin/sh", "-c", "exec sleep 300"), directory);
         process.stopAfter(Duration.ZERO);
 
-        assertThat(process.run(List.of("test")).verdict()).isNull();
+        assertThat(process.run(List.of("test"), TestSpec.EMPTY).verdict()).isNull();
         assertThat(process.cutShort()).isTrue();
     }
 
     @Test
     void timeoutGrowsWithTimeLimit() {
-        assertThat(RunProcess.timeout(List.of("test", "--time-limit", "3600s", "--json")))
-                .isEqualTo(Duration.ofMinutes(70));
-        assertThat(RunProcess.timeout(List.of("test", "--json"))).isEqualTo(Duration.ofMinutes(10));
+        assertThat(RunProcess.timeout(TestSpec.parse("--time-limit 1h"))).isEqualTo(Duration.ofMinutes(70));
+        assertThat(RunProcess.timeout(TestSpec.EMPTY)).isEqualTo(Duration.ofMinutes(10));
     }
 }

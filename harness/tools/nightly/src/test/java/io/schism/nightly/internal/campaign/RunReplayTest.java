@@ -9,12 +9,12 @@ import io.schism.core.spi.run.Replayer;
 import io.schism.core.spi.run.Replayer.Finding;
 import io.schism.core.spi.run.Replayer.Trial;
 import io.schism.nemesis.schedule.PlannedFault;
-import io.schism.results.spi.store.Json;
+import io.schism.results.spec.TestFile;
+import io.schism.results.spec.TestSpec;
 import io.schism.results.spi.store.RunStore;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.BeforeEach;
@@ -25,6 +25,7 @@ import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Replays the run of {@link ScriptedRuns}, and files that are derived from it. */
 @Timeout(300)
@@ -74,17 +75,17 @@ class RunReplayTest {
     void playsToTheEndOnlyIfAnotherViolationStoppedTheRun() throws IOException {
         assertThat(play(scripted.run, "stopped=true anomaly=stale-read").finding())
                 .isEqualTo(Finding.FAILED);
-        assertThat(scripted.calls()).singleElement().asString().contains("--fail-fast");
+        assertThat(scripted.calls()).singleElement().asString().contains("fail-fast: true");
 
         String behavior =
-                "case \"$*\" in *--fail-fast*) stopped=true anomaly=lost-write ;; *) anomaly=stale-read ;; esac";
+                "case \"$test\" in *fail-fast*) stopped=true anomaly=lost-write ;; *) anomaly=stale-read ;; esac";
         assertThat(play(scripted.run, behavior).finding()).isEqualTo(Finding.FAILED);
         assertThat(scripted.calls()).hasSize(3);
     }
 
     @Test
     void isInconclusiveWithoutTheRecordedCondition() throws IOException {
-        Path file = edited("\"conditions\":[]", "\"conditions\":[\"snapshot-installed\"]");
+        Path file = edited("  runs: 1", "  conditions: [snapshot-installed]");
 
         assertThat(play(file, ":").describe())
                 .isEqualTo("inconclusive: the replay diverged: the condition snapshot-installed was not met");
@@ -100,18 +101,12 @@ class RunReplayTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
-            "seed":"7"            | "binary":"reboot"      | option binary is not allowed
-            "seed":"7"            | "binary":"3.7"         | option binary is not allowed
-            "seed":"7"            | "compose":"x"          | option compose is not allowed
-            "workload":"store"    | "workload":"@file"     | option workload is not allowed
-            "read":"serializable" | "upgrade-to":"reboot"  | repeat it with --set upgrade-to
-            "read":"serializable" | "@file":"1"            | setting @file is malformed
-            "system":"etcd"       | "system":"other"       | for the system other
-            "fault":"kill"        | "fault":"explode"      | explode
-            "event":"planned"     | "event":7              | must be text
-            "formatVersion":1     | "formatVersion":2      | upgrade Schism
-            "faults":[            | "faults":[null,        | damaged
-            "expected"            | "other"                | damaged
+            read: serializable | upgrade-to: reboot | repeat it with --set upgrade-to
+            read: serializable | "@file": 1         | setting @file is malformed
+            system: etcd       | system: other      | for the system other
+            fault: kill        | fault: explode     | explode
+            hold: 4s           | hold: 4            | is not a duration
+            expect:            | expected:          | did you mean expect?
             """)
     void rejectsAFileThatIsNotPlainDataInOneLine(String intact, String changed, String message) throws IOException {
         Path file = edited(intact, changed);
@@ -124,9 +119,55 @@ class RunReplayTest {
         assertThat(scripted.calls()).isEmpty();
     }
 
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "binary",
+                "endpoints",
+                "hosts",
+                "compose",
+                "compose-nodes",
+                "client",
+                "image",
+                "helper-image",
+                "arg",
+                "plan",
+                "scenarios"
+            })
+    void takesNoProgramFileOrHostFromAFile(String key) throws IOException {
+        Path file = Files.writeString(directory.resolve("test.yaml"), key + ": theirs");
+
+        assertThatThrownBy(() -> Replayer.open(file, options(":", Map.of())).play(Optional.empty()))
+                .hasMessageEndingWith("add --" + key + " VALUE");
+        assertThat(scripted.calls()).isEmpty();
+
+        Replayer.Options given = new Replayer.Options(
+                Plugins.installed(), scripted.schism(":"), TestSpec.parse("--" + key + " mine"), directory);
+        var unused = Replayer.open(file, given).play(Optional.empty());
+
+        assertThat(scripted.calls()).singleElement().asString().contains("mine").doesNotContain("theirs");
+    }
+
+    @Test
+    void writesNowhereThatAFileNames() throws IOException {
+        var unused =
+                play(Files.writeString(directory.resolve("test.yaml"), "{runs: theirs, crash-points: theirs}"), ":");
+
+        assertThat(scripted.calls()).singleElement().asString().doesNotContain("theirs");
+    }
+
+    @Test
+    void playsAPlanUntilItsLastFaultHasEnded() throws IOException {
+        assertThat(play(Path.of("builtin:isolate-n3"), "anomaly=stale-read").finding())
+                .isEqualTo(Finding.FAILED);
+        assertThat(scripted.calls().get(0))
+                .contains("time-limit: 32s", "fault: partition@one")
+                .doesNotContain("optional");
+    }
+
     @Test
     void rejectsANumberThatIsAlsoAFileInTheWorkingDirectory() throws IOException {
-        Path file = edited("\"read\":\"serializable\"", "\"upgrade-to\":\"3.987\"");
+        Path file = edited("read: serializable", "upgrade-to: 3.987");
         assertThat(play(file, ":").finding()).isEqualTo(Finding.PASSED);
 
         Path program = Files.createFile(Path.of("3.987"));
@@ -139,12 +180,12 @@ class RunReplayTest {
 
     @Test
     void usesTheUsersValueForASettingThatNamesAProgram() throws IOException {
-        Path file = edited("\"read\":\"serializable\"", "\"upgrade-to\":\"reboot\"");
+        Path file = edited("read: serializable", "upgrade-to: reboot");
 
         var unused =
                 Replayer.open(file, options(":", Map.of("upgrade-to", "3.7"))).play(Optional.of("3.6"));
 
-        assertThat(scripted.calls().get(0)).contains("--set upgrade-to=3.7").doesNotContain("reboot");
+        assertThat(scripted.calls().get(0)).contains("upgrade-to: '3.7'").doesNotContain("reboot");
     }
 
     private RunReproducer whole() {
@@ -152,9 +193,10 @@ class RunReplayTest {
     }
 
     private Path edited(String intact, String changed) throws IOException {
-        assertThat(Json.line(whole())).contains(intact);
+        assertThat(TestFile.format(whole().test())).contains(intact);
         return Files.writeString(
-                directory.resolve("reproducer.json"), Json.line(whole()).replace(intact, changed));
+                directory.resolve("reproducer.yaml"),
+                TestFile.format(whole().test()).replace(intact, changed));
     }
 
     private Trial play(Path path, String behavior) throws IOException {
@@ -163,6 +205,9 @@ class RunReplayTest {
 
     private Replayer.Options options(String behavior, Map<String, String> settings) throws IOException {
         return new Replayer.Options(
-                Plugins.installed(), scripted.schism(behavior), settings, List.of(), directory.resolve("runs"));
+                Plugins.installed(),
+                scripted.schism(behavior),
+                TestSpec.EMPTY.withSettings(settings),
+                directory.resolve("runs"));
     }
 }

@@ -13,10 +13,11 @@ final class ScriptedRuns {
     /** Injects the plan, with n1 as the leader. {@code %s} is a shell command that may change {@code $anomaly} and so on. */
     private static final String SCRIPT = """
             for runs; do :; done
-            echo "$*" >> "$0.calls"
+            test=$(tr '\\n' ' ' < "$2")
+            echo "$test" >> "$0.calls"
             call=$(wc -l < "$0.calls")
-            plan=/dev/null
-            for argument; do [ "$previous" = --plan ] && plan=$argument; previous=$argument; done
+            plan="$0.plan"
+            grep '^  - {' "$2" > "$plan"
             partitions=$(grep -c partition "$plan")
             anomaly= verdict=valid isolated=n1 stopped=false skipped=
             %s
@@ -24,8 +25,8 @@ final class ScriptedRuns {
             run="$runs/store/$call"; mkdir -p "$run"
             echo '{"nodes": ["n1", "n2", "n3"]}' > "$run/run.json"
             echo '{"time":0,"node":"n1","role":"leader","term":1}' > "$run/roles.jsonl"
-            cp "$plan" "$run/faults.jsonl"
-            sed 's/.*"id":\\([0-9]*\\).*"fault":"\\([a-z]*\\)".*/\\1 \\2/' "$plan" | while read -r id fault; do
+            sed -E 's/.*[{]id: ([0-9]+),.* fault: ([a-z]+)@([a-z]+).*/\\1 \\2 \\3/' "$plan" | while read -r id fault variant; do
+                printf '{"event":"planned","id":%%s,"at":"1s","hold":"1s","fault":"%%s","variant":"%%s","seed":1}\\n' $id $fault $variant
               [ "$fault" = partition ] && node=$isolated || node=n3
               [ "$id" = "$skipped" ] && echo '{"event":"skipped","id":'$id',"time":5,"reason":"no quorum"}' && continue
               for event in begun evidence; do
@@ -85,7 +86,7 @@ final class ScriptedRuns {
                         .toString());
     }
 
-    /** Returns the arguments of each call of the script. */
+    /** Returns the test file of each call of the script, on one line. */
     List<String> calls() throws IOException {
         Path calls = directory.resolve("schism.calls");
         return Files.exists(calls) ? Files.readAllLines(calls) : List.of();

@@ -3,7 +3,8 @@ package io.schism.nightly.internal.campaign;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.schism.core.spi.plugin.Plugins;
-import io.schism.results.spi.store.Json;
+import io.schism.results.spec.TestFile;
+import io.schism.results.spec.TestKey;
 import io.schism.results.spi.store.RunStore;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -50,10 +51,10 @@ class ShrinkTest {
         });
         assertThat(List.of(shrunk.expected().failed(), shrunk.expected().runs()))
                 .containsExactly(5, 5);
-        assertThat(Json.line(shrunk)).doesNotContain("/builds/1/etcd");
+        assertThat(TestFile.format(shrunk.test())).doesNotContain("/builds/1/etcd");
         assertThat(scripted.calls())
                 .hasSize(8)
-                .allMatch(call -> call.contains("--seed 7 ") && call.contains("--binary /builds/1/etcd "));
+                .allMatch(call -> call.contains(" seed: 7 ") && call.contains("binary: /builds/1/etcd "));
         assertThat(lines)
                 .filteredOn(line -> line.matches(" +\\d+ s  (failed|passed).*"))
                 .hasSize(8);
@@ -67,7 +68,7 @@ class ShrinkTest {
 
         RunReproducer shrunk = shrink(FAILS_WITH_PARTITION);
 
-        assertThat(shrunk.options()).containsEntry(RunReproducer.CALL_TIMEOUT, "500ms");
+        assertThat(shrunk.test().get(TestKey.CALL_TIMEOUT)).hasMillis(500);
         assertThat(shrunk.faults()).isNotEmpty().allSatisfy(step -> {
             assertThat(step.fault().hold()).hasSeconds(3);
             assertThat(step.fault().until()).isEmpty();
@@ -159,7 +160,7 @@ class ShrinkTest {
 
     @Test
     void triesARecentCrashOnItsOwn() throws IOException {
-        RunReproducer shrunk = shrink("grep -q '\"id\":4,' \"$plan\" && anomaly=stale-read");
+        RunReproducer shrunk = shrink("grep -q 'id: 4,' \"$plan\" && anomaly=stale-read");
 
         assertThat(lines.get(3)).startsWith("trying kill@one (follower) for");
         assertThat(lines.get(4)).contains("failed");
@@ -168,8 +169,7 @@ class ShrinkTest {
 
     @Test
     void growsTheGuessUntilItFailsAndThenRemovesFaults() throws IOException {
-        RunReproducer shrunk =
-                shrink("grep -q '\"id\":1,' \"$plan\" && " + "[ $partitions != 0 ] && anomaly=stale-read");
+        RunReproducer shrunk = shrink("grep -q 'id: 1,' \"$plan\" && " + "[ $partitions != 0 ] && anomaly=stale-read");
 
         assertThat(shrunk.faults()).map(step -> step.fault().id()).containsExactly(1, 5, 7, 11, 13, 17, 19, 23);
     }
@@ -201,7 +201,7 @@ class ShrinkTest {
     private RunReproducer shrink(String behavior) throws IOException {
         Optional<Path> file = search(behavior, Duration.ofMinutes(10)).reproducer();
         assertThat(file).as("%s", lines).isPresent();
-        return RunReproducer.parse(Files.readString(file.orElseThrow()));
+        return new RunReproducer(TestFile.read(file.orElseThrow()));
     }
 
     private Shrink.Result search(String behavior, Duration budget) throws IOException {

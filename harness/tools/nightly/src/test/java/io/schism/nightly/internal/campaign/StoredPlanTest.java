@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.schism.core.spi.plugin.Plugins;
 import io.schism.core.spi.verdict.Baseline;
 import io.schism.nightly.internal.report.CampaignDirectory;
+import io.schism.results.spec.TestSpec;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -21,7 +22,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 class StoredPlanTest {
     private static final CampaignTarget TARGET = new CampaignTarget(
             "ratis, local",
-            List.of(),
+            TestSpec.EMPTY,
             List.of("register", "set"),
             List.of("kill@one", "kill@all", "pause@one", "partition@one"),
             1,
@@ -97,7 +98,7 @@ class StoredPlanTest {
     private void addFailure(String target, String workload, String fault, String seed) {
         CampaignDirectory.named(runs, "earlier").write("campaign.jsonl", """
                 {"number":1,"target":"%s","workload":"%s","faults":["%s"],"verdict":"invalid",\
-                "arguments":["test","--binary","/bin/true","--seed","%s"],"failures":[{"bug":"some-bug"}],\
+                "test":{"binary":"/bin/true","seed":"%s"},"failures":[{"bug":"some-bug"}],\
                 "started":"2026-12-20T21:04:05Z","explanation":{}}
                 """.formatted(target, workload, fault, seed));
     }

@@ -10,6 +10,7 @@ import io.schism.checkers.CheckResult;
 import io.schism.results.Classification;
 import io.schism.results.Failure;
 import io.schism.results.RunInfo;
+import io.schism.results.spec.TestSpec;
 import io.schism.results.spi.store.RunDirectory;
 import io.schism.results.spi.store.RunStore;
 import java.nio.file.Path;
@@ -126,8 +127,8 @@ class BugReportTest {
                 List.of(),
                 expected,
                 3,
-                List.of(),
-                List.of(),
+                TestSpec.EMPTY,
+                TestSpec.EMPTY,
                 new Measured(1, 1, 1),
                 null,
                 false);

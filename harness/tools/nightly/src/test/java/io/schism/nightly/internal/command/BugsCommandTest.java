@@ -92,8 +92,8 @@ class BugsCommandTest {
         assertThat(run.exit()).isZero();
         assertThat(run.out())
                 .contains(bug.guarantee(), bug.explanation())
-                .contains("./schism test " + String.join(" ", bug.reproduction()))
-                .contains("./schism test " + String.join(" ", bug.control()));
+                .contains("./schism test " + String.join(" ", bug.reproduction().arguments()))
+                .contains("./schism test " + String.join(" ", bug.control().arguments()));
     }
 
     @Test

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.schism.checkers.Verdict;
 import io.schism.results.Failure;
+import io.schism.results.spec.TestSpec;
 import io.schism.results.spi.store.Json;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -25,14 +26,14 @@ class CampaignDirectoryTest {
             "started":"2026-12-20T21:03:04.005Z",\
             "durationMs":61500,"directory":"runs/store-1","metrics":{"okPerSecond":420.5,"outageMs":7},\
             "verifiedFaults":["kill@one"],"explanation":{"cause":"n1 led on","bug":"stale","reason":"the symptoms match","workaround":"read on"},\
-            "arguments":["test","--seed","3"]}
+            "arguments":["test","--seed","3"],"test":{"seed":3}}
             """;
 
     private static final String FAILED = """
             {"number":4,"target":"ratis, local","workload":"register","faults":[],"verdict":"failed","reason":"no disk",\
             "failures":[],"incomplete":"no disk","failedFast":false,\
             "started":"2026-12-20T21:04:05Z","durationMs":9,"directory":"","metrics":{},"verifiedFaults":[],\
-            "explanation":{"cause":"","bug":"","reason":"","workaround":""},"arguments":[]}
+            "explanation":{"cause":"","bug":"","reason":"","workaround":""},"arguments":[],"test":{}}
             """;
 
     @TempDir
@@ -75,6 +76,7 @@ class CampaignDirectoryTest {
                 "store",
                 List.of("kill@one"),
                 List.of("test", "--seed", "3"),
+                TestSpec.parse("--seed 3"),
                 Instant.parse("2026-12-20T21:03:04.005Z"),
                 61_500,
                 Verdict.INVALID,

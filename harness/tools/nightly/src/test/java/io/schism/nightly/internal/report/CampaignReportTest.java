@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.schism.checkers.Verdict;
 import io.schism.core.spi.verdict.Baseline;
 import io.schism.results.Failure;
+import io.schism.results.spec.TestSpec;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -286,6 +287,7 @@ class CampaignReportTest {
                 run.workload(),
                 run.faults(),
                 run.arguments(),
+                run.test(),
                 run.started(),
                 run.milliseconds(),
                 run.verdict(),
@@ -411,6 +413,7 @@ class CampaignReportTest {
                 workload,
                 faults,
                 List.of("test", "--faults", String.join(",", faults)),
+                TestSpec.EMPTY,
                 Instant.EPOCH,
                 30_000,
                 verdict,

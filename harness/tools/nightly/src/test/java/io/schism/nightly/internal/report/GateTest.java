@@ -8,6 +8,7 @@ import io.schism.core.spi.verdict.Baseline;
 import io.schism.core.spi.verdict.Fingerprint;
 import io.schism.results.Assessment;
 import io.schism.results.Failure;
+import io.schism.results.spec.TestSpec;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.time.LocalDate;
@@ -140,6 +141,7 @@ class GateTest {
                 CampaignRun.EXPLORE,
                 List.of(),
                 List.of(),
+                TestSpec.EMPTY,
                 Instant.EPOCH,
                 1,
                 Verdict.VALID,
@@ -281,6 +283,7 @@ class GateTest {
                 "store",
                 List.of("kill@one"),
                 List.of("test", "--seed", Integer.toString(number)),
+                TestSpec.parse("--seed " + Integer.toString(number)),
                 Instant.EPOCH,
                 30_000,
                 failures.length > 0 ? Verdict.INVALID : verdict,

@@ -2,6 +2,7 @@ package io.schism.nightly.internal.report;
 
 import io.schism.checkers.Verdict;
 import io.schism.results.Failure;
+import io.schism.results.spec.TestSpec;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -27,6 +28,7 @@ final class SampleRuns {
                 "store",
                 List.of("kill@one", "power@all"),
                 List.of(),
+                TestSpec.EMPTY,
                 Instant.EPOCH,
                 1,
                 failures.length > 0 ? Verdict.INVALID : verdict,
