@@ -30,6 +30,7 @@ import org.jspecify.annotations.Nullable;
  * @param commandLine the command that repeats the run, split into arguments
  * @param configuration all settings as JSON values, in a stable order
  * @param versions the version of each component by name, in a stable order
+ * @param unpinnedClients whether the clients choose the node of each request themselves
  */
 public record RunInfo(
         String workload,
@@ -43,7 +44,11 @@ public record RunInfo(
         @Nullable Instant ended,
         List<String> commandLine,
         Map<String, @Nullable Object> configuration,
-        Map<String, String> versions) {
+        Map<String, String> versions,
+        @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean unpinnedClients) {
+    /** The {@link #environment} of a run {@linkplain #inLockStep in lock-step}. */
+    public static final String LOCK_STEP = "lock-step";
+
     private static final String IMPLIED = "implied";
 
     public RunInfo {
@@ -55,6 +60,36 @@ public record RunInfo(
         commandLine = List.copyOf(commandLine);
         configuration = Collections.unmodifiableMap(new LinkedHashMap<>(configuration));
         versions = Collections.unmodifiableMap(new LinkedHashMap<>(versions));
+    }
+
+    /** Creates the parameters of a run whose clients do not choose their nodes. */
+    public RunInfo(
+            String workload,
+            String system,
+            String environment,
+            List<String> nodes,
+            int concurrency,
+            long seed,
+            Instant started,
+            @Nullable Instant origin,
+            @Nullable Instant ended,
+            List<String> commandLine,
+            Map<String, @Nullable Object> configuration,
+            Map<String, String> versions) {
+        this(
+                workload,
+                system,
+                environment,
+                nodes,
+                concurrency,
+                seed,
+                started,
+                origin,
+                ended,
+                commandLine,
+                configuration,
+                versions,
+                false);
     }
 
     /**
@@ -100,7 +135,8 @@ public record RunInfo(
                 end,
                 commandLine,
                 configuration,
-                versions);
+                versions,
+                unpinnedClients);
     }
 
     /** Returns a copy with the given wall-clock origin. */
@@ -117,7 +153,8 @@ public record RunInfo(
                 ended,
                 commandLine,
                 configuration,
-                versions);
+                versions,
+                unpinnedClients);
     }
 
     /** Returns the name and, if known, the version of the system under test: {@code Apache Ratis 3.3.0}. */
@@ -147,15 +184,16 @@ public record RunInfo(
     }
 
     /**
-     * Returns whether each client is pinned to one node, so that responses can be attributed to nodes. jetcd clients
-     * are not: they use all members round-robin. Nor are those of {@code pipeline}, which send everything to the leader.
+     * Returns whether the run is a lock-step episode. Its times count steps, and its faults are steps of a schedule, so
+     * durations, rates and the list of faults say nothing about it.
      */
+    public boolean inLockStep() {
+        return environment.equals(LOCK_STEP);
+    }
+
+    /** Returns whether each client is pinned to one node, so that responses can be attributed to nodes. */
     public boolean hasPinnedClients() {
-        return concurrency > 0
-                && !nodes.isEmpty()
-                && !workload.equals("pipeline")
-                && !(configuration.get("set") instanceof Map<?, ?> set
-                        && String.valueOf(set.get("client")).startsWith("jetcd"));
+        return concurrency > 0 && !nodes.isEmpty() && !unpinnedClients;
     }
 
     /** Returns the node that a client process is pinned to, or an empty string if unknown. */

@@ -76,6 +76,11 @@ public interface Workload {
         return false;
     }
 
+    /** Returns whether each client sends every request to its own node, as by default, rather than to the leader. */
+    default boolean pinsClients() {
+        return true;
+    }
+
     /** Returns whether the generator compacts the store while its context lacks {@link #QUIET_COMPACTION}. */
     default boolean compactsOnRequest(WorkloadOptions options) {
         return false;

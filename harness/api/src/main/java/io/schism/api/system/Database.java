@@ -94,6 +94,14 @@ public interface Database extends Launcher {
         return Optional.empty();
     }
 
+    /**
+     * Returns whether a workload's {@linkplain #connect session} sends every request to its own node, which is the
+     * default. If a client library balances the requests instead, no response is attributed to a node.
+     */
+    default boolean pinsClients() {
+        return true;
+    }
+
     /** Returns the name used in messages and image names. By default, the class {@code MyStore} is {@code my-store}. */
     default String name() {
         return nameOf(getClass());

@@ -301,7 +301,19 @@ abstract class RecognitionFixture {
                         .toList());
         assertThat(result.verdict()).as(result.reason()).isEqualTo(Verdict.INVALID);
         RunInfo info = new RunInfo(
-                workload, system, "local", NODES, 3, 1, Instant.EPOCH, null, null, List.of(), Map.of(), settings);
+                workload,
+                system,
+                "local",
+                NODES,
+                3,
+                1,
+                Instant.EPOCH,
+                null,
+                null,
+                List.of(),
+                Map.of(),
+                settings,
+                workload.equals("pipeline"));
         return new RunRecord(info, history, faults, result, List.of(), roles).withEvents(events);
     }
 

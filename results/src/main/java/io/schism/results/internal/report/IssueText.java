@@ -49,7 +49,7 @@ public final class IssueText {
         issue.outcome(bug, diagram);
         issue.logs(logs);
         issue.setup();
-        if (RunDescription.inLockStep(run.info())) {
+        if (run.info().inLockStep()) {
             issue.lockStepCommand();
         } else {
             issue.steps();
@@ -71,7 +71,7 @@ public final class IssueText {
         bug.ifPresent(label -> paragraph(escape(label.summary())));
         if (!diagram.table().isEmpty()) {
             paragraph("## Evidence");
-            paragraph((RunDescription.inLockStep(info)
+            paragraph((info.inLockStep()
                             ? "A time in whole seconds is the number of a step"
                             : "Times are in seconds since the cluster became ready")
                     + (info.origin() == null ? "" : ", at " + info.origin())

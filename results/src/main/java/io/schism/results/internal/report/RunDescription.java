@@ -31,17 +31,9 @@ public final class RunDescription {
 
     private RunDescription() {}
 
-    /**
-     * Returns whether the run is one of {@code explore} or {@code replay}. Its times count steps, and its faults are
-     * steps of a schedule, so durations, rates and the list of faults say nothing about it.
-     */
-    public static boolean inLockStep(RunInfo info) {
-        return info.environment().equals("lock-step");
-    }
-
     /** Returns whether the run is a search that failed, and so has a {@code reproducer.schedule}. */
     public static boolean hasReproducer(RunRecord run) {
-        return inLockStep(run.info())
+        return run.info().inLockStep()
                 && run.info().workload().equals("explore")
                 && run.result() != null
                 && run.result().verdict() == Verdict.INVALID;
@@ -58,7 +50,7 @@ public final class RunDescription {
     }
 
     public static List<String> of(RunRecord run, RunMetrics metrics) {
-        if (inLockStep(run.info())) {
+        if (run.info().inLockStep()) {
             return caveats(run);
         }
         List<String> sentences = new ArrayList<>();

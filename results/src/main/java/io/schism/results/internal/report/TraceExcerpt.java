@@ -64,7 +64,7 @@ public final class TraceExcerpt implements Consumer<RaftEvent> {
         ViewerRecording.Trace trace = excerpt.recorder.trace();
         return ViewerRecording.of(
                 run,
-                RunDescription.inLockStep(run.info()) ? endOfSteps(run, excerpt.recorder.time()) : Report.end(run),
+                run.info().inLockStep() ? endOfSteps(run, excerpt.recorder.time()) : Report.end(run),
                 new ViewerRecording.Trace(trace.members(), trace.steps(), trace.cut() || excerpt.cut),
                 notes);
     }

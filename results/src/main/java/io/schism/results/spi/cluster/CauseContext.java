@@ -45,7 +45,7 @@ public record CauseContext(RunRecord run, Roles roles, ViolationCalls violation)
     public String nodeOf(RecordedCall call) {
         String pinned = run.info().nodeOf(call.invocation().process());
         // In lock-step, no client is pinned to a node, but each request names the one that it went to.
-        return run.info().environment().equals("lock-step")
+        return run.info().inLockStep()
                 ? Objects.requireNonNullElse(call.invocation().node(), pinned)
                 : pinned;
     }

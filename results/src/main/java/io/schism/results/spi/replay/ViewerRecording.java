@@ -38,7 +38,7 @@ public record ViewerRecording(
                         .toList(),
                 trace,
                 notes,
-                run.info().environment().equals("lock-step"));
+                run.info().inLockStep());
     }
 
     /** Returns a copy with another timeline. */

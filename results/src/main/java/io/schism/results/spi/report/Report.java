@@ -175,7 +175,7 @@ public final class Report {
                 new EvidenceSection.Context(run.history(), focus.faults(), info, MAX_SURROUNDING_CALLS),
                 maxSections);
         RunDiagram cluster = RunDiagram.of(run, end(run));
-        boolean lockStep = RunDescription.inLockStep(info);
+        boolean lockStep = info.inLockStep();
         Headline headline = lockStep
                 ? Headline.of(run.result())
                 : Headline.of(run.result()).withWeaknessWarning(metrics, availability.longestGapMs());
@@ -274,8 +274,8 @@ public final class Report {
         String consequences = others.stream()
                 .map(other -> other.anomaly() + " × " + Formats.count(other.count()))
                 .collect(Collectors.joining(", "));
-        boolean replayable = !run.info().commandLine().isEmpty()
-                && (!RunDescription.inLockStep(run.info()) || RunDescription.hasReproducer(run));
+        boolean replayable =
+                !run.info().commandLine().isEmpty() && (!run.info().inLockStep() || RunDescription.hasReproducer(run));
         return new Failure.Card(
                 id,
                 failures.get(0).message(),
@@ -300,7 +300,7 @@ public final class Report {
                 .filter(Objects::nonNull)
                 .reduce(run.activity().end(), Math::max);
         // In lock-step, the steps go on after the last request, if there is one at all.
-        return RunDescription.inLockStep(run.info()) && run.result() != null
+        return run.info().inLockStep() && run.result() != null
                 ? Math.max(end, run.result().firstViolationTime().orElse(0))
                 : end;
     }
@@ -318,7 +318,7 @@ public final class Report {
     }
 
     private static String subheading(RunInfo info) {
-        return (RunDescription.inLockStep(info) ? "Command " : "Workload ") + info.workload() + ", "
+        return (info.inLockStep() ? "Command " : "Workload ") + info.workload() + ", "
                 + Formats.count(info.nodes().size(), "node")
                 + (info.settings().isEmpty() ? "" : " with " + info.describeSettings())
                 + ", environment " + info.environment() + ", seed " + info.seed() + ", "

@@ -45,6 +45,11 @@ public final class PipelineWorkload implements SessionWorkload {
     }
 
     @Override
+    public boolean pinsClients() {
+        return false;
+    }
+
+    @Override
     public Description description() {
         return new Description(
                 "append numbers to a list without waiting for the responses, and then read the list",

@@ -155,7 +155,8 @@ public final class RunFacts {
                 info.ended(),
                 command,
                 options,
-                info.versions());
+                info.versions(),
+                info.unpinnedClients());
     }
 
     /**
@@ -180,7 +181,8 @@ public final class RunFacts {
                 info.ended(),
                 info.commandLine(),
                 info.configuration(),
-                versions);
+                versions,
+                info.unpinnedClients());
     }
 
     /** Returns the initial content of {@code run.json}. */
@@ -219,6 +221,7 @@ public final class RunFacts {
                 null,
                 configuration.commandLine(),
                 settings,
-                versions);
+                versions,
+                !system.pinsClients() || !configuration.selectedWorkload().pinsClients());
     }
 }

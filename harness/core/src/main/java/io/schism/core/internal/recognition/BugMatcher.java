@@ -114,7 +114,7 @@ final class BugMatcher implements Symptom {
     /** In lock-step, time counts steps, which no measured duration applies to. */
     private Optional<String> tooLate(long time) {
         Optional<Duration> limit = bug.signature().ceiling().maxDuration();
-        if (limit.isEmpty() || run.info().environment().equals("lock-step")) {
+        if (limit.isEmpty() || run.info().inLockStep()) {
             return Optional.empty();
         }
         Map.Entry<Long, Long> last = disturbances.floorEntry(time);

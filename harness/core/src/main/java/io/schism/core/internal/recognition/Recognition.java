@@ -214,9 +214,7 @@ public final class Recognition {
         }
         if (part.counts().isEmpty()) {
             // The checker may have found more than it lists. In lock-step, other episodes show that on its own.
-            return run.info().environment().equals("lock-step")
-                    ? attributeEach(part, unexplained, candidates)
-                    : unexplained;
+            return run.info().inLockStep() ? attributeEach(part, unexplained, candidates) : unexplained;
         }
         List<Failure> listed = attributeEach(part, unexplained, candidates);
         if (part.listsAllViolations()

@@ -32,7 +32,7 @@ import java.util.function.Consumer;
 
 /**
  * A run whose checkers have a result: one that has just ended, one that is read from its directory, or the part so far
- * of one that is still going. Nothing here depends on how the cluster was driven.
+ * of one that is still going. It may have run in real time or in lock-step.
  *
  * @param record what was recorded, with the result
  * @param archive the whole history, of which the record may have only an excerpt
@@ -78,7 +78,7 @@ public record CheckedRun(
      */
     private CheckResult withHidden(List<Failure> failures) {
         CheckResult result = result();
-        if (record.info().environment().equals("lock-step")) {
+        if (record.info().inLockStep()) {
             return result;
         }
         List<Harm> elections =

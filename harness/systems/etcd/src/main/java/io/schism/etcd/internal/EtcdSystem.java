@@ -549,6 +549,11 @@ final class EtcdSystem
     }
 
     @Override
+    public boolean pinsClients() {
+        return jetcd.isEmpty();
+    }
+
+    @Override
     public Optional<String> capabilitiesLimitedBy(List<Class<?>> missing) {
         return jetcd.map(any -> "--set client=" + settings.get(EtcdSettings.CLIENT));
     }

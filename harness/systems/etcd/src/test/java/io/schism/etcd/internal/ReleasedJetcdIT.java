@@ -24,6 +24,7 @@ class ReleasedJetcdIT {
     @Test
     void offersItsCapabilitiesAndRejectsSerializableReads() {
         Database system = TestEtcd.orSkip(Map.of("client", "jetcd-0.8.2"));
+        assertThat(system.pinsClients()).isFalse();
 
         assertThat(system.capabilities()).contains(Transactions.class).doesNotContain(Leases.class);
         assertThatThrownBy(() -> TestEtcd.orSkip(Map.of("client", "jetcd-0.8.2", "read", "serializable")))

@@ -184,7 +184,7 @@ public final class InteractivePlayer {
             RunInfo info = new RunInfo(
                     "play",
                     system,
-                    "lock-step",
+                    RunInfo.LOCK_STEP,
                     nodes,
                     0,
                     0,

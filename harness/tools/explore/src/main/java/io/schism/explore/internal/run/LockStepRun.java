@@ -67,7 +67,7 @@ final class LockStepRun {
         info = new RunInfo(
                 command,
                 target.system().name(),
-                "lock-step",
+                RunInfo.LOCK_STEP,
                 List.of(),
                 0,
                 seed,

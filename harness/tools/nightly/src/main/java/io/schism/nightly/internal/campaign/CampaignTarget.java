@@ -47,9 +47,6 @@ record CampaignTarget(
     /** The reason for leaving out a fault that is available, but that the matrix does not select. */
     static final String NOT_SELECTED = "not selected in nightly.yaml";
 
-    /** The environment that {@code schism explore} records, and that its fingerprints therefore cover. */
-    static final String LOCK_STEP = "lock-step";
-
     private static final String FILE = "targets.jsonl";
 
     private static final Scenarios SCENARIOS = Scenarios.forCluster(FaultCatalog.standard());

@@ -28,9 +28,7 @@ public final class RunReplayer implements Replayer {
     private static Optional<RunReproducer> readRun(Path path, Plugins plugins) {
         RunDirectory run = RunStore.open(
                 Files.isDirectory(path) ? path : path.toAbsolutePath().resolveSibling(""));
-        return run.readInfo()
-                        .filter(info -> info.environment().equals(CampaignTarget.LOCK_STEP))
-                        .isPresent()
+        return run.readInfo().filter(RunInfo::inLockStep).isPresent()
                 ? Optional.empty()
                 : Optional.of(new RecordedIncident(plugins, run, Optional.empty()).whole());
     }

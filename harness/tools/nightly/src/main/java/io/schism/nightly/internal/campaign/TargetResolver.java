@@ -21,6 +21,7 @@ import io.schism.nemesis.catalog.FaultCatalog;
 import io.schism.nemesis.control.Control;
 import io.schism.nemesis.schedule.FaultLabel;
 import io.schism.nightly.internal.campaign.Matrix.Entry;
+import io.schism.results.RunInfo;
 import io.schism.results.spec.TestKey;
 import io.schism.results.spec.TestSpec;
 import io.schism.workloads.SessionWorkload;
@@ -278,7 +279,7 @@ final class TargetResolver {
                 available.stream().filter(matrix::allows).toList(),
                 entry.weight(),
                 leftOut,
-                explores ? nameIn.apply(CampaignTarget.LOCK_STEP) : "");
+                explores ? nameIn.apply(RunInfo.LOCK_STEP) : "");
     }
 
     /**
