@@ -1,5 +1,6 @@
 import io.schism.api.bugs.Symptom;
 import io.schism.api.bugs.Violation;
+import io.schism.checkers.Anomaly;
 import io.schism.checkers.history.FaultPeriod;
 import io.schism.checkers.history.Operation;
 import io.schism.results.RecordedCall;
@@ -14,24 +15,24 @@ final class MinorityCommit implements Symptom {
     private static final Set<String> WRITES = Set.of("put", "delete");
 
     /** The anomalies that the store workload reports when two histories use the same revisions. */
-    private static final Set<String> ANOMALIES = Set.of(
-            "lost-write",
-            "missed-events",
-            "missing-event",
-            "replicas-diverged",
-            "revision-used-twice",
-            "stale-read",
-            "torn-write",
-            "unexpected-write",
-            "watches-diverged",
-            "write-out-of-order",
-            "wrong-event",
-            "wrong-list",
-            "wrong-response");
+    private static final Set<Anomaly> ANOMALIES = Set.of(
+            Anomaly.LOST_WRITE,
+            Anomaly.MISSED_EVENTS,
+            Anomaly.MISSING_EVENT,
+            Anomaly.REPLICAS_DIVERGED,
+            Anomaly.REVISION_USED_TWICE,
+            Anomaly.STALE_READ,
+            Anomaly.TORN_WRITE,
+            Anomaly.UNEXPECTED_WRITE,
+            Anomaly.WATCHES_DIVERGED,
+            Anomaly.WRITE_OUT_OF_ORDER,
+            Anomaly.WRONG_EVENT,
+            Anomaly.WRONG_LIST,
+            Anomaly.WRONG_RESPONSE);
 
     @Override
     public boolean resembles(Violation violation) {
-        return ANOMALIES.contains(violation.evidence().anomaly());
+        return ANOMALIES.contains(violation.anomaly());
     }
 
     /** Requires a write that cannot have reached a majority, because other bugs cause the same anomalies. */

@@ -38,6 +38,13 @@ public record CheckResult(
 
     /** The details of a checker that counts its violations, including those without evidence, by anomaly. */
     public record Counts(Map<String, Long> anomalies) {
+        /** Returns these counts by the ids of their anomalies, in the same order. */
+        public static Counts of(Map<Anomaly, Long> counts) {
+            Map<String, Long> byId = new LinkedHashMap<>();
+            counts.forEach((anomaly, count) -> byId.put(anomaly.id(), count));
+            return new Counts(byId);
+        }
+
         /** Returns the number of violations. */
         public long total() {
             return anomalies.values().stream().mapToLong(Long::longValue).sum();

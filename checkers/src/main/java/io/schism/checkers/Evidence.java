@@ -1,54 +1,104 @@
 package io.schism.checkers;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.annotation.JsonSetter;
 import com.fasterxml.jackson.annotation.Nulls;
 import io.schism.checkers.history.Operation;
 import io.schism.checkers.spi.Records;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
  * A counterexample: one violation, reduced to a size that a person can read. Immutable.
  *
- * @param anomaly the id of the anomaly, such as {@code nonlinearizable}, {@code G-single} or {@code lost-update}
+ * @param anomaly the kind of violation, which also names the violated guarantee
  * @param message a one-sentence description of the violation
  * @param explanation the full explanation in plain text, which may span several lines
  * @param operations a minimal sub-history that shows the violation, in recorded order
  * @param details checker-specific facts, such as the key or the last legal state, as JSON values (null, Boolean,
  *     Number, String, List, Map)
  * @param drawing a standalone SVG image, or null to draw the operations as a timeline
+ * @param nodes the nodes involved, the one that showed the violation first. If none are given, they are those of the
+ *     operations, as far as the history records them.
+ * @param timeNanos the {@link #time} of a violation that no operation dates, or else null
  */
 public record Evidence(
-        @JsonProperty("title") String anomaly,
+        @JsonProperty("title") Anomaly anomaly,
         String message,
         String explanation,
         List<Operation> operations,
         Map<String, @Nullable Object> details,
-        @JsonSetter(nulls = Nulls.SET) @Nullable String drawing) {
+        @JsonSetter(nulls = Nulls.SET) @Nullable String drawing,
+        List<String> nodes,
+        @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Long timeNanos) {
     public Evidence {
         Objects.requireNonNull(anomaly, "anomaly");
         Objects.requireNonNull(message, "message");
         Objects.requireNonNull(explanation, "explanation");
         operations = List.copyOf(operations);
         details = Collections.unmodifiableMap(new LinkedHashMap<>(details));
+        nodes = (nodes.isEmpty() ? nodesOf(operations, details.get("failing")) : nodes.stream())
+                .distinct()
+                .toList();
+    }
+
+    /** Creates evidence whose nodes and time are those of its operations. */
+    public Evidence(
+            Anomaly anomaly,
+            String message,
+            String explanation,
+            List<Operation> operations,
+            Map<String, @Nullable Object> details,
+            @Nullable String drawing) {
+        this(anomaly, message, explanation, operations, details, drawing, List.of(), null);
     }
 
     /** Creates evidence whose details are the components of a record, as in {@link CheckResult#withDetails(Record)}. */
     public Evidence(
-            String anomaly,
+            Anomaly anomaly,
             String message,
             String explanation,
             List<Operation> operations,
             Record details,
             @Nullable String drawing) {
         this(anomaly, message, explanation, operations, Records.toJson(details), drawing);
+    }
+
+    private static Stream<String> nodesOf(List<Operation> operations, @Nullable Object failing) {
+        return operations.stream()
+                .filter(Operation::ofClient)
+                .sorted(Comparator.comparing(
+                                (Operation operation) -> failing instanceof Long index && operation.index() == index)
+                        .thenComparingLong(Operation::index)
+                        .reversed())
+                .flatMap(operation -> Stream.ofNullable(operation.node()));
+    }
+
+    /** Returns a copy with other {@link #nodes}. */
+    public Evidence withNodes(List<String> involved) {
+        return new Evidence(anomaly, message, explanation, operations, details, drawing, involved, timeNanos);
+    }
+
+    /** Returns a copy with a {@link #time} in nanoseconds, for a violation that no operation dates. */
+    public Evidence withTime(long nanos) {
+        return new Evidence(anomaly, message, explanation, operations, details, drawing, nodes, nanos);
+    }
+
+    /**
+     * Returns when the violation happened, in nanoseconds on the history's clock: the time that the checker gave, or else
+     * {@link #completedAt}. Empty if it is unknown, as it is for a wrong state that polling found later.
+     */
+    public OptionalLong time() {
+        return timeNanos == null ? completedAt() : OptionalLong.of(timeNanos);
     }
 
     /**
@@ -77,7 +127,7 @@ public record Evidence(
     }
 
     /**
-     * Returns the time at which the violation became observable, in nanoseconds on the history's clock. This is the
+     * Returns the time at which a client observed the violation, in nanoseconds on the history's clock. This is the
      * time of the operation whose index is stored under {@code failing} in {@link #details}, or otherwise of the last
      * client operation in this evidence. Empty if the operations have no timestamps.
      */

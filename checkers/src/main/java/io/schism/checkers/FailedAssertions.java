@@ -27,7 +27,12 @@ final class FailedAssertions {
             String message = "Failed assertion: " + failed.f() + " " + failed.origin() + " threw "
                     + String.valueOf(failed.error()).strip().replaceAll("\\s+", " ") + Formats.at(failed.time());
             Evidence evidence = new Evidence(
-                    "failed-assertion", message, message, List.of(failed), Map.of("failing", failed.index()), null);
+                    Anomaly.of("failed-assertion"),
+                    message,
+                    message,
+                    List.of(failed),
+                    Map.of("failing", failed.index()),
+                    null);
             String reason =
                     count == 1 ? message : message + " (" + Formats.count(count, "failed assertion") + " in all)";
             return CheckResult.invalid(NAME, reason, Map.of("count", count), List.of(evidence));

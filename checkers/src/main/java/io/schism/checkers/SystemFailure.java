@@ -7,8 +7,8 @@ import java.util.Optional;
 /**
  * The ways in which a system fails other than by a consistency anomaly. Each makes a run invalid.
  *
- * <p>A checker reports one as ordinary {@link Evidence} whose title is {@link #id()}, or {@link #id(String)} if it can
- * distinguish failures of that kind. Summaries and reports list them apart from consistency anomalies.
+ * <p>A checker reports one as ordinary {@link Evidence} of {@link #anomaly()}, or of {@link #anomaly(String)} if it
+ * can distinguish failures of that kind. Summaries and reports list them apart from consistency anomalies.
  */
 public enum SystemFailure {
     /** A process exited, and no fault explains it. */
@@ -31,7 +31,7 @@ public enum SystemFailure {
     }
 
     /** Returns the kind of failure that an anomaly id denotes, or empty for a consistency anomaly. */
-    public static Optional<SystemFailure> of(String anomaly) {
+    static Optional<SystemFailure> of(String anomaly) {
         return Arrays.stream(values())
                 .filter(kind -> anomaly.equals(kind.id) || anomaly.startsWith(kind.id + " ("))
                 .findFirst();
@@ -43,14 +43,19 @@ public enum SystemFailure {
         return id;
     }
 
+    /** Returns the anomaly of a failure without a signature. */
+    public Anomaly anomaly() {
+        return Anomaly.of(id);
+    }
+
     /**
-     * Returns the anomaly id of one particular failure, such as {@code crash (panic: index out of range)}. Failures
+     * Returns the anomaly of one particular failure, such as {@code crash (panic: index out of range)}. Failures
      * with different signatures have different fingerprints.
      *
      * @param signature what every occurrence of the failure has in common; without times, node names or addresses
      */
-    public String id(String signature) {
-        return id + " (" + signature + ")";
+    public Anomaly anomaly(String signature) {
+        return Anomaly.of(id + " (" + signature + ")");
     }
 
     /** Returns the words with which a message about this failure begins, such as {@code Failed restart}. */

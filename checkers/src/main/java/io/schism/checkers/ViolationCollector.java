@@ -27,8 +27,8 @@ public final class ViolationCollector {
     private final String checker;
     private final int evidencePerAnomaly;
     private final List<Evidence> evidence = new ArrayList<>();
-    private final Map<String, Long> counts = new LinkedHashMap<>();
-    private final Map<String, Long> doubtful = new HashMap<>();
+    private final Map<Anomaly, Long> counts = new LinkedHashMap<>();
+    private final Map<Anomaly, Long> doubtful = new HashMap<>();
     private final Map<String, GuaranteeTally> guarantees = new LinkedHashMap<>();
     private final Set<String> unchecked = new LinkedHashSet<>();
     private OptionalLong first = OptionalLong.empty();
@@ -63,17 +63,32 @@ public final class ViolationCollector {
     /**
      * Records a violation.
      *
-     * @param anomaly the id of the anomaly, as in {@link Evidence#anomaly}
+     * @param anomaly the kind of violation
      * @param message a one-sentence description that starts with the name of the anomaly
      * @param operations a minimal sub-history that shows the violation, in any order
      * @param details additional facts, in a stable order
      */
-    public void add(String anomaly, String message, List<Operation> operations, Map<String, @Nullable Object> details) {
+    public void add(
+            Anomaly anomaly, String message, List<Operation> operations, Map<String, @Nullable Object> details) {
         List<Operation> recorded = operations.stream()
                 .distinct()
                 .sorted(Comparator.comparingLong(Operation::index))
                 .toList();
-        Evidence violation = new Evidence(anomaly, message, message, recorded, details, null);
+        collect(new Evidence(anomaly, message, message, recorded, details, null));
+    }
+
+    /** Records a violation whose details are {@linkplain CheckResult#withDetails(Record) a record}. */
+    public void add(Anomaly anomaly, String message, List<Operation> operations, Record details) {
+        add(anomaly, message, operations, Records.toJson(details));
+    }
+
+    /** Records a violation that shows in the state of some nodes rather than in operations. See also {@link #observedAt}. */
+    public void addOnNodes(Anomaly anomaly, String message, List<String> nodes, Record details) {
+        collect(new Evidence(anomaly, message, message, List.of(), details, null).withNodes(nodes));
+    }
+
+    private void collect(Evidence violation) {
+        Anomaly anomaly = violation.anomaly();
         if (!certain.test(violation)) {
             doubtful.merge(anomaly, 1L, Long::sum);
             return;
@@ -82,11 +97,6 @@ public final class ViolationCollector {
         if (counts.merge(anomaly, 1L, Long::sum) <= evidencePerAnomaly) {
             evidence.add(violation);
         }
-    }
-
-    /** Records a violation whose details are {@linkplain CheckResult#withDetails(Record) a record}. */
-    public void add(String anomaly, String message, List<Operation> operations, Record details) {
-        add(anomaly, message, operations, Records.toJson(details));
     }
 
     /** Dates a violation whose evidence has no operations, in nanoseconds on the history's clock. */
@@ -113,12 +123,12 @@ public final class ViolationCollector {
     }
 
     /** Counts another occurrence of an anomaly without keeping evidence for it. */
-    public void increment(String anomaly) {
+    public void increment(Anomaly anomaly) {
         (doubt == null ? counts : doubtful).merge(anomaly, 1L, Long::sum);
     }
 
     /** Returns the number of violations recorded for an anomaly, including those that are in doubt. */
-    public long count(String anomaly) {
+    public long count(Anomaly anomaly) {
         return counts.getOrDefault(anomaly, 0L) + doubtful.getOrDefault(anomaly, 0L);
     }
 
@@ -155,7 +165,7 @@ public final class ViolationCollector {
         Predicate<Evidence> earlier =
                 violation -> violation.operations().stream().allMatch(operation -> operation.time() < time);
         certain = certain.and(earlier);
-        Set<String> withdrawn = evidence.stream()
+        Set<Anomaly> withdrawn = evidence.stream()
                 .filter(earlier.negate())
                 .map(Evidence::anomaly)
                 .collect(Collectors.toSet());
@@ -242,7 +252,7 @@ public final class ViolationCollector {
     }
 
     /** Returns whether the next violation of an anomaly would be kept as evidence, rather than only counted. */
-    public boolean keepsEvidence(String anomaly) {
+    public boolean keepsEvidence(Anomaly anomaly) {
         return count(anomaly) < evidencePerAnomaly;
     }
 
@@ -284,7 +294,7 @@ public final class ViolationCollector {
             Map<String, @Nullable Object> details, @Nullable String uncheckedReason, String validReason) {
         if (!counts.isEmpty()) {
             CheckResult invalid = CheckResult.invalid(checker, reason(), details, evidence)
-                    .withDetails(new CheckResult.Counts(counts));
+                    .withDetails(CheckResult.Counts.of(counts));
             return first.isEmpty() ? invalid : invalid.withDetails(new CheckResult.FirstViolation(first.getAsLong()));
         }
         if (!unchecked.isEmpty()) {

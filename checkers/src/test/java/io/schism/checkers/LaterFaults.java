@@ -68,7 +68,7 @@ public final class LaterFaults {
 
     private static Stream<String> anomalies(CheckResult result) {
         return Stream.concat(
-                result.evidence().stream().map(Evidence::anomaly),
+                result.evidence().stream().map(found -> found.anomaly().id()),
                 result.parts().stream().flatMap(LaterFaults::anomalies));
     }
 

@@ -9,7 +9,7 @@ public final class Outcomes {
         if (result.verdict() != Verdict.VALID) {
             return result.evidence().isEmpty()
                     ? result.reason()
-                    : result.evidence().get(0).anomaly();
+                    : result.evidence().get(0).anomaly().id();
         }
         return result.guarantees().stream()
                 .flatMap(guarantee -> guarantee.excused().stream())

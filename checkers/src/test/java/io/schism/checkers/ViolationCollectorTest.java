@@ -83,7 +83,7 @@ class ViolationCollectorTest {
     }
 
     private void add(String anomaly, long time) {
-        collector.add(anomaly, anomaly, List.of(at(time)), Map.of());
+        collector.add(Anomaly.of(anomaly), anomaly, List.of(at(time)), Map.of());
     }
 
     private CheckResult result() {

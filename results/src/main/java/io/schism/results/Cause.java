@@ -1,6 +1,8 @@
 package io.schism.results;
 
+import com.fasterxml.jackson.annotation.JsonValue;
 import java.util.List;
+import java.util.Locale;
 
 /**
  * The likely cause of a violation. Immutable.
@@ -26,7 +28,18 @@ public record Cause(Rule rule, String description, long from, List<String> nodes
         /** A former leader revoked leases that had expired by its clock while it was paused or starved. */
         LEASES_AFTER_PAUSE,
         /** A former leader revoked leases that had expired by its clock while it waited for its disk. */
-        LEASES_AFTER_DISK_STALL
+        LEASES_AFTER_DISK_STALL;
+
+        /** Returns the id, such as {@code power-loss}. */
+        @JsonValue
+        public String id() {
+            return name().toLowerCase(Locale.ROOT).replace('_', '-');
+        }
+
+        /** Returns whether this rule explains only stale reads. */
+        public boolean impliesStaleRead() {
+            return this == LOCAL_READ || this == STALE_LEADER;
+        }
     }
 
     public Cause {

@@ -2,6 +2,7 @@ package io.schism.results;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonProperty;
+import io.schism.checkers.Anomaly;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Evidence;
 import io.schism.checkers.SystemFailure;
@@ -11,24 +12,46 @@ import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.BiConsumer;
+import java.util.function.BiFunction;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The violations of one kind in a run, or one exceeded limit. Stored under {@code failures} in {@code verdict.json}.
  * Immutable.
  *
  * @param checker the checker that found them, or {@value Assessment#LIMITS}
- * @param anomaly the id of the anomaly, such as {@code lost-write}, or of the limit, such as {@code p99}; empty if the
- *     checker gave no evidence
+ * @param anomaly the anomaly, such as {@code lost-write}, or the limit, such as {@code p99}
+ * @param cause what tells these violations from others of the same anomaly; null if it is unknown or not needed
  * @param bug the known bug that explains each of these violations; empty if none does
  * @param count the number of violations; a lower bound if the checker does not count them
  * @param message a description of the first violation
+ * @param nodes the {@linkplain Evidence#nodes nodes involved} in the first violation
+ * @param timeNanos when the first violation was observed, since the start of the run; null if that is unknown
+ * @param unexamined whether these violations were {@linkplain #notExamined not examined}
  */
-public record Failure(String checker, String anomaly, String bug, long count, String message) {
+public record Failure(
+        String checker,
+        Anomaly anomaly,
+        @JsonInclude(JsonInclude.Include.NON_NULL) Cause.@Nullable Rule cause,
+        String bug,
+        long count,
+        String message,
+        @JsonInclude(JsonInclude.Include.NON_EMPTY) List<String> nodes,
+        @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Long timeNanos,
+        @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean unexamined) {
+    public Failure {
+        anomaly = Objects.requireNonNullElse(anomaly, Anomaly.UNSPECIFIED);
+        nodes = List.copyOf(nodes);
+    }
 
-    private static final String NOT_EXAMINED = "/not-examined";
+    /** Creates a failure whose cause, nodes and time are unknown. */
+    public Failure(String checker, Anomaly anomaly, String bug, long count, String message) {
+        this(checker, anomaly, null, bug, count, message, List.of(), null, false);
+    }
 
     /** The details of {@value Assessment#LIMITS}: a message for each exceeded limit. */
     public record ExceededLimits(Map<String, String> exceeded) {}
@@ -59,32 +82,33 @@ public record Failure(String checker, String anomaly, String bug, long count, St
         return nested.isEmpty() || !result.evidence().isEmpty() ? List.of(result) : nested;
     }
 
-    /** Adds up the failures that have the same checker, anomaly and known bug, in order of first occurrence. */
+    /** Adds up the failures that have the same checker, {@link #kind} and known bug, in order of first occurrence. */
     public static List<Failure> merge(Stream<Failure> failures) {
         Map<List<String>, Failure> merged = new LinkedHashMap<>();
-        failures.forEach(found -> merged.merge(List.of(found.checker, found.anomaly, found.bug), found, Failure::plus));
+        failures.forEach(found -> merged.merge(List.of(found.checker, found.kind(), found.bug), found, Failure::plus));
         return List.copyOf(merged.values());
     }
 
     /** Returns the failures of one of the {@link #invalidChecks} of a checker. */
     public static List<Failure> of(String checker, CheckResult part) {
+        Long first = part.firstViolationTime().stream().boxed().findFirst().orElse(null);
+        BiFunction<Anomaly, String, Failure> single =
+                (anomaly, message) -> new Failure(checker, anomaly, null, "", 1, message, List.of(), first, false);
         Map<String, Failure> failures = new LinkedHashMap<>();
         part.allEvidence()
                 .forEach(found -> failures.merge(
-                        found.anomaly(), new Failure(checker, found.anomaly(), "", 1, found.message()), Failure::plus));
+                        found.anomaly().id(), single.apply(found.anomaly(), "").shownBy(found), Failure::plus));
         Map<String, Long> counts = part.details(CheckResult.Counts.class)
                 .map(CheckResult.Counts::anomalies)
                 .orElse(Map.of());
-        counts.forEach((anomaly, total) -> {
-            Failure listed = failures.get(anomaly);
-            failures.put(anomaly, new Failure(checker, anomaly, "", total, listed == null ? anomaly : listed.message));
-        });
+        counts.forEach((id, total) -> failures.put(
+                id, failures.getOrDefault(id, single.apply(Anomaly.of(id), id)).withCount(total)));
         part.details(ExceededLimits.class)
                 .filter(limits -> checker.equals(Assessment.LIMITS))
                 .ifPresent(limits -> limits.exceeded.forEach(
-                        (limit, message) -> failures.put(limit, new Failure(checker, limit, "", 1, message))));
+                        (limit, message) -> failures.put(limit, single.apply(Anomaly.of(limit), message))));
         return failures.isEmpty()
-                ? List.of(new Failure(checker, "", "", 1, part.reason()))
+                ? List.of(single.apply(Anomaly.UNSPECIFIED, part.reason()))
                 : new ArrayList<>(failures.values());
     }
 
@@ -96,9 +120,21 @@ public record Failure(String checker, String anomaly, String bug, long count, St
                 .orElseGet(() -> failures.get(0));
     }
 
-    /** Returns the checker and the anomaly, such as {@code replay: lost-write}.  Some fingerprints depend on this format. */
+    /** Returns the anomaly with its {@link #qualifier}, such as {@code nonlinearizable/power-loss}. */
+    public String kind() {
+        return anomaly + qualifier().map(id -> "/" + id).orElse("");
+    }
+
+    /** Returns what tells this failure from others of the same anomaly: the id of its cause, or {@code not-examined}. */
+    public Optional<String> qualifier() {
+        return unexamined
+                ? Optional.of("not-examined")
+                : Optional.ofNullable(cause).map(Cause.Rule::id);
+    }
+
+    /** Returns the checker and the {@link #kind}, such as {@code replay: lost-write}. Some fingerprints depend on this format. */
     public String name() {
-        return checker + (anomaly.isEmpty() ? "" : ": " + anomaly);
+        return checker + (kind().isEmpty() ? "" : ": " + kind());
     }
 
     /** Returns whether this is an exceeded limit rather than a violation. */
@@ -108,7 +144,7 @@ public record Failure(String checker, String anomaly, String bug, long count, St
 
     /** Returns how the system failed, or empty if this is a consistency anomaly or an exceeded limit. */
     public Optional<SystemFailure> systemFailure() {
-        return SystemFailure.of(anomaly);
+        return anomaly.systemFailure();
     }
 
     @JsonProperty(value = "systemFailure", access = JsonProperty.Access.READ_ONLY)
@@ -119,38 +155,22 @@ public record Failure(String checker, String anomaly, String bug, long count, St
 
     /** Returns the evidence of the first of these violations in the result of their run; empty if there is none. */
     public Optional<Evidence> evidenceIn(CheckResult run) {
-        String withoutCause = anomaly.replaceFirst("^([\\w-]+)/.*", "$1");
+
         return invalidParts(run).stream()
                 .filter(part -> part.checker().equals(checker))
                 .flatMap(CheckResult::allEvidence)
-                .filter(found -> found.anomaly().equals(withoutCause))
+                .filter(found -> found.anomaly().equals(anomaly))
                 .min(Comparator.comparing(found -> !found.message().equals(message)));
     }
 
-    /**
-     * Returns when the first of these violations was observed, in nanoseconds since the start of their run, or
-     * {@link Long#MAX_VALUE} if that is unknown.
-     */
-    public long timeIn(CheckResult run) {
-        return evidenceIn(run)
-                .flatMap(found -> found.completedAt().stream()
-                        .boxed()
-                        .findFirst()
-                        .or(() -> found.details(Incident.Details.class).map(Incident.Details::timeNanos))
-                        .or(() -> found.details(CheckResult.FirstViolation.class)
-                                .map(CheckResult.FirstViolation::firstViolationNanos)))
-                .orElseGet(() -> invalidParts(run).stream()
-                        .filter(part -> part.checker().equals(checker))
-                        .flatMapToLong(part -> part.firstViolationTime().stream())
-                        .min()
-                        .orElse(Long.MAX_VALUE));
+    /** Returns {@link #timeNanos}, or {@link Long#MAX_VALUE} if that is unknown. */
+    public long time() {
+        return timeNanos == null ? Long.MAX_VALUE : timeNanos;
     }
 
     /** Returns the failures of a run in the order in which they were observed. */
-    public static List<Failure> chronological(List<Failure> failures, CheckResult run) {
-        return failures.stream()
-                .sorted(Comparator.comparingLong(failure -> failure.timeIn(run)))
-                .toList();
+    public static List<Failure> chronological(List<Failure> failures) {
+        return failures.stream().sorted(Comparator.comparingLong(Failure::time)).toList();
     }
 
     /**
@@ -158,22 +178,34 @@ public record Failure(String checker, String anomaly, String bug, long count, St
      * the known bugs after those had explained all others.
      */
     public Failure notExamined(long violations) {
-        return new Failure(checker, anomaly + NOT_EXAMINED, "", violations, anomaly + " (counted, but not examined)");
+        String summary = anomaly + " (counted, but not examined)";
+        return new Failure(checker, anomaly, cause, "", violations, summary, List.of(), timeNanos, true);
     }
 
-    /** Returns whether this failure is {@link #notExamined}. */
-    public boolean wasNotExamined() {
-        return anomaly.endsWith(NOT_EXAMINED);
+    /** Returns a copy with the message and the nodes of a violation, and with its time if it has one. */
+    public Failure shownBy(Evidence first) {
+        Long time = first.time().stream().boxed().findFirst().orElse(timeNanos);
+        return new Failure(checker, anomaly, cause, bug, count, first.message(), first.nodes(), time, unexamined);
+    }
+
+    /** Returns a copy with a cause. */
+    public Failure withCause(Cause.Rule rule) {
+        return new Failure(checker, anomaly, rule, bug, count, message, nodes, timeNanos, unexamined);
+    }
+
+    /** Returns a copy with another number of violations. */
+    public Failure withCount(long violations) {
+        return new Failure(checker, anomaly, cause, bug, violations, message, nodes, timeNanos, unexamined);
     }
 
     /** Returns a copy that is attributed to a known bug. */
     public Failure causedBy(String knownBug) {
-        return new Failure(checker, anomaly, knownBug, count, message);
+        return new Failure(checker, anomaly, cause, knownBug, count, message, nodes, timeNanos, unexamined);
     }
 
     /** Returns a copy that also counts the violations of another failure of the same kind. */
     public Failure plus(Failure other) {
-        return new Failure(checker, anomaly, bug, count + other.count, message);
+        return withCount(count + other.count);
     }
 
     /**

@@ -5,6 +5,7 @@ import com.fasterxml.jackson.annotation.JsonSetter;
 import com.fasterxml.jackson.annotation.JsonSubTypes;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import com.fasterxml.jackson.annotation.Nulls;
+import io.schism.checkers.Anomaly;
 import io.schism.checkers.Evidence;
 import io.schism.checkers.Exemption;
 import io.schism.checkers.SystemFailure;
@@ -33,7 +34,7 @@ public sealed interface Incident {
      * A failure of the system, which makes the run invalid.
      *
      * @param signature what all occurrences of this failure have in common
-     * @param facts what is known about the node, if only one failed
+     * @param facts what is known about the node; only the errors if several failed
      * @param log the relevant log lines of the first node
      */
     record Failed(
@@ -58,12 +59,14 @@ public sealed interface Incident {
                     Optional.ofNullable(facts.exitStatus),
                     Optional.ofNullable(facts.lastSnapshot),
                     Optional.ofNullable(facts.snapshotIndex),
-                    nodes,
                     signature,
-                    time);
+                    facts.errors,
+                    log);
             String headline = kind.label() + ": " + message;
             String explanation = log.isEmpty() ? headline : "Log of " + nodes.get(0) + ":\n" + String.join("\n", log);
-            return new Evidence(kind.id(signature), headline, explanation, List.of(), details, null);
+            return new Evidence(kind.anomaly(signature), headline, explanation, List.of(), details, null)
+                    .withNodes(nodes)
+                    .withTime(time);
         }
     }
 
@@ -73,29 +76,40 @@ public sealed interface Incident {
      * @param appliedIndex the highest log index that a stuck node reported as applied
      * @param lastSnapshot the log line in which a stuck node last reported that it installed a snapshot
      * @param snapshotIndex in lock-step, the index of the last snapshot that a stuck node acknowledged
+     * @param errors the error with which the node exited or, in lock-step, the latest exceptions of all stuck nodes
      */
     @JsonInclude(JsonInclude.Include.NON_NULL)
     record NodeFacts(
             @Nullable Long exitStatus,
             @Nullable Long appliedIndex,
             @JsonSetter(nulls = Nulls.SET) @Nullable String lastSnapshot,
-            @Nullable Long snapshotIndex) {
+            @Nullable Long snapshotIndex,
+            List<LoggedError> errors) {
         /** No facts. */
-        public static final NodeFacts NONE = new NodeFacts(null, null, null, null);
+        public static final NodeFacts NONE = new NodeFacts(null, null, null, null, List.of());
+
+        public NodeFacts {
+            errors = List.copyOf(errors);
+        }
 
         /** Returns the facts about a node that has exited. */
         public static NodeFacts exited(@Nullable Integer status) {
-            return new NodeFacts(status == null ? null : status.longValue(), null, null, null);
+            return new NodeFacts(status == null ? null : status.longValue(), null, null, null, List.of());
         }
 
         /** Returns the facts about a node that is stuck in a real-time run. */
         public static NodeFacts stuck(@Nullable Long appliedIndex, @Nullable String lastSnapshot) {
-            return new NodeFacts(null, appliedIndex, lastSnapshot, null);
+            return new NodeFacts(null, appliedIndex, lastSnapshot, null, List.of());
         }
 
         /** Returns the facts about a node that is stuck in lock-step. */
         public static NodeFacts stuckInLockStep(@Nullable Long snapshotIndex) {
-            return new NodeFacts(null, null, null, snapshotIndex);
+            return new NodeFacts(null, null, null, snapshotIndex, List.of());
+        }
+
+        /** Returns a copy with other errors. */
+        public NodeFacts withErrors(List<LoggedError> logged) {
+            return new NodeFacts(exitStatus, appliedIndex, lastSnapshot, snapshotIndex, logged);
         }
     }
 
@@ -105,9 +119,47 @@ public sealed interface Incident {
             Optional<Long> exitStatus,
             Optional<String> lastSnapshot,
             Optional<Long> snapshotIndex,
-            List<String> nodes,
             String signature,
-            long timeNanos) {}
+            List<LoggedError> errors,
+            List<String> log) {}
+
+    /**
+     * An error in the log of a failed node.
+     *
+     * @param text the error in the system's own words
+     * @param duringHeal whether it was logged during the final heal of a lock-step episode
+     */
+    record LoggedError(String text, boolean duringHeal) {}
+
+    /** The ways in which a cluster in lock-step makes {@linkplain SystemFailure#NO_PROGRESS no progress}. */
+    enum StallKind {
+        /** No write succeeds, for none of the more specific reasons. */
+        CLUSTER("cluster"),
+        /** No node becomes a working leader. */
+        NO_LEADER("no leader"),
+        /** The leader sends only heartbeats, although its last entry is not committed. */
+        IDLE_LEADER("idle leader"),
+        /** A member does not apply an acknowledged write. */
+        MEMBER("member"),
+        /** The leader has stopped sending to a learner. */
+        IGNORED_LEARNER("ignored learner");
+
+        private final String signature;
+
+        StallKind(String signature) {
+            this.signature = signature;
+        }
+
+        /** Returns the {@link Failed#signature} of such a stall. */
+        public String signature() {
+            return signature;
+        }
+
+        /** Returns the anomaly of such a stall. */
+        public Anomaly anomaly() {
+            return SystemFailure.NO_PROGRESS.anomaly(signature);
+        }
+    }
 
     /** A node that stopped in correct response to a fault. */
     record Excused(long time, String message, Exemption exemption) implements Incident {}

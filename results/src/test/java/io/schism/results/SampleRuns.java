@@ -1,5 +1,6 @@
 package io.schism.results;
 
+import io.schism.checkers.Anomaly;
 import io.schism.checkers.Budget;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Evidence;
@@ -126,7 +127,7 @@ public final class SampleRuns {
                 transaction(4, 1, Type.OK, List.of(List.of("r", "x", List.of()), List.of("append", "y", 1L))),
                 transaction(5, 2, Type.OK, List.of(List.of("r", "x", List.of(1L)), List.of("r", "y", List.of()))));
         Evidence evidence = new Evidence(
-                "G-single-realtime",
+                Anomaly.of("G-single-realtime"),
                 "T1 did not observe T2's append to y although T2 completed before T1 was invoked",
                 "Let:\n  T1 = [r x [1], r y []]\n  T2 = [r x [], append y 1]\nThen:\n"
                         + "  - T1 < T2, because T1 did not observe T2's append of 1 to y.\n"

@@ -1,5 +1,6 @@
 package io.schism.checkers.bank;
 
+import io.schism.checkers.Anomaly;
 import io.schism.checkers.Budget;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.IncrementalCheck;
@@ -40,6 +41,7 @@ import org.jspecify.annotations.Nullable;
  * since the last correct read. Ignores the budget.
  */
 public final class Bank implements IncrementalChecker {
+    private static final Anomaly WRONG_TOTAL = Anomaly.of("wrong-total");
     private static final String NAME = "bank";
     private static final Set<String> OPERATIONS = Set.of("transfer", "read");
 
@@ -202,7 +204,7 @@ public final class Bank implements IncrementalChecker {
         void collectViolations(ViolationCollector findings, List<Operation> firstRead) {
             if (wrong != null) {
                 findings.add(
-                        "wrong-balance",
+                        Anomaly.of("wrong-balance"),
                         "Wrong balance: final " + OperationLabel.of(last.get(1)) + " returned " + wrong
                                 + (firstRead.isEmpty()
                                         ? ""
@@ -251,7 +253,7 @@ public final class Bank implements IncrementalChecker {
         }
 
         void transfer(OperationPair call) {
-            if (findings.count("wrong-total") == 0) {
+            if (findings.count(WRONG_TOTAL) == 0) {
                 transfers.add(call);
             }
         }
@@ -290,7 +292,12 @@ public final class Bank implements IncrementalChecker {
                 if (balance instanceof Long amount) {
                     balances.put(String.valueOf(account), amount);
                 } else if (balance == null) {
-                    add("nil-balance", "Nil balance", "returned null for account " + account, read, List.of());
+                    add(
+                            Anomaly.of("nil-balance"),
+                            "Nil balance",
+                            "returned null for account " + account,
+                            read,
+                            List.of());
                 } else {
                     findings.malformed(
                             read.get(1), "the balance of account " + account + " (" + balance + ") must be an integer");
@@ -303,7 +310,7 @@ public final class Bank implements IncrementalChecker {
             balances.forEach((account, balance) -> {
                 if (!expected.balances().containsKey(account)) {
                     add(
-                            "unexpected-account",
+                            Anomaly.of("unexpected-account"),
                             "Unexpected account",
                             "returned account " + account + (expected.from().isEmpty() ? ", which does not exist" : ""),
                             read,
@@ -311,7 +318,7 @@ public final class Bank implements IncrementalChecker {
                 }
                 if (balance < 0 && !negativeBalances) {
                     add(
-                            "negative-balance",
+                            Anomaly.of("negative-balance"),
                             "Negative balance",
                             "returned " + balance + " for account " + account,
                             read,
@@ -321,7 +328,7 @@ public final class Bank implements IncrementalChecker {
             for (String account : expected.balances().keySet()) {
                 if (!balances.containsKey(account)) {
                     add(
-                            "missing-account",
+                            Anomaly.of("missing-account"),
                             "Missing account",
                             "did not return account " + account,
                             read,
@@ -340,14 +347,14 @@ public final class Bank implements IncrementalChecker {
          * usually have the same cause and are only counted.
          */
         private void wrongTotal(List<Operation> read, Map<String, Long> balances, long total, Baseline expected) {
-            if (findings.count("wrong-total") > 0) {
-                findings.increment("wrong-total");
+            if (findings.count(WRONG_TOTAL) > 0) {
+                findings.increment(WRONG_TOTAL);
                 return;
             }
             if (!expected.from().isEmpty()) {
                 Operation first = expected.from().get(1);
                 findings.add(
-                        "wrong-total",
+                        WRONG_TOTAL,
                         "Inconsistent totals: " + describe(first) + " returned " + expected.total() + ", but "
                                 + describe(read.get(1)) + " returned " + total
                                 + "; the initial total is unknown, so either may be wrong",
@@ -359,7 +366,7 @@ public final class Bank implements IncrementalChecker {
             Mismatch mismatch = new Mismatch(transfers, correct.from(), correct.balances(), read, balances);
             record WrongTotal(long total, long expected, List<Mismatch.Account> accounts, long failing) {}
             findings.add(
-                    "wrong-total",
+                    WRONG_TOTAL,
                     "Wrong total: " + OperationLabel.of(read.get(1)) + " returned a total of " + total + ", expected "
                             + expected.total() + mismatch.lostUpdateHint(expected.total() - total),
                     mismatch.operations(),
@@ -371,10 +378,14 @@ public final class Bank implements IncrementalChecker {
         }
 
         private void add(
-                String title, String anomaly, String observation, List<Operation> read, List<Operation> baselineRead) {
+                Anomaly anomaly,
+                String heading,
+                String observation,
+                List<Operation> read,
+                List<Operation> baselineRead) {
             findings.add(
-                    title,
-                    anomaly + ": " + OperationLabel.of(read.get(1)) + " " + observation
+                    anomaly,
+                    heading + ": " + OperationLabel.of(read.get(1)) + " " + observation
                             + (baselineRead.isEmpty()
                                     ? ""
                                     : ", unlike " + describe(baselineRead.get(1)) + "; either may be wrong"),

@@ -1,5 +1,6 @@
 package io.schism.checkers.bank;
 
+import io.schism.checkers.Anomaly;
 import io.schism.checkers.Budget;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.IncrementalCheck;
@@ -21,6 +22,7 @@ import java.util.Set;
  * {@code :total-amount}. Every read must add up to the total; the other rules are those of {@link Bank}. Thread-safe.
  */
 public final class BankTotal implements IncrementalChecker {
+    private static final Anomaly WRONG_TOTAL = Anomaly.of("wrong-total");
     private static final Set<String> OPERATIONS = Set.of("transfer", "read");
 
     private final long total;
@@ -70,7 +72,7 @@ public final class BankTotal implements IncrementalChecker {
             long sum = balances.stream().mapToLong(Long.class::cast).sum();
             if (sum != total) {
                 findings.add(
-                        "wrong-total",
+                        WRONG_TOTAL,
                         "Wrong total: " + OperationLabel.of(read) + " returned a total of " + sum + ", expected "
                                 + total,
                         call.operations(),
@@ -81,7 +83,7 @@ public final class BankTotal implements IncrementalChecker {
         @Override
         protected CheckResult result() {
             CheckResult result = rest.finish();
-            if (findings.count("wrong-total") > 0) {
+            if (findings.count(WRONG_TOTAL) > 0) {
                 return findings.result(Map.of("total", total), null, "")
                         .withGuarantees(result.guarantees())
                         .withUnchecked(result.unchecked());

@@ -9,8 +9,6 @@ import org.jspecify.annotations.Nullable;
  * changes. Everything that clients see afterwards contradicts the past, so checkers report this first. Not thread-safe.
  */
 public final class PowerFailures {
-    /** The title of the violation. */
-    public static final String REVISION_REUSED = "revision-reused";
 
     private @Nullable Observed highest;
 

@@ -1,5 +1,6 @@
 package io.schism.checkers.linear;
 
+import io.schism.checkers.Anomaly;
 import io.schism.checkers.BudgetMeter;
 import io.schism.checkers.BudgetMeter.BudgetExceededException;
 import io.schism.checkers.Evidence;
@@ -26,7 +27,6 @@ import org.jspecify.annotations.Nullable;
  * <p>The details are a {@link Linearizable.FailingCall} and a {@link Linearizable.Proof}.
  */
 final class EvidenceBuilder {
-    private static final String ANOMALY = "nonlinearizable";
     private static final int MAX_PATHS = 8;
     private static final int MAX_LISTED = 4;
     private static final int MAX_LINES = 60;
@@ -78,7 +78,8 @@ final class EvidenceBuilder {
         String heading =
                 "These operations have no order that respects real time and is legal for model " + model.name();
         String explanation = explanation(operations, message, heading);
-        return new Evidence(ANOMALY, message, explanation, operations, Records.toJson(call(failing), proof), null);
+        return new Evidence(
+                Anomaly.NONLINEARIZABLE, message, explanation, operations, Records.toJson(call(failing), proof), null);
     }
 
     /**
@@ -93,7 +94,12 @@ final class EvidenceBuilder {
                 + " These are its last operations";
         List<Operation> operations = history.operations();
         return new Evidence(
-                ANOMALY, message, explanation(operations, message, heading), operations, call(failing), null);
+                Anomaly.NONLINEARIZABLE,
+                message,
+                explanation(operations, message, heading),
+                operations,
+                call(failing),
+                null);
     }
 
     private ViolationReason.CallFormatter formatter() {

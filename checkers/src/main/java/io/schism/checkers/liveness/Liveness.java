@@ -1,5 +1,6 @@
 package io.schism.checkers.liveness;
 
+import io.schism.checkers.Anomaly;
 import io.schism.checkers.Budget;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.IncrementalCheck;
@@ -162,7 +163,7 @@ public final class Liveness implements IncrementalChecker {
                 .filter(Objects::nonNull)
                 .toList();
         findings.add(
-                "no-success",
+                Anomaly.of("no-success"),
                 ProgressRules.describe(what, stall),
                 shown,
                 Map.of("from", stall.from() / 1e9, "to", stall.to() / 1e9));

@@ -1,5 +1,6 @@
 package io.schism.checkers.replay;
 
+import io.schism.checkers.Anomaly;
 import io.schism.checkers.history.Operation;
 import io.schism.checkers.replay.PendingViolation.Stage;
 import io.schism.checkers.replay.Revision.Vote;
@@ -243,7 +244,7 @@ final class ChangeLog {
         return new PendingViolation(
                         Stage.DIVERGENCE,
                         first.number(),
-                        "missed-events",
+                        Anomaly.MISSED_EVENTS,
                         "Missed events: a watch " + completion.origin() + " skipped "
                                 + Formats.count(omitted.size(), "revision") + " from " + first.number() + " to " + last
                                 + " without an error" + Witnesses.time(completion) + "; for the first, "
@@ -276,7 +277,7 @@ final class ChangeLog {
                 PendingViolation violation = new PendingViolation(
                                 Stage.CONTINUITY,
                                 end,
-                                "missing-event",
+                                Anomaly.MISSING_EVENT,
                                 "Missing event before revision " + end + ": "
                                         + Witnesses.watcher(revision.delivery().completion()) + " delivered "
                                         + describe(change)
@@ -337,7 +338,7 @@ final class ChangeLog {
         violations.add(new PendingViolation(
                         Stage.DIVERGENCE,
                         revision.number(),
-                        "watches-diverged",
+                        Anomaly.WATCHES_DIVERGED,
                         (sameNode ? "Watches" : "Replicas") + " diverged at revision " + revision.number() + ": "
                                 + Witnesses.watcher(one) + " delivered "
                                 + Entry.events(majority.changes, other.changes) + ", "

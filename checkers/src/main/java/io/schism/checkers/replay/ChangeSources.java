@@ -1,5 +1,6 @@
 package io.schism.checkers.replay;
 
+import io.schism.checkers.Anomaly;
 import io.schism.checkers.BudgetMeter;
 import io.schism.checkers.ExemptionRule;
 import io.schism.checkers.GuaranteeTally;
@@ -29,7 +30,6 @@ import org.jspecify.annotations.Nullable;
  */
 final class ChangeSources {
     private static final int WORK_PER_EXECUTION = 64;
-    private static final String UNEXPECTED = "unexpected-write";
     private static final String WRITER_UNKNOWN = "which no request can have written then; a request that failed or"
             + " had already been applied may be in the deleted part of the history";
 
@@ -181,7 +181,7 @@ final class ChangeSources {
             violations.markViolated();
             orphans.add(new Orphan(revision, change));
         } else {
-            violations.count(UNEXPECTED, 1);
+            violations.count(Anomaly.UNEXPECTED_WRITE, 1);
         }
     }
 
@@ -218,7 +218,7 @@ final class ChangeSources {
     private static PendingViolation unexpected(Revision revision, Entry change, String clause) {
         String message = "Unexpected write at revision " + revision.number() + ": "
                 + revision.describeDelivery(List.of(change)) + ", " + clause;
-        return PendingViolation.ofChange(UNEXPECTED, revision, message, change);
+        return PendingViolation.ofChange(Anomaly.UNEXPECTED_WRITE, revision, message, change);
     }
 
     /** Describes a put that its writer, if there is one, cannot have made at this revision. */
@@ -227,10 +227,10 @@ final class ChangeSources {
         if (writer == null) {
             return unexpected(revision, change, "which no client wrote");
         }
-        String title = "write-applied-twice";
+        Anomaly anomaly = Anomaly.WRITE_APPLIED_TWICE;
         String message;
         if (writer.completed() && writer.completion().type() == Operation.Type.FAIL) {
-            title = "failed-write-applied";
+            anomaly = Anomaly.FAILED_WRITE_APPLIED;
             message = "Failed write applied: " + writer + " failed" + Witnesses.time(writer.completion()) + ", but "
                     + itsEvent(writer, change) + "appears at revision " + number;
         } else if (writer.completed() && !writer.indeterminate()) {
@@ -239,14 +239,14 @@ final class ChangeSources {
                     + itsEvent(writer, change) + "also appears at revision " + number;
         } else if (writer.invocation().index()
                 > revision.delivery().completion().index()) {
-            title = "write-out-of-order";
+            anomaly = Anomaly.WRITE_OUT_OF_ORDER;
             message = "Write out of order: " + writer + " was applied at revision " + number + ", but "
                     + Witnesses.alreadyReturned(revision.delivery().completion(), number);
         } else {
             message = "Write applied twice: " + writer + " was applied at an earlier revision and "
                     + itsEvent(writer, change) + "also appears at revision " + number;
         }
-        return PendingViolation.ofChange(title, revision, message, change).withCall(writer);
+        return PendingViolation.ofChange(anomaly, revision, message, change).withCall(writer);
     }
 
     private static String itsEvent(StoreCall writer, Entry change) {
@@ -262,13 +262,13 @@ final class ChangeSources {
         if (attempt.applied != null) {
             String message = "Write applied twice: " + writer + " was applied at revision " + attempt.applied.number()
                     + " and " + itsEvent(writer, change) + "also appears at revision " + number;
-            violation = PendingViolation.ofChange("write-applied-twice", revision, message, change)
+            violation = PendingViolation.ofChange(Anomaly.WRITE_APPLIED_TWICE, revision, message, change)
                     .withRevision(attempt.applied);
         } else if (!expected.equals(revision.changes())) {
             String message = "Torn write at revision " + number + ": watches delivered "
                     + Entry.events(revision.changes(), expected) + " for " + writer + "; expected "
                     + Entry.events(expected, revision.changes());
-            violation = PendingViolation.ofChange("torn-write", revision, message, change)
+            violation = PendingViolation.ofChange(Anomaly.TORN_WRITE, revision, message, change)
                     .withState(
                             writer.request() instanceof Txn txn
                                     ? txn.comparisons().stream()
@@ -278,7 +278,7 @@ final class ChangeSources {
         } else if (writer.known() >= number) {
             String message = "Write out of order: " + writer + " was applied at revision " + number + ", but "
                     + Witnesses.alreadyReturned(writer.knownFrom().completion(), writer.known());
-            violation = PendingViolation.ofChange("write-out-of-order", revision, message, change)
+            violation = PendingViolation.ofChange(Anomaly.WRITE_OUT_OF_ORDER, revision, message, change)
                     .withResponse(writer.knownFrom(), writer.known());
         }
         if (violation != null) {
@@ -373,7 +373,7 @@ final class ChangeSources {
             return;
         }
         PendingViolation violation = PendingViolation.ofChange(
-                UNEXPECTED,
+                Anomaly.UNEXPECTED_WRITE,
                 revision,
                 "Unexpected change at revision " + revision.number() + ": "
                         + revision.describeDelivery(revision.changes())

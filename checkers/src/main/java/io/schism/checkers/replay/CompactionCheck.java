@@ -1,5 +1,6 @@
 package io.schism.checkers.replay;
 
+import io.schism.checkers.Anomaly;
 import io.schism.checkers.history.ErrorKind;
 import io.schism.checkers.history.Operation;
 import io.schism.checkers.replay.StoreRequest.Changes;
@@ -72,7 +73,8 @@ final class CompactionCheck {
         if (completion.errorKind() == ErrorKind.COMPACTED && readsLatestByNegativeRevision(call.request())) {
             String message = "Latest revision rejected: " + call + " failed as compacted" + Witnesses.time(completion)
                     + ", although a negative revision means the latest";
-            violations.add(PendingViolation.of("latest-revision-rejected", call, message, null, call.known()));
+            violations.add(
+                    PendingViolation.of(Anomaly.of("latest-revision-rejected"), call, message, null, call.known()));
         } else if (call.request() instanceof Compact compact) {
             inFlight.remove(call);
             if (!call.failed() || completion.errorKind() == ErrorKind.COMPACTED) {
@@ -123,7 +125,8 @@ final class CompactionCheck {
         if (watch.newWatch() && compactRevision <= watch.from()) {
             String message = "Watch cancelled wrongly: " + poll + " was cancelled with compact_revision="
                     + compactRevision + Witnesses.time(poll.completion()) + ", which leaves its revisions intact";
-            violations.add(PendingViolation.of("watch-cancelled-wrongly", poll, message, null, watch.from()));
+            violations.add(
+                    PendingViolation.of(Anomaly.of("watch-cancelled-wrongly"), poll, message, null, watch.from()));
         }
     }
 
@@ -131,7 +134,7 @@ final class CompactionCheck {
         String message = "Compacted revision served: " + read + " succeeded" + Witnesses.time(read.completion())
                 + ", but " + compaction + " had succeeded" + Witnesses.time(compaction.completion())
                 + ", before the request was sent";
-        violations.add(PendingViolation.of("compacted-revision-served", read, message, null, read.revision())
+        violations.add(PendingViolation.of(Anomaly.COMPACTED_REVISION_SERVED, read, message, null, read.revision())
                 .withCall(compaction));
     }
 
@@ -140,7 +143,7 @@ final class CompactionCheck {
         String message = "Wrong compaction revision: " + failure.source() + " rejected revision " + rejection.revision
                 + " as compacted" + Witnesses.time(failure) + ", but " + compaction + " succeeded afterwards"
                 + Witnesses.time(compaction.completion());
-        violations.add(PendingViolation.of("wrong-response", compaction, message, null, compaction.revision())
+        violations.add(PendingViolation.of(Anomaly.WRONG_RESPONSE, compaction, message, null, compaction.revision())
                 .withCall(rejection.call));
     }
 }

@@ -1,5 +1,6 @@
 package io.schism.checkers.replay;
 
+import io.schism.checkers.Anomaly;
 import io.schism.checkers.BudgetMeter;
 import io.schism.checkers.ViolationCollector;
 import io.schism.checkers.history.History;
@@ -211,7 +212,12 @@ final class GapCheck {
         acknowledged.computeIfAbsent(key, each -> new TreeMap<>()).put(step.revision(), change);
         List<Change> same = byRevision.computeIfAbsent(step.revision(), each -> new ArrayList<>());
         if (step.revision() > end && !same.isEmpty() && same.get(0).source() != step.index()) {
-            report("revision-used-twice", "Revision used twice", step, "revision " + step.revision(), same.get(0));
+            report(
+                    Anomaly.REVISION_USED_TWICE,
+                    "Revision used twice",
+                    step,
+                    "revision " + step.revision(),
+                    same.get(0));
         }
         same.add(change);
     }
@@ -282,14 +288,14 @@ final class GapCheck {
         int completion = history.pairOf(writer);
         if (outcome(writer) == Operation.Type.FAIL) {
             Change change = new Change(entry.key(), entry.modRevision(), false, null, completion);
-            report("failed-write-applied", "Failed write applied", step, returned, change, " failed", entry);
+            report(Anomaly.FAILED_WRITE_APPLIED, "Failed write applied", step, returned, change, " failed", entry);
         } else if (outcome(writer) == Operation.Type.OK
                 && history.get(completion).value() instanceof Map<?, ?> response
                 && response.get("at") instanceof Long revision
                 && revision != entry.modRevision()) {
             Change change = new Change(entry.key(), revision, false, null, completion);
             report(
-                    "write-applied-twice",
+                    Anomaly.WRITE_APPLIED_TWICE,
                     "Write applied at another revision",
                     step,
                     returned,
@@ -312,7 +318,7 @@ final class GapCheck {
             Change put = floor(acknowledged, key, step.base());
             if (put != null && !put.deletion() && !leased.contains(key) && !mayBeDeleted(put, step)) {
                 String observation = "no " + key + ", which no request can have deleted, as of revision " + step.base();
-                report("lost-write", "Lost write", step, observation, put, evidenceClause(put), null);
+                report(Anomaly.LOST_WRITE, "Lost write", step, observation, put, evidenceClause(put), null);
             }
         }
     }
@@ -339,7 +345,7 @@ final class GapCheck {
                 boolean watched = watch.watched() == null || watch.watched().delivers(change.key(), change.deletion());
                 if (watched && !delivered.contains(List.<Object>of(change.key(), change.revision()))) {
                     String observation = "no event for " + change.key() + " at revision " + change.revision();
-                    report("missing-event", "Missed event", step, observation, change);
+                    report(Anomaly.MISSING_EVENT, "Missed event", step, observation, change);
                 }
             }
         }
@@ -362,7 +368,7 @@ final class GapCheck {
     }
 
     private void reportLostWrite(Step step, String observation, Change change, Entry entry) {
-        report("lost-write", "Lost write", step, observation, change, evidenceClause(change), entry);
+        report(Anomaly.LOST_WRITE, "Lost write", step, observation, change, evidenceClause(change), entry);
     }
 
     private static String evidenceClause(Change change) {
@@ -373,20 +379,20 @@ final class GapCheck {
         return " returned " + entry + (entry.deleted() ? "" : " with create_revision=" + entry.createRevision());
     }
 
-    private void report(String title, String anomaly, Step step, String observation, Change change) {
-        report(title, anomaly, step, observation, change, evidenceClause(change), null);
+    private void report(Anomaly anomaly, String heading, Step step, String observation, Change change) {
+        report(anomaly, heading, step, observation, change, evidenceClause(change), null);
     }
 
     /** Reports an anomaly at most once per change of a key, because later responses would only repeat it. */
     private void report(
-            String title,
-            String anomaly,
+            Anomaly anomaly,
+            String heading,
             Step step,
             String observation,
             Change change,
             String evidenceClause,
             @Nullable Entry entry) {
-        if (!reported.add(List.of(title, change.key(), change.revision()))) {
+        if (!reported.add(List.of(anomaly, change.key(), change.revision()))) {
             return;
         }
         Operation response = history.get(step.index());
@@ -406,8 +412,8 @@ final class GapCheck {
             witnesses.add(Witnesses.excerpt(invocation, history.get(completion), revisions));
         });
         findings.add(
-                title,
-                anomaly + ": " + describe(response) + " returned " + observation + Witnesses.time(response) + ", but "
+                anomaly,
+                heading + ": " + describe(response) + " returned " + observation + Witnesses.time(response) + ", but "
                         + describe(source) + evidenceClause
                         + (source.type() == Operation.Type.OK && change.entry() == null ? ", acknowledged" : "")
                         + Witnesses.time(source),

@@ -1,5 +1,6 @@
 package io.schism.checkers.replay;
 
+import io.schism.checkers.Anomaly;
 import io.schism.checkers.Exemption;
 import io.schism.checkers.ExemptionRule;
 import io.schism.checkers.GuaranteeTally;
@@ -35,7 +36,6 @@ import org.jspecify.annotations.Nullable;
  * and was not used in the {@link Retention}, only the ID remains. Not thread-safe.
  */
 final class LeaseCheck {
-    static final String EXPIRED_EARLY = "lease-expired-early";
 
     /** How long after an expiration a new term may become visible and still excuse it. */
     private static final long TERM_DELAY_NANOS = TimeUnit.SECONDS.toNanos(1);
@@ -428,7 +428,7 @@ final class LeaseCheck {
     private static PendingViolation describe(Expiry expiry, Extension binding) {
         Revision revision = expiry.revision;
         return PendingViolation.ofChange(
-                        EXPIRED_EARLY,
+                        Anomaly.LEASE_EXPIRED_EARLY,
                         revision,
                         "Lease expired early at revision " + revision.number() + ": "
                                 + revision.describeDelivery(revision.changes()) + ", when lease " + expiry.lease
@@ -459,7 +459,7 @@ final class LeaseCheck {
 
     private static PendingViolation grantedTwice(StoreCall call, long id, List<StoreCall> witnesses) {
         return PendingViolation.of(
-                        "lease-granted-twice",
+                        Anomaly.LEASE_GRANTED_TWICE,
                         call,
                         "Lease granted twice: " + call.request() + " "
                                 + call.completion().origin() + " returned lease " + id

@@ -1,5 +1,6 @@
 package io.schism.checkers.replay;
 
+import io.schism.checkers.Anomaly;
 import io.schism.checkers.Exemption;
 import io.schism.checkers.ExemptionRule;
 import io.schism.checkers.GuaranteeTally;
@@ -111,8 +112,9 @@ final class OverdueLeases {
                 + Formats.duration(suspect.observed() - suspect.lease.since()) + ", but its key " + key.key()
                 + " still existed at revision " + grant.revision() + Witnesses.time(grant.completion())
                 + "; no fault or leader change explains the delay";
-        violations.add(PendingViolation.of("lease-never-expired", grant, message, key.key(), grant.revision())
-                .withLease(key.lease(), suspect.witnesses)
-                .secondary());
+        violations.add(
+                PendingViolation.of(Anomaly.of("lease-never-expired"), grant, message, key.key(), grant.revision())
+                        .withLease(key.lease(), suspect.witnesses)
+                        .secondary());
     }
 }

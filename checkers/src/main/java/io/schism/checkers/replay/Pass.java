@@ -1,5 +1,6 @@
 package io.schism.checkers.replay;
 
+import io.schism.checkers.Anomaly;
 import io.schism.checkers.Budget;
 import io.schism.checkers.BudgetMeter;
 import io.schism.checkers.BudgetMeter.BudgetExceededException;
@@ -292,7 +293,7 @@ final class Pass {
                     .ifPresent(before -> violations.add(new PendingViolation(
                                     Stage.ROLLBACK,
                                     index,
-                                    PowerFailures.REVISION_REUSED,
+                                    Anomaly.REVISION_REUSED,
                                     PowerFailures.describe(
                                             call.request().toString(), call.completion(), call.revision(), before))
                             .withDetail("revision", call.revision())

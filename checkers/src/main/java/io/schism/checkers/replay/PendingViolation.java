@@ -1,5 +1,6 @@
 package io.schism.checkers.replay;
 
+import io.schism.checkers.Anomaly;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -34,7 +35,7 @@ final class PendingViolation {
 
     private final Stage stage;
     private final long position;
-    private final String title;
+    private final Anomaly anomaly;
     private final String message;
     private final Map<String, @Nullable Object> details = new LinkedHashMap<>();
     private final Witnesses witnesses = new Witnesses();
@@ -51,10 +52,10 @@ final class PendingViolation {
      *
      * @param position the history index or revision that orders the violations of a stage
      */
-    PendingViolation(Stage stage, long position, String title, String message) {
+    PendingViolation(Stage stage, long position, Anomaly anomaly, String message) {
         this.stage = stage;
         this.position = position;
-        this.title = title;
+        this.anomaly = anomaly;
         this.message = message;
     }
 
@@ -63,12 +64,12 @@ final class PendingViolation {
      *
      * @param key the key whose changes before and after the revision are shown, or null
      */
-    static PendingViolation of(String title, StoreCall call, String message, @Nullable String key, long revision) {
-        Stage stage = title.equals(LeaseCheck.EXPIRED_EARLY) || title.equals(RevokedLeases.RENEWED)
+    static PendingViolation of(Anomaly anomaly, StoreCall call, String message, @Nullable String key, long revision) {
+        Stage stage = anomaly.equals(Anomaly.LEASE_EXPIRED_EARLY) || anomaly.equals(RevokedLeases.RENEWED)
                 ? Stage.LEASE
                 : Stage.RESPONSE;
         PendingViolation violation =
-                new PendingViolation(stage, call.completion().index(), title, message);
+                new PendingViolation(stage, call.completion().index(), anomaly, message);
         violation.key = key;
         violation.revision = revision;
         return violation
@@ -78,8 +79,8 @@ final class PendingViolation {
     }
 
     /** Creates a violation of a change in the log, whose offending response is the one that delivered it. */
-    static PendingViolation ofChange(String title, Revision revision, String message, Entry change) {
-        return of(title, revision.delivery(), message, change.key(), revision.number() - 1)
+    static PendingViolation ofChange(Anomaly anomaly, Revision revision, String message, Entry change) {
+        return of(anomaly, revision.delivery(), message, change.key(), revision.number() - 1)
                 .withRevision(revision)
                 .secondary();
     }
@@ -88,8 +89,8 @@ final class PendingViolation {
         return stage;
     }
 
-    String title() {
-        return title;
+    Anomaly anomaly() {
+        return anomaly;
     }
 
     String message() {

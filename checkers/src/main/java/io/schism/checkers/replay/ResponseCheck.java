@@ -1,5 +1,6 @@
 package io.schism.checkers.replay;
 
+import io.schism.checkers.Anomaly;
 import io.schism.checkers.ExemptionRule;
 import io.schism.checkers.GuaranteeTally;
 import io.schism.checkers.SystemFailure;
@@ -139,7 +140,7 @@ final class ResponseCheck {
     private void impossible(StoreCall call, String problem) {
         SystemFailure kind = SystemFailure.IMPOSSIBLE_RESPONSE;
         String message = kind.label() + " to " + call + Witnesses.time(call.completion()) + ": " + problem;
-        violations.add(PendingViolation.of(kind.id(), call, message, null, call.known()));
+        violations.add(PendingViolation.of(kind.anomaly(), call, message, null, call.known()));
     }
 
     /** Reports a response that the client could not match to its request. */
@@ -148,7 +149,7 @@ final class ResponseCheck {
                 && completion.value() instanceof Map<?, ?> value
                 && value.get(Replay.MALFORMED) instanceof String problem) {
             String message = "Wrong response: " + call + " " + problem + Witnesses.time(completion);
-            violations.add(PendingViolation.of("wrong-response", call, message, null, call.known()));
+            violations.add(PendingViolation.of(Anomaly.WRONG_RESPONSE, call, message, null, call.known()));
         }
     }
 
@@ -172,7 +173,7 @@ final class ResponseCheck {
             return;
         }
         violations.add(PendingViolation.of(
-                        changed ? "write-out-of-order" : "stale-read",
+                        changed ? Anomaly.WRITE_OUT_OF_ORDER : Anomaly.STALE_READ,
                         call,
                         (changed ? "Write out of order: " : "Stale read: ") + returned(call) + ", but "
                                 + Witnesses.alreadyReturned(call.knownFrom().completion(), before),
@@ -208,7 +209,7 @@ final class ResponseCheck {
         log.ofLease(revoke.lease(), deletedBy(call)).stream()
                 .findFirst()
                 .ifPresent(entry -> violations.add(PendingViolation.of(
-                        "key-survived-revocation",
+                        Anomaly.KEY_SURVIVED_REVOCATION,
                         call,
                         "Key survived revocation: " + returned(call) + ", but its key " + entry.key() + " still existed"
                                 + atLaterRevision(call),
@@ -239,7 +240,7 @@ final class ResponseCheck {
             if (leases.revocationBefore(lease, call) != null) {
                 String message =
                         wrongResponse(call, "lease " + lease, "it had been revoked before the request was sent");
-                violations.add(PendingViolation.of("wrong-response", call, message, null, call.revision())
+                violations.add(PendingViolation.of(Anomaly.WRONG_RESPONSE, call, message, null, call.revision())
                         .withLease(lease, leases.witnesses(lease, call)));
             }
         }
@@ -252,14 +253,14 @@ final class ResponseCheck {
 
     private void wrongLeases(StoreCall call, String observed, String expected, String key) {
         String message = wrongResponse(call, observed, expected);
-        violations.add(PendingViolation.of("wrong-response", call, message, key, call.revision()));
+        violations.add(PendingViolation.of(Anomaly.WRONG_RESPONSE, call, message, key, call.revision()));
     }
 
     private void released(StoreCall call, Release release) {
         Entry remaining = log.get(release.key(), deletedBy(call));
         if (remaining != null && remaining.lease() == release.lease() && Writes.mayRelease(release, remaining)) {
             violations.add(PendingViolation.of(
-                    "lock-not-released",
+                    Anomaly.of("lock-not-released"),
                     call,
                     "Lock not released: " + returned(call) + ", but the key still existed" + atLaterRevision(call),
                     release.key(),
@@ -280,7 +281,7 @@ final class ResponseCheck {
         if (mismatch != null) {
             boolean list = call.request() instanceof Get get && get.keys().end() != null;
             violations.add(PendingViolation.of(
-                            list ? "wrong-list" : "wrong-response",
+                            list ? Anomaly.WRONG_LIST : Anomaly.WRONG_RESPONSE,
                             call,
                             wrongResponse(call, mismatch.observed(), mismatch.expected()),
                             mismatch.key(),
@@ -290,7 +291,7 @@ final class ResponseCheck {
         for (Entry change : execution.changes()) {
             if (change.lease() != 0 && leases.revocationBefore(change.lease(), call) != null) {
                 violations.add(PendingViolation.of(
-                                "revoked-lease-accepted",
+                                Anomaly.REVOKED_LEASE_ACCEPTED,
                                 call,
                                 "Revoked lease accepted: " + returned(call) + ", but its lease " + change.lease()
                                         + " had been revoked before the request was sent",
@@ -317,7 +318,7 @@ final class ResponseCheck {
                 && (call.known() > revision.number()
                         || (applied && (first.equals(revision.appliedBy()) || call.known() == revision.number())))) {
             violations.add(PendingViolation.of(
-                            "revision-used-twice",
+                            Anomaly.REVISION_USED_TWICE,
                             call,
                             "Revision used twice: " + first + " and " + call + " were both acknowledged at revision "
                                     + revision.number(),
@@ -329,7 +330,7 @@ final class ResponseCheck {
         revision.acknowledge(call, applied);
         if (!applied) {
             violations.add(PendingViolation.of(
-                            "lost-write",
+                            Anomaly.LOST_WRITE,
                             call,
                             "Lost write: " + returned(call) + ", but watches delivered "
                                     + Entry.events(revision.changes(), effect) + " for that revision; expected "
@@ -350,7 +351,8 @@ final class ResponseCheck {
         exclusion.checked();
         if (own == null) {
             String message = wrongResponse(call, "the owner " + response.key(), "that key did not exist");
-            violations.add(PendingViolation.of("wrong-response", call, message, response.key(), response.revision()));
+            violations.add(
+                    PendingViolation.of(Anomaly.WRONG_RESPONSE, call, message, response.key(), response.revision()));
             return;
         }
         if (response.created() != 0 && response.created() != own.createRevision()) {
@@ -358,7 +360,7 @@ final class ResponseCheck {
                     call,
                     own.key() + " with create_revision=" + response.created(),
                     "expected create_revision=" + own.createRevision());
-            violations.add(PendingViolation.of("wrong-response", call, message, own.key(), response.revision()));
+            violations.add(PendingViolation.of(Anomaly.WRONG_RESPONSE, call, message, own.key(), response.revision()));
             return;
         }
         List<Entry> older = log.range(KeyRange.prefix(request.name() + "/"), response.revision());
@@ -382,7 +384,7 @@ final class ResponseCheck {
                     call,
                     Entry.describeAll(response.entries(), oldest),
                     "expected the oldest candidate, " + Entry.describeAll(oldest, response.entries()));
-            violations.add(PendingViolation.of("wrong-response", call, message, null, call.revision())
+            violations.add(PendingViolation.of(Anomaly.WRONG_RESPONSE, call, message, null, call.revision())
                     .withState(List.of(candidates)));
         }
     }
@@ -398,7 +400,7 @@ final class ResponseCheck {
                     own == null
                             ? "the key did not exist"
                             : "the key was " + own + " with create_revision=" + own.createRevision());
-            violations.add(PendingViolation.of("wrong-response", call, message, request.key(), call.revision()));
+            violations.add(PendingViolation.of(Anomaly.WRONG_RESPONSE, call, message, request.key(), call.revision()));
         }
     }
 
@@ -429,7 +431,7 @@ final class ResponseCheck {
 
     private PendingViolation heldTwice(String anomaly, StoreCall call, Entry own, Entry older) {
         return PendingViolation.of(
-                        "lock-held-twice",
+                        Anomaly.LOCK_HELD_TWICE,
                         call,
                         anomaly + returned(call) + " with owner " + own.key() + " (create_revision="
                                 + own.createRevision() + "), but the older key " + older.key() + " (create_revision="

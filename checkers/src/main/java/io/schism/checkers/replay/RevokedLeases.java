@@ -1,5 +1,6 @@
 package io.schism.checkers.replay;
 
+import io.schism.checkers.Anomaly;
 import io.schism.checkers.GuaranteeTally;
 import io.schism.checkers.history.ErrorKind;
 import io.schism.checkers.history.Operation;
@@ -17,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * that its leader still had a quorum after the revocation. Not thread-safe.
  */
 final class RevokedLeases {
-    static final String RENEWED = "renewed-after-revocation";
+    static final Anomaly RENEWED = Anomaly.of("renewed-after-revocation");
 
     private final LeaseCheck leases;
     private final Violations violations;

@@ -1,5 +1,6 @@
 package io.schism.checkers.replay;
 
+import io.schism.checkers.Anomaly;
 import io.schism.checkers.ExemptionRule;
 import io.schism.checkers.GuaranteeTally;
 import io.schism.checkers.SystemFailure;
@@ -130,7 +131,7 @@ final class StuckWatches {
                     wait,
                     poll,
                     read,
-                    "progress-stuck",
+                    Anomaly.of("progress-stuck"),
                     "Watch progress stuck: a watch of " + (keys == null ? "all keys" : keys) + " " + completion.origin()
                             + " kept reporting revision " + notified + period);
         } else if (keys == null && wait.lasted(Replay.EVENT_TIMEOUT, poll)) {
@@ -138,7 +139,7 @@ final class StuckWatches {
                     wait,
                     poll,
                     read,
-                    SystemFailure.NO_PROGRESS.id(),
+                    SystemFailure.NO_PROGRESS.anomaly(),
                     SystemFailure.NO_PROGRESS.label() + ": a watch " + completion.origin()
                             + " delivered no event after revision " + (wait.watch.from() - 1) + period);
         }
@@ -154,13 +155,13 @@ final class StuckWatches {
                 last.completion().time()));
     }
 
-    private void report(Wait wait, StoreCall poll, StoreCall read, String title, String message) {
+    private void report(Wait wait, StoreCall poll, StoreCall read, Anomaly anomaly, String message) {
         if (!undisturbed(wait.first, poll)) {
             waits.remove(poll.completion().process());
             return;
         }
         wait.reported = true;
-        violations.add(violation(title, message, poll, wait.watch.until())
+        violations.add(violation(anomaly, message, poll, wait.watch.until())
                 .withCall(wait.first)
                 .withCall(read));
     }
@@ -170,11 +171,12 @@ final class StuckWatches {
         String message = "Watch cancelled wrongly: a watch from revision " + from + " "
                 + cancelled.completion().origin() + " was cancelled as compacted"
                 + Witnesses.time(cancelled.completion()) + ", but the next watch delivered that revision";
-        return violation("watch-cancelled-wrongly", message, cancelled, from).withResponse(resumed, from);
+        return violation(Anomaly.of("watch-cancelled-wrongly"), message, cancelled, from)
+                .withResponse(resumed, from);
     }
 
-    private static PendingViolation violation(String title, String message, StoreCall poll, long revision) {
-        return new PendingViolation(Stage.FILTERED_WATCH, poll.completion().index(), title, message)
+    private static PendingViolation violation(Anomaly anomaly, String message, StoreCall poll, long revision) {
+        return new PendingViolation(Stage.FILTERED_WATCH, poll.completion().index(), anomaly, message)
                 .withDetail("revision", revision)
                 .withDetail("failing", poll.completion().index())
                 .withCall(poll);

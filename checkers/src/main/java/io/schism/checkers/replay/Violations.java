@@ -1,5 +1,6 @@
 package io.schism.checkers.replay;
 
+import io.schism.checkers.Anomaly;
 import io.schism.checkers.Budget;
 import io.schism.checkers.GuaranteeTally;
 import io.schism.checkers.ViolationCollector;
@@ -21,8 +22,8 @@ import org.jspecify.annotations.Nullable;
 final class Violations {
     private final ViolationCollector collector;
     private final int evidencePerAnomaly;
-    private final Map<String, List<PendingViolation>> kept = new LinkedHashMap<>();
-    private final Map<String, Long> omitted = new HashMap<>();
+    private final Map<Anomaly, List<PendingViolation>> kept = new LinkedHashMap<>();
+    private final Map<Anomaly, Long> omitted = new HashMap<>();
     private boolean violated;
     private @Nullable String missed;
 
@@ -34,18 +35,18 @@ final class Violations {
     /** Records a violation that no later operation can explain. */
     void add(PendingViolation violation) {
         violated = true;
-        List<PendingViolation> first = kept.computeIfAbsent(violation.title(), title -> new ArrayList<>());
+        List<PendingViolation> first = kept.computeIfAbsent(violation.anomaly(), anomaly -> new ArrayList<>());
         first.add(violation);
         first.sort(PendingViolation.ORDER);
         if (first.size() > evidencePerAnomaly) {
             first.remove(evidencePerAnomaly);
-            count(violation.title(), 1);
+            count(violation.anomaly(), 1);
         }
     }
 
     /** Counts further violations of an anomaly of which at least one is {@linkplain #add added}. */
-    void count(String title, long more) {
-        omitted.merge(title, more, Long::sum);
+    void count(Anomaly anomaly, long more) {
+        omitted.merge(anomaly, more, Long::sum);
     }
 
     /** Records that a violation is certain and will be {@linkplain #add added} before the report. */
@@ -105,13 +106,13 @@ final class Violations {
         Map<Long, Operation> operations = archive.operations(
                 all.stream().flatMap(each -> each.witnesses().indexes()).toList());
         Consumer<PendingViolation> add = each ->
-                collector.add(each.title(), each.message(), each.witnesses().operations(operations), each.details());
+                collector.add(each.anomaly(), each.message(), each.witnesses().operations(operations), each.details());
         all.stream().filter(each -> each.stage().compareTo(Stage.RESPONSE) < 0).forEach(add);
         gapCheck.accept(collector);
         all.stream().filter(each -> each.stage().compareTo(Stage.RESPONSE) >= 0).forEach(add);
-        omitted.forEach((title, count) -> {
+        omitted.forEach((anomaly, count) -> {
             for (long i = 0; i < count; i++) {
-                collector.increment(title);
+                collector.increment(anomaly);
             }
         });
         return collector;

@@ -1,5 +1,6 @@
 package io.schism.checkers.replay;
 
+import io.schism.checkers.Anomaly;
 import io.schism.checkers.ExemptionRule;
 import io.schism.checkers.GuaranteeTally;
 import io.schism.checkers.history.FaultPeriod;
@@ -65,7 +66,7 @@ final class WatchCheck {
                 violations.add(new PendingViolation(
                                 stage,
                                 completion.index(),
-                                "events-out-of-order",
+                                Anomaly.EVENTS_OUT_OF_ORDER,
                                 "Events out of order: a watch from revision " + from + " " + completion.origin()
                                         + " delivered revision " + change.modRevision() + " (" + change.event() + ")"
                                         + (before == from ? "" : " after revision " + before)
@@ -108,7 +109,7 @@ final class WatchCheck {
                 String message = title + " at revision " + revision + ": a watch of " + watched + " "
                         + completion.origin() + " delivered " + Entry.events(actual, expected)
                         + Witnesses.time(completion) + "; expected " + Entry.events(expected, actual);
-                violations.add(violation(missed ? "missing-event" : "wrong-event", poll, message, revision)
+                violations.add(violation(missed ? Anomaly.MISSING_EVENT : Anomaly.WRONG_EVENT, poll, message, revision)
                         .withDetail("failing", completion.index())
                         .withResponse(poll, revision)
                         .withResponse(log.at(revision).delivery(), revision));
@@ -207,10 +208,10 @@ final class WatchCheck {
     }
 
     private static PendingViolation wrongEvent(StoreCall poll, String message, long revision) {
-        return violation("wrong-event", poll, message, revision);
+        return violation(Anomaly.WRONG_EVENT, poll, message, revision);
     }
 
-    private static PendingViolation violation(String anomaly, StoreCall poll, String message, long revision) {
+    private static PendingViolation violation(Anomaly anomaly, StoreCall poll, String message, long revision) {
         return new PendingViolation(Stage.FILTERED_WATCH, poll.completion().index(), anomaly, message)
                 .withDetail("revision", revision);
     }

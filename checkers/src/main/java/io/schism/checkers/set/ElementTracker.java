@@ -1,5 +1,6 @@
 package io.schism.checkers.set;
 
+import io.schism.checkers.Anomaly;
 import io.schism.checkers.OperationLabel;
 import io.schism.checkers.ViolationCollector;
 import io.schism.checkers.history.Literal;
@@ -115,7 +116,7 @@ final class ElementTracker {
     private void unexpected(@Nullable Object value, Operation invocation, Operation read) {
         String element = String.valueOf(value);
         findings.add(
-                "unexpected",
+                Anomaly.of("unexpected"),
                 "Unexpected element: " + OperationLabel.of(read) + " returned " + Literal.of(value)
                         + ", which no client had tried to add, or whose add failed",
                 List.of(invocation, ShortRead.of(read, value)),
@@ -124,7 +125,7 @@ final class ElementTracker {
 
     private void duplicated(Object value, Operation invocation, Operation read) {
         findings.add(
-                "duplicated",
+                Anomaly.of("duplicated"),
                 "Duplicate element: " + OperationLabel.of(read) + " returned " + Literal.of(value) + " more than once",
                 List.of(invocation, ShortRead.of(read, value)),
                 Map.of("element", value));

@@ -2,6 +2,7 @@ package io.schism.checkers.set;
 
 import static java.util.Objects.requireNonNull;
 
+import io.schism.checkers.Anomaly;
 import io.schism.checkers.Budget;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.IncrementalCheck;
@@ -35,6 +36,8 @@ import org.jspecify.annotations.Nullable;
  * time budget.
  */
 public final class FinalSet implements IncrementalChecker {
+    private static final Anomaly DUPLICATED = Anomaly.of("duplicated");
+    private static final Anomaly UNEXPECTED = Anomaly.of("unexpected");
     private static final String NAME = "set";
     private static final Set<String> OPERATIONS = Set.of("add", "read");
 
@@ -140,7 +143,7 @@ public final class FinalSet implements IncrementalChecker {
                 for (Object element : initial) {
                     if (!elements.contains(element)) {
                         findings.add(
-                                "lost",
+                                Anomaly.LOST_ELEMENT,
                                 "Lost element: " + finalRead(requireNonNull(lastReads.get(key))) + " did not return "
                                         + Literal.of(element) + ", although it was in the initial set",
                                 List.of(reads(requireNonNull(lastReads.get(key)), element)),
@@ -182,7 +185,7 @@ public final class FinalSet implements IncrementalChecker {
                 return;
             }
             findings.add(
-                    "lost",
+                    Anomaly.LOST_ELEMENT,
                     "Lost element: " + finalRead(lastRead) + " did not return " + Literal.of(element) + ", although "
                             + OperationLabel.of(completion) + " had already acknowledged it",
                     List.of(add, completion, reads(lastRead, element)[0], reads(lastRead, element)[1]),
@@ -195,7 +198,7 @@ public final class FinalSet implements IncrementalChecker {
                 for (Object element : elements(call)) {
                     if (!seen.add(element)) {
                         findings.add(
-                                "duplicated",
+                                DUPLICATED,
                                 "Duplicate element: " + finalRead(call) + " returned " + Literal.of(element)
                                         + " more than once",
                                 List.of(reads(call, element)),
@@ -211,7 +214,7 @@ public final class FinalSet implements IncrementalChecker {
                 for (Object element : elements) {
                     if (element == null || !allowed.getOrDefault(key, Set.of()).contains(element)) {
                         findings.add(
-                                "unexpected",
+                                UNEXPECTED,
                                 "Unexpected element: " + finalRead(call) + " returned " + Literal.of(element)
                                         + ", which no client had tried to add, or whose add failed",
                                 List.of(reads(call, element)),
@@ -238,9 +241,9 @@ public final class FinalSet implements IncrementalChecker {
             return new Details(
                     attempted,
                     acknowledged,
-                    findings.count("lost"),
-                    findings.count("duplicated"),
-                    findings.count("unexpected"),
+                    findings.count(Anomaly.LOST_ELEMENT),
+                    findings.count(DUPLICATED),
+                    findings.count(UNEXPECTED),
                     recovered,
                     unchecked);
         }

@@ -1,5 +1,6 @@
 package io.schism.checkers.set;
 
+import io.schism.checkers.Anomaly;
 import io.schism.checkers.Budget;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.IncrementalCheck;
@@ -123,7 +124,7 @@ public final class SetFull implements IncrementalChecker {
             String unknownReason = !anyRead
                     ? "no read of the set succeeded"
                     : outcomes.stable() == 0 ? "no read returned an added element" : null;
-            findings.guarantee("no-lost-element").checked(outcomes.stable() + findings.count("lost"));
+            findings.guarantee("no-lost-element").checked(outcomes.stable() + findings.count(Anomaly.LOST_ELEMENT));
             return findings.result(
                     outcomes.details(),
                     unknownReason,
@@ -188,18 +189,18 @@ public final class SetFull implements IncrementalChecker {
             double latency = seen == null ? 0.0 : latency(element.known, seen.response());
             lostLatencies.add(latency);
             findings.add(
-                    "lost",
+                    Anomaly.LOST_ELEMENT,
                     "Lost element: " + describeMiss(element) + (seen != null ? "; no later read returned it" : ""),
-                    evidence("lost", element),
+                    evidence(Anomaly.LOST_ELEMENT, element),
                     details(element, latency));
         }
 
         private void stale(Element element) {
             double latency = latency(element.known, miss(element).invocation());
             findings.add(
-                    "stale",
+                    Anomaly.STALE_ELEMENT,
                     "Stale read: " + describeMiss(element) + "; a concurrent or later read returned it",
-                    evidence("stale", element),
+                    evidence(Anomaly.STALE_ELEMENT, element),
                     details(element, latency));
         }
 
@@ -226,12 +227,12 @@ public final class SetFull implements IncrementalChecker {
         }
 
         /** Returns the calls of an element. The results of its reads come from the archive if they will be shown. */
-        private List<Operation> evidence(String title, Element element) {
+        private List<Operation> evidence(Anomaly anomaly, Element element) {
             List<Operation> operations = Stream.of(
                             element.added, element.known, element.lastPresent, element.lastAbsent)
                     .flatMap(call -> call == null ? Stream.empty() : call.operations().stream())
                     .toList();
-            if (!findings.keepsEvidence(title)) {
+            if (!findings.keepsEvidence(anomaly)) {
                 return operations;
             }
             Map<Long, Operation> archived =
@@ -253,9 +254,9 @@ public final class SetFull implements IncrementalChecker {
                     attempted,
                     stable,
                     stale,
-                    findings.count("lost"),
-                    findings.count("duplicated"),
-                    findings.count("unexpected"),
+                    findings.count(Anomaly.LOST_ELEMENT),
+                    findings.count(Anomaly.of("duplicated")),
+                    findings.count(Anomaly.of("unexpected")),
                     neverRead,
                     distribution(stableLatencies),
                     distribution(lostLatencies));

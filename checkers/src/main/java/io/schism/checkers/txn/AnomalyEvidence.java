@@ -1,5 +1,6 @@
 package io.schism.checkers.txn;
 
+import io.schism.checkers.Anomaly;
 import io.schism.checkers.Evidence;
 import io.schism.checkers.history.History;
 import io.schism.checkers.history.Literal;
@@ -34,7 +35,7 @@ final class AnomalyEvidence {
     Evidence nonCycle(String anomaly, String message, Record details, List<CycleDrawing.Arrow> arrows, int... ids) {
         String explanation = definitions(ids) + "Then:\n  " + message + "\n";
         return new Evidence(
-                anomaly,
+                Anomaly.of(anomaly),
                 message,
                 explanation,
                 transcript.operations(ids),
@@ -86,7 +87,7 @@ final class AnomalyEvidence {
         int[] all =
                 IntStream.concat(IntStream.of(members), IntStream.of(witnesses)).toArray();
         return new Evidence(
-                cycle.anomaly(),
+                Anomaly.of(cycle.anomaly()),
                 summarize(facts),
                 explanation.toString(),
                 transcript.operations(all),

@@ -1,5 +1,6 @@
 package io.schism.checkers.txn;
 
+import io.schism.checkers.Anomaly;
 import io.schism.checkers.BudgetMeter;
 import io.schism.checkers.BudgetMeter.BudgetExceededException;
 import io.schism.checkers.Evidence;
@@ -82,7 +83,12 @@ final class VersionOrderEvidence {
         int[] all = IntStream.concat(Arrays.stream(members), witnesses.stream().mapToInt(Integer::intValue))
                 .toArray();
         return new Evidence(
-                VersionOrderSearch.ANOMALY, summary, text.toString(), formatter.operations(all), details, null);
+                Anomaly.of(VersionOrderSearch.ANOMALY),
+                summary,
+                text.toString(),
+                formatter.operations(all),
+                details,
+                null);
     }
 
     /**

@@ -2,6 +2,7 @@ package io.schism.checkers.bank;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.schism.checkers.Anomaly;
 import io.schism.checkers.Budget;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Lines;
@@ -98,7 +99,7 @@ class BankTest {
                         "Wrong total: read by process 0 returned a total of 9, expected 10; processes 1 and 2 ran concurrent"
                                 + " transfers on account b, so one may have overwritten the other (and ");
         assertThat(result.evidence())
-                .filteredOn("anomaly", "wrong-total")
+                .filteredOn("anomaly", Anomaly.of("wrong-total"))
                 .singleElement()
                 .satisfies(evidence -> {
                     assertThat(evidence.operations())

@@ -75,7 +75,7 @@ class GapCheckTest {
 
         assertThat(result.verdict()).as(result.reason()).isEqualTo(anomaly == null ? Verdict.UNKNOWN : Verdict.INVALID);
         if (anomaly != null) {
-            assertThat(result.evidence().get(0).anomaly()).isEqualTo(anomaly);
+            assertThat(result.evidence().get(0).anomaly().id()).isEqualTo(anomaly);
         }
     }
 

@@ -377,7 +377,9 @@ class ReplayTest {
 
         assertThat(result.verdict()).as(result.reason()).isEqualTo(row.verdict);
         if (row.verdict == Verdict.INVALID) {
-            assertThat(result.evidence().get(0).anomaly()).as(result.reason()).isEqualTo(row.title);
+            assertThat(result.evidence().get(0).anomaly().id())
+                    .as(result.reason())
+                    .isEqualTo(row.title);
         }
     }
 

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.schism.checkers.BaselineVerdicts;
 import io.schism.checkers.Budget;
 import io.schism.checkers.CheckResult;
-import io.schism.checkers.Evidence;
 import io.schism.checkers.IncrementalCheck;
 import io.schism.checkers.Lines;
 import io.schism.checkers.Unchecked;
@@ -130,9 +129,11 @@ class ReplayWindowTest {
         CheckResult limited =
                 new Replay(SMALL).check(history, Budget.ofDefaults().withBytes(300_000));
 
-        assertThat(whole.evidence()).extracting(Evidence::anomaly).containsExactly("stale-read", "wrong-response");
+        assertThat(whole.evidence())
+                .extracting(found -> found.anomaly().id())
+                .containsExactly("stale-read", "wrong-response");
         assertThat(whole.unchecked()).isEmpty();
-        assertThat(limited.evidence()).extracting(Evidence::anomaly).containsExactly("stale-read");
+        assertThat(limited.evidence()).extracting(found -> found.anomaly().id()).containsExactly("stale-read");
         assertThat(limited.unchecked()).anyMatch(reason -> reason.contains("memory limit"));
     }
 
@@ -153,7 +154,7 @@ class ReplayWindowTest {
 
         assertThat(check.violated()).isTrue();
         assertThat(check.finish().evidence()).singleElement().satisfies(evidence -> {
-            assertThat(evidence.anomaly()).isEqualTo(anomaly);
+            assertThat(evidence.anomaly().id()).isEqualTo(anomaly);
             assertThat(evidence.operations()).hasSize(operations).allMatch(Operation::ofClient);
         });
     }
@@ -265,7 +266,7 @@ class ReplayWindowTest {
         CheckResult result = new Replay(SMALL).check(longAfter(grant.replace("NOW", "1"), grant), Budget.ofDefaults());
 
         assertThat(result.evidence()).singleElement().satisfies(evidence -> {
-            assertThat(evidence.anomaly()).isEqualTo("lease-granted-twice");
+            assertThat(evidence.anomaly().id()).isEqualTo("lease-granted-twice");
             assertThat(evidence.operations()).hasSize(4);
         });
     }

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.schism.checkers.Budget;
 import io.schism.checkers.CheckResult;
-import io.schism.checkers.Evidence;
 import io.schism.checkers.LaterFaults;
 import io.schism.checkers.Lines;
 import io.schism.checkers.Verdict;
@@ -36,7 +35,9 @@ class WatchSituationsTest {
     }
 
     private static List<String> anomalies(String history) {
-        return check(history).evidence().stream().map(Evidence::anomaly).toList();
+        return check(history).evidence().stream()
+                .map(found -> found.anomaly().id())
+                .toList();
     }
 
     /** Returns polls at the given interval, each followed by a read if {@code reads} is set. */

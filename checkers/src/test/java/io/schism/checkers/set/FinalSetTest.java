@@ -45,7 +45,7 @@ class FinalSetTest {
                 check("0 invoke add 1 ~ 0 ok add 1 ~ 1 invoke add 2 ~ 1 ok add 2 ~ 2 invoke read ~ 2 ok read [2]");
 
         assertThat(result.evidence()).singleElement().satisfies(evidence -> {
-            assertThat(evidence.anomaly()).isEqualTo("lost");
+            assertThat(evidence.anomaly().id()).isEqualTo("lost");
             assertThat(evidence.operations())
                     .extracting(operation -> operation.type().word() + " " + operation.f() + " " + operation.value())
                     .containsExactly("invoke add 1", "ok add 1", "invoke read null", "ok read [2]");

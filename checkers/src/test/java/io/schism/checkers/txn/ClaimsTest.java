@@ -38,7 +38,7 @@ class ClaimsTest {
             CheckResult result = checker.check(history, Budget.ofDefaults());
             for (Evidence evidence : result.evidence()) {
                 MessageVerifier.assertRecorded(history, evidence);
-                if (evidence.anomaly().equals(VersionOrderSearch.ANOMALY)) {
+                if (evidence.anomaly().id().equals(VersionOrderSearch.ANOMALY)) {
                     ProofChecker.verify(history, evidence);
                     continue;
                 }

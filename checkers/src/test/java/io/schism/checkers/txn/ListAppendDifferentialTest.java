@@ -121,7 +121,8 @@ class ListAppendDifferentialTest {
                         .as("seed %d: %s", seed, evidence)
                         .satisfies(names -> assertThat(
                                         names.stream().map(String::valueOf).toList())
-                                .containsAnyElementsOf(Lattice.implying(Set.of(evidence.anomaly()))));
+                                .containsAnyElementsOf(Lattice.implying(
+                                        Set.of(evidence.anomaly().id()))));
             }
         }
     }

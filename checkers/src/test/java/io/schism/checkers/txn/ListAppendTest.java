@@ -128,7 +128,9 @@ class ListAppendTest {
         assertThat(detected.verdict()).isEqualTo(Verdict.INVALID);
         assertThat(listed(detected, "anomalies")).contains(anomaly);
         assertThat(listed(detected, "not")).contains(violatedModel);
-        assertThat(detected.evidence()).extracting(Evidence::anomaly).contains(anomaly);
+        assertThat(detected.evidence())
+                .extracting(found -> found.anomaly().id())
+                .contains(anomaly);
     }
 
     @ParameterizedTest
@@ -136,7 +138,7 @@ class ListAppendTest {
     void evidenceAloneReproducesAnomaly(String anomaly, String violatedModel, History anomalous, History control) {
         CheckResult detected = ListAppend.ofDefaults().check(anomalous, BUDGET);
         Evidence evidence = detected.evidence().stream()
-                .filter(candidate -> candidate.anomaly().equals(anomaly))
+                .filter(candidate -> candidate.anomaly().id().equals(anomaly))
                 .findFirst()
                 .orElseThrow();
 

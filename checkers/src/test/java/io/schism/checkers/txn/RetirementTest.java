@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.schism.checkers.Budget;
 import io.schism.checkers.BudgetMeter;
 import io.schism.checkers.CheckResult;
-import io.schism.checkers.Evidence;
 import io.schism.checkers.IncrementalCheck;
 import io.schism.checkers.Trials;
 import io.schism.checkers.Unchecked;
@@ -66,7 +65,7 @@ class RetirementTest {
         assertThat(check.violated()).isTrue();
         CheckResult result = check.finish();
         assertThat(result).isEqualTo(wholeGraph(STRICT, history));
-        assertThat(result.evidence()).extracting(Evidence::anomaly).contains(anomaly);
+        assertThat(result.evidence()).extracting(found -> found.anomaly().id()).contains(anomaly);
         assertThat(control.violated()).isFalse();
         assertThat(control.finish().verdict()).isEqualTo(Verdict.VALID);
     }
@@ -141,7 +140,9 @@ class RetirementTest {
         CheckResult result = consume(history, BUDGET.withBytes(12_000_000), HistoryArchive.of(history))
                 .finish();
 
-        assertThat(result.evidence()).extracting(Evidence::anomaly).containsExactly("G-single-item-realtime");
+        assertThat(result.evidence())
+                .extracting(found -> found.anomaly().id())
+                .containsExactly("G-single-item-realtime");
         assertThat(result.reason()).contains("the check stopped at operation 120005", "memory limit");
     }
 

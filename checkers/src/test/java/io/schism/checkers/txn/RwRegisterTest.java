@@ -137,7 +137,9 @@ class RwRegisterTest {
         assertThat(detected.verdict()).isEqualTo(Verdict.INVALID);
         assertThat(listed(detected, "anomalies")).contains(anomaly);
         assertThat(listed(detected, "not")).contains(violatedModel);
-        assertThat(detected.evidence()).extracting(Evidence::anomaly).contains(anomaly);
+        assertThat(detected.evidence())
+                .extracting(found -> found.anomaly().id())
+                .contains(anomaly);
     }
 
     @ParameterizedTest
@@ -145,7 +147,7 @@ class RwRegisterTest {
     void evidenceAloneReproducesAnomaly(String anomaly, String violatedModel, History anomalous, History control) {
         CheckResult detected = new RwRegister(ASSUMING).check(anomalous, BUDGET);
         Evidence evidence = detected.evidence().stream()
-                .filter(candidate -> candidate.anomaly().equals(anomaly))
+                .filter(candidate -> candidate.anomaly().id().equals(anomaly))
                 .findFirst()
                 .orElseThrow();
 

@@ -159,7 +159,7 @@ class VersionOrderTest {
                     .isEqualTo(holds ? Verdict.VALID : Verdict.INVALID);
             valid += holds ? 1 : 0;
             for (Evidence evidence : result.evidence()) {
-                if (evidence.anomaly().equals("no-version-order")) {
+                if (evidence.anomaly().id().equals("no-version-order")) {
                     refuted++;
                     ProofChecker.verify(history, evidence);
                 }

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.introspect.BeanPropertyDefinition;
+import io.schism.checkers.Anomaly;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Evidence;
 import io.schism.checkers.Exemption;
@@ -53,7 +54,8 @@ class VerdictSchemaTest {
         Operation timeout =
                 new Operation(1, 5, 0, Operation.Type.INFO, "write", 3L, 1L, "late", "n1", ErrorKind.TIMEOUT);
         Operation fault = new Operation(2, 6, Operation.NEMESIS, Operation.Type.INFO, "kill", null, null, null);
-        Evidence evidence = new Evidence("lost", "Lost write.", "", List.of(timeout, fault), Map.of(), "<svg/>");
+        Evidence evidence =
+                new Evidence(Anomaly.LOST_ELEMENT, "Lost write.", "", List.of(timeout, fault), Map.of(), "<svg/>");
         GuaranteeTally tally = new GuaranteeTally("no-lost-element");
         tally.excuse(new ExemptionRule("some-rule", "it applies").on(List.of("n1"), 6, Exemption.OPEN));
         CheckResult result = CheckResult.invalid("set", "Lost write.", Map.of(), List.of(evidence))

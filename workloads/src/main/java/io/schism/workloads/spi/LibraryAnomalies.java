@@ -1,5 +1,6 @@
 package io.schism.workloads.spi;
 
+import io.schism.checkers.Anomaly;
 import java.util.Optional;
 
 /**
@@ -7,15 +8,15 @@ import java.util.Optional;
  * A system recognizes the known bugs of its client library by them.
  */
 public final class LibraryAnomalies {
-    public static final String TWO_HOLDERS = "two-holders";
-    public static final String LOST_LOCK = "lost-lock";
-    public static final String ORPHANED_LOCK_KEY = "orphaned-lock-key";
-    public static final String ORPHANED_CANDIDATE_KEY = "orphaned-candidate-key";
-    public static final String MISSED_EVENT = "missed-event";
-    public static final String EARLY_EVENT = "early-event";
-    public static final String UNANNOUNCED_EXPIRY = "unannounced-expiry";
-    public static final String DUPLICATE_WRITE = "duplicate-write";
-    public static final String REORDERED_WRITES = "reordered-writes";
+    public static final Anomaly TWO_HOLDERS = Anomaly.of("two-holders");
+    public static final Anomaly LOST_LOCK = Anomaly.of("lost-lock");
+    public static final Anomaly ORPHANED_LOCK_KEY = Anomaly.of("orphaned-lock-key");
+    public static final Anomaly ORPHANED_CANDIDATE_KEY = Anomaly.of("orphaned-candidate-key");
+    public static final Anomaly MISSED_EVENT = Anomaly.of("missed-event");
+    public static final Anomaly EARLY_EVENT = Anomaly.of("early-event");
+    public static final Anomaly UNANNOUNCED_EXPIRY = Anomaly.of("unannounced-expiry");
+    public static final Anomaly DUPLICATE_WRITE = Anomaly.of("duplicate-write");
+    public static final Anomaly REORDERED_WRITES = Anomaly.of("reordered-writes");
 
     private LibraryAnomalies() {}
 

@@ -1,5 +1,6 @@
 package io.schism.checkers.internal.counter;
 
+import io.schism.checkers.Anomaly;
 import io.schism.checkers.Budget;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.IncrementalCheck;
@@ -32,6 +33,7 @@ import org.jspecify.annotations.Nullable;
  * {@code --model counter} to check that. Incremental; retains four sums and two reads per counter. Ignores the budget.
  */
 public final class CounterBounds implements IncrementalChecker {
+    private static final Anomaly OUT_OF_BOUNDS = Anomaly.of("out-of-bounds");
     private static final String NAME = "counter";
     private static final Set<String> OPERATIONS = Set.of("add", "read");
 
@@ -81,7 +83,7 @@ public final class CounterBounds implements IncrementalChecker {
             record Details(long reads, long outOfBounds) {}
             findings.guarantee("counter-bounds").checked(reads);
             return findings.result(
-                    new Details(reads, findings.count("out-of-bounds")),
+                    new Details(reads, findings.count(OUT_OF_BOUNDS)),
                     reads == 0 ? "no read of the counter succeeded" : null,
                     Formats.count(reads, "read") + " stayed within bounds");
         }
@@ -135,7 +137,7 @@ public final class CounterBounds implements IncrementalChecker {
             operations.addAll(earlier.operations());
         }
         findings.add(
-                "out-of-bounds",
+                OUT_OF_BOUNDS,
                 "Counter out of bounds: " + OperationLabel.of(operation) + " returned " + operation.value()
                         + ", expected "
                         + (tooLow ? "at least " : "at most ") + violatedBound.value()

@@ -1,5 +1,6 @@
 package io.schism.checkers.internal.election;
 
+import io.schism.checkers.Anomaly;
 import io.schism.checkers.Budget;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.IncrementalCheck;
@@ -82,7 +83,7 @@ public final class Election implements IncrementalChecker {
                 Map.Entry<Object, OperationPair> first =
                         known.entrySet().iterator().next();
                 findings.add(
-                        "two-leaders",
+                        Anomaly.of("two-leaders"),
                         "Two leaders in term " + term.number() + ": " + first.getKey() + " and " + leader,
                         evidence(first.getValue(), call),
                         Map.of("leaders", List.copyOf(known.keySet())));
@@ -96,7 +97,7 @@ public final class Election implements IncrementalChecker {
                     highest.floorEntry(call.invocation().index());
             if (before != null && term < term(before.getValue())) {
                 findings.add(
-                        "term-decreased",
+                        Anomaly.of("term-decreased"),
                         "Term decreased: " + voter.node() + " reported term " + term
                                 + Formats.at(call.response().time()) + ", but had already reported term "
                                 + term(before.getValue())

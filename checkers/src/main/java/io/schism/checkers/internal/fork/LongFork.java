@@ -1,5 +1,6 @@
 package io.schism.checkers.internal.fork;
 
+import io.schism.checkers.Anomaly;
 import io.schism.checkers.Budget;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Checker;
@@ -32,6 +33,7 @@ import org.jspecify.annotations.Nullable;
  * quadratic in the number of keys per read, and ignores the time budget.
  */
 public final class LongFork implements Checker {
+    private static final Anomaly LONG_FORK = Anomaly.of("long-fork");
     private static final String NAME = "long-fork";
 
     @Override
@@ -82,7 +84,7 @@ public final class LongFork implements Checker {
         record Details(long reads, long groups, long longForks) {}
         findings.guarantee("no-long-fork").checked(sawWrite ? reads : 0);
         return findings.result(
-                new Details(reads, groups.size(), findings.count("long-fork")),
+                new Details(reads, groups.size(), findings.count(LONG_FORK)),
                 reads == 0
                         ? "no successful read of the form [\"r\", key, value] was found"
                         : sawWrite ? null : "no read observed a write, so the order of writes was not checked",
@@ -193,7 +195,7 @@ public final class LongFork implements Checker {
         snapshot.values().forEach((key, value) -> {
             if (value != null && !new Version(key, value).equals(attemptedWrites.get(key))) {
                 findings.add(
-                        "unexpected-value",
+                        Anomaly.of("unexpected-value"),
                         "Unexpected value: " + OperationLabel.of(snapshot.completion()) + " returned "
                                 + Literal.of(value) + " for key " + key
                                 + ", which no client had tried to write, or whose write failed",
@@ -228,7 +230,7 @@ public final class LongFork implements Checker {
 
     private static void report(Snapshot one, Snapshot other, ObservedOrder order, ViolationCollector findings) {
         findings.add(
-                "long-fork",
+                LONG_FORK,
                 "Long fork: " + OperationLabel.of(one.completion()) + " observed the write of " + order.missing()
                         + " but not "
                         + order.key() + ", while " + OperationLabel.of(other.completion()) + " observed " + order.key()

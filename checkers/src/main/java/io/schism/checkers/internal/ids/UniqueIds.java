@@ -1,5 +1,6 @@
 package io.schism.checkers.internal.ids;
 
+import io.schism.checkers.Anomaly;
 import io.schism.checkers.Budget;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.IncrementalCheck;
@@ -41,7 +42,7 @@ public final class UniqueIds implements IncrementalChecker {
     }
 
     private static final class Check implements IncrementalCheck {
-        private static final String DUPLICATE = "duplicate-id";
+        private static final Anomaly DUPLICATE = Anomaly.of("duplicate-id");
 
         private final ViolationCollector findings;
         private final int evidence;

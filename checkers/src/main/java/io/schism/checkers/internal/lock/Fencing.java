@@ -1,5 +1,6 @@
 package io.schism.checkers.internal.lock;
 
+import io.schism.checkers.Anomaly;
 import io.schism.checkers.Budget;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.IncrementalCheck;
@@ -134,12 +135,12 @@ public final class Fencing implements IncrementalChecker {
             count++;
             OperationPair duplicate = issued ? firstWith.putIfAbsent(token, call) : null;
             if (duplicate != null) {
-                add("token-reused", "Fencing token reused", call, duplicate);
+                add(Anomaly.of("token-reused"), "Fencing token reused", call, duplicate);
             } else if (before != null && token < tokenOf(before)) {
                 if (issued) {
-                    add("token-decreased", "Fencing token decreased", call, before);
+                    add(Anomaly.of("token-decreased"), "Fencing token decreased", call, before);
                 } else {
-                    add("stale-token-accepted", "Stale fencing token accepted", call, before);
+                    add(Anomaly.of("stale-token-accepted"), "Stale fencing token accepted", call, before);
                 }
             }
             if (highest == null || token > tokenOf(highest)) {
@@ -161,12 +162,12 @@ public final class Fencing implements IncrementalChecker {
             return token == null ? Long.MIN_VALUE : token;
         }
 
-        private void add(String title, String anomaly, OperationPair call, OperationPair earlier) {
+        private void add(Anomaly anomaly, String heading, OperationPair call, OperationPair earlier) {
             Operation previous = earlier.response();
             Operation operation = call.response();
             findings.add(
-                    title,
-                    anomaly + ": " + operation.describeProcess() + (issued ? " acquired" : " used") + " token "
+                    anomaly,
+                    heading + ": " + operation.describeProcess() + (issued ? " acquired" : " used") + " token "
                             + tokenOf(call)
                             + Formats.at(operation.time()) + ", but " + previous.describeProcess() + " had already"
                             + (issued ? " acquired" : " used") + " token " + tokenOf(earlier)

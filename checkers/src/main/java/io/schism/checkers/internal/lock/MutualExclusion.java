@@ -1,5 +1,6 @@
 package io.schism.checkers.internal.lock;
 
+import io.schism.checkers.Anomaly;
 import io.schism.checkers.Budget;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.IncrementalCheck;
@@ -72,7 +73,6 @@ public final class MutualExclusion implements IncrementalChecker {
     private record Overlap(Hold first, OperationPair second) {}
 
     private static final class Check extends PairedCheck {
-        private static final String HELD_TWICE = "lock-held-twice";
         private static final Comparator<Overlap> ORDER = Comparator.comparingLong(
                         (Overlap overlap) -> overlap.second().response().index())
                 .thenComparingLong(overlap -> overlap.first().acquire.response().index());
@@ -149,7 +149,7 @@ public final class MutualExclusion implements IncrementalChecker {
             OperationPair holder = overlap.first().acquire;
             Operation acquire = overlap.second().response();
             findings.add(
-                    HELD_TWICE,
+                    Anomaly.LOCK_HELD_TWICE,
                     "Lock held twice: " + acquire.describeProcess() + " acquired "
                             + (acquire.key() == null ? "the lock" : "lock " + acquire.key())
                             + Formats.at(acquire.time()) + ", while "
@@ -169,7 +169,7 @@ public final class MutualExclusion implements IncrementalChecker {
             open.values().forEach(holds -> holds.values().forEach(this::close));
             first.forEach(this::report);
             for (long i = first.size(); i < overlaps; i++) {
-                findings.increment(HELD_TWICE);
+                findings.increment(Anomaly.LOCK_HELD_TWICE);
             }
             record Details(long acquired, long overlappingHolds) {}
             findings.guarantee("mutual-exclusion").checked(acquired);

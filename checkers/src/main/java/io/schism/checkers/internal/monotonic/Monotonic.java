@@ -1,5 +1,6 @@
 package io.schism.checkers.internal.monotonic;
 
+import io.schism.checkers.Anomaly;
 import io.schism.checkers.Budget;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.IncrementalCheck;
@@ -28,6 +29,7 @@ import org.jspecify.annotations.Nullable;
  * process. Ignores the budget.
  */
 public final class Monotonic implements IncrementalChecker {
+    private static final Anomaly NON_MONOTONIC_READ = Anomaly.of("non-monotonic-read");
     private static final String NAME = "monotonic";
 
     private final Scope scope;
@@ -88,7 +90,7 @@ public final class Monotonic implements IncrementalChecker {
             Operation higher = before.response();
             Operation lower = after.response();
             findings.add(
-                    "non-monotonic-read",
+                    NON_MONOTONIC_READ,
                     "Non-monotonic read: " + lower.f() + " " + lower.origin() + " returned " + lower.value()
                             + Formats.at(lower.time()) + ", but " + higher.f() + " " + higher.origin()
                             + " had already returned " + higher.value() + Formats.at(higher.time()),
@@ -101,7 +103,7 @@ public final class Monotonic implements IncrementalChecker {
             record Details(long observations, long regressions) {}
             findings.guarantee("monotonic-reads").checked(observations);
             return findings.result(
-                    new Details(observations, findings.count("non-monotonic-read")),
+                    new Details(observations, findings.count(NON_MONOTONIC_READ)),
                     observations == 0 ? "no ok operation returned an integer" : null,
                     "no value decreased in " + Formats.count(observations, "observation"));
         }

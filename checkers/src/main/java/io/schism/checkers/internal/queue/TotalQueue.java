@@ -1,5 +1,6 @@
 package io.schism.checkers.internal.queue;
 
+import io.schism.checkers.Anomaly;
 import io.schism.checkers.Budget;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Exemption;
@@ -43,6 +44,7 @@ import org.jspecify.annotations.Nullable;
  * {@code unexpected} is certain before the end. Ignores the budget.
  */
 public final class TotalQueue implements IncrementalChecker {
+    private static final Anomaly UNEXPECTED = Anomaly.of("unexpected");
     private static final String NAME = "total-queue";
     private static final Set<String> OPERATIONS = Set.of("enqueue", "dequeue", "drain");
     private static final String NO_LOSS = "no-lost-element";
@@ -108,10 +110,10 @@ public final class TotalQueue implements IncrementalChecker {
                     totals.dequeued,
                     totals.recovered,
                     totals.duplicated,
-                    findings.count("lost"),
-                    findings.count("unexpected"),
+                    findings.count(Anomaly.LOST_ELEMENT),
+                    findings.count(UNEXPECTED),
                     totals.missing);
-            long undecided = totals.missing - findings.count("lost");
+            long undecided = totals.missing - findings.count(Anomaly.LOST_ELEMENT);
             findings.guarantee(NO_LOSS).checked(totals.acknowledged - undecided);
             findings.guarantee("no-duplicate-element").checked(totals.dequeued);
             if (undecided > 0) {
@@ -244,7 +246,7 @@ public final class TotalQueue implements IncrementalChecker {
             dequeued++;
             if (element == null || entry == null) {
                 findings.add(
-                        "unexpected",
+                        UNEXPECTED,
                         "Unexpected element: " + OperationLabel.of(call.response()) + " returned "
                                 + Literal.of(element)
                                 + ", which no client had tried to enqueue, or whose enqueue failed",
@@ -305,7 +307,7 @@ public final class TotalQueue implements IncrementalChecker {
         private void duplicated(Object element, Entry entry) {
             int attempted = entry.initially + entry.enqueued.size();
             findings.add(
-                    "duplicated",
+                    Anomaly.of("duplicated"),
                     "Duplicate element: " + Literal.of(element) + " was dequeued "
                             + Formats.count(entry.dequeued.size(), "time") + ", but enqueued at most "
                             + Formats.count(attempted, "time") + initialNote(entry),
@@ -322,7 +324,7 @@ public final class TotalQueue implements IncrementalChecker {
             OperationPair empty = Objects.requireNonNull(lastEmpty);
             evidence.addAll(empty.operations());
             findings.add(
-                    "lost",
+                    Anomaly.LOST_ELEMENT,
                     "Lost element: " + Literal.of(element) + " was enqueued " + Formats.count(acknowledged, "time")
                             + initialNote(entry)
                             + " but returned " + Formats.count(entry.dequeued.size(), "time") + ", although a later "

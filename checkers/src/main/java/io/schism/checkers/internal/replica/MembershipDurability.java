@@ -1,5 +1,6 @@
 package io.schism.checkers.internal.replica;
 
+import io.schism.checkers.Anomaly;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.ViolationCollector;
 import io.schism.checkers.replica.Observation.MemberList;
@@ -67,11 +68,11 @@ public record MembershipDurability(ReplicaObservations responses) {
             }
             if (last != null && stage.compareTo(Stage.of(member, last)) < 0) {
                 record Lists(List<Row> responses) {}
-                findings.add(
-                        "membership-reverted",
+                findings.addOnNodes(
+                        Anomaly.of("membership-reverted"),
                         "Membership change reverted: member " + member + " was " + describe(member, last) + ", but "
                                 + describe(member, list),
-                        List.of(),
+                        List.of(list.node(), last.node()),
                         new Lists(List.of(Row.of(last), Row.of(list))));
                 findings.observedAt(list.occasion().responseTime());
                 return;

@@ -1,10 +1,13 @@
 package io.schism.checkers.internal.replica;
 
+import io.schism.checkers.Anomaly;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.ViolationCollector;
 import io.schism.checkers.replica.Observation.AppliedRevision;
 import io.schism.checkers.replica.Observation.StateHash;
 import io.schism.checkers.spi.Formats;
+import io.schism.checkers.spi.replica.ReplicaStates;
+import io.schism.checkers.spi.replica.ReplicaStates.Reported;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -46,12 +49,13 @@ public record StateHashes(ReplicaObservations observations) {
             }
             compared++;
             if (differ(hashes)) {
-                findings.add(
-                        "replicas-diverged",
+                ReplicaStates details = digests(hashes);
+                findings.addOnNodes(
+                        Anomaly.REPLICAS_DIVERGED,
                         "Replicas diverged at revision " + each.getKey().revision() + ": the state hashes differ, "
                                 + groups(hashes),
-                        List.of(),
-                        new TreeMap<>(digests(hashes)));
+                        details.nodes(),
+                        details);
                 hashes.stream()
                         .mapToLong(hash -> hash.occasion().responseTime())
                         .max()
@@ -81,17 +85,18 @@ public record StateHashes(ReplicaObservations observations) {
         }
         entries.forEach((applied, revisions) -> {
             if (revisions.size() > 1) {
-                Map<String, String> details = new TreeMap<>();
-                revisions.forEach((revision, nodes) -> nodes.forEach(
-                        node -> details.put(node, "revision " + revision + " at applied index " + applied)));
+                ReplicaStates details = new ReplicaStates(revisions.entrySet().stream()
+                        .flatMap(group -> group.getValue().stream()
+                                .map(node -> new Reported(node, "revision " + group.getKey(), false)))
+                        .toList());
                 String where = revisions.entrySet().stream()
                         .map(group -> "revision " + group.getKey() + " on " + String.join(", ", group.getValue()))
                         .collect(Collectors.joining(" but "));
-                findings.add(
-                        "replicas-diverged",
+                findings.addOnNodes(
+                        Anomaly.REPLICAS_DIVERGED,
                         "Replicas diverged at applied index " + applied + ": " + where,
-                        List.of(),
-                        new TreeMap<>(details));
+                        details.nodes(),
+                        details);
             }
         });
     }
@@ -124,13 +129,14 @@ public record StateHashes(ReplicaObservations observations) {
                 .collect(Collectors.joining(" vs. "));
     }
 
-    private static Map<String, String> digests(List<StateHash> hashes) {
-        Map<String, String> details = new TreeMap<>();
-        hashes.forEach(hash -> details.merge(
-                hash.node(),
-                "hash " + Long.toHexString(hash.hash()) + (hash.occasion().atRest() ? " after the run" : ""),
-                (first, later) -> first.equals(later) ? first : first + ", " + later));
-        return details;
+    private static ReplicaStates digests(List<StateHash> hashes) {
+        return new ReplicaStates(hashes.stream()
+                .sorted(Comparator.comparing(StateHash::node))
+                .map(hash -> new Reported(
+                        hash.node(),
+                        "hash " + Long.toHexString(hash.hash()),
+                        hash.occasion().atRest()))
+                .toList());
     }
 
     private String unknownReason() {

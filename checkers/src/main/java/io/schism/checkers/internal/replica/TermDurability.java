@@ -1,5 +1,6 @@
 package io.schism.checkers.internal.replica;
 
+import io.schism.checkers.Anomaly;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Exemption;
 import io.schism.checkers.ExemptionRule;
@@ -62,25 +63,25 @@ public record TermDurability(ReplicaObservations responses, FaultTimeline faults
                 }
             }
             if (highestPersisted != null && current.term() < highestPersisted.term()) {
-                findings.add(
-                        "term-decreased",
+                findings.addOnNodes(
+                        Anomaly.of("term-decreased"),
                         "Term decreased: " + current.node() + " reported term " + current.term()
                                 + Formats.at(current.occasion().responseTime()) + ", but had already reported term "
                                 + highestPersisted.term()
                                 + Formats.at(highestPersisted.occasion().responseTime()),
-                        List.of(),
+                        List.of(current.node()),
                         ReplicaObservations.details(highestPersisted, current));
                 findings.observedAt(current.occasion().responseTime());
                 highestPersisted = null; // Report each decrease once.
             }
             Status earlierVote = votes.get(current.term());
             if (earlierVote != null && current.vote() != null && !current.vote().equals(earlierVote.vote())) {
-                findings.add(
-                        "vote-changed",
+                findings.addOnNodes(
+                        Anomaly.of("vote-changed"),
                         "Vote changed in term " + current.term() + ": " + current.node() + " reported a vote for "
                                 + current.vote() + Formats.at(current.occasion().responseTime())
                                 + ", but had already voted for " + earlierVote.vote(),
-                        List.of(),
+                        List.of(current.node()),
                         ReplicaObservations.details(earlierVote, current));
                 findings.observedAt(current.occasion().responseTime());
                 votes.put(current.term(), current);

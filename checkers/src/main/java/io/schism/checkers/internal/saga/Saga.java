@@ -1,5 +1,6 @@
 package io.schism.checkers.internal.saga;
 
+import io.schism.checkers.Anomaly;
 import io.schism.checkers.Budget;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Checker;
@@ -93,7 +94,7 @@ public final class Saga implements Checker {
     private static void lost(History history, int index, Map<?, ?> value, ViolationCollector findings) {
         Operation placing = history.get(index);
         findings.add(
-                "lost-order",
+                Anomaly.of("lost-order"),
                 "Lost order: process " + placing.process() + " started order " + value.get("order")
                         + ", but it no longer existed" + Formats.at(placing.time()),
                 List.of(history.get(history.pairOf(index)), placing),
@@ -143,7 +144,10 @@ public final class Saga implements Checker {
                 + Formats.at(inspection.time());
         if (done > 0 && steps.subList(0, (int) done).contains(false)) {
             findings.add(
-                    "steps-out-of-order", "Steps out of order: " + found, List.of(invocation, inspection), Map.of());
+                    Anomaly.of("steps-out-of-order"),
+                    "Steps out of order: " + found,
+                    List.of(invocation, inspection),
+                    Map.of());
         }
         Integer settled = states.settled.get(order);
         if (settled != null && settled < begin) {
@@ -152,7 +156,7 @@ public final class Saga implements Checker {
             }
             if (done != 0 && done != steps.size()) {
                 findings.add(
-                        "incomplete-saga",
+                        Anomaly.of("incomplete-saga"),
                         "Incomplete saga: " + found + ", after the order was settled",
                         List.of(states.at(settled), invocation, inspection),
                         Map.of());
@@ -164,14 +168,14 @@ public final class Saga implements Checker {
         }
         if (states.isComplete(end) && done < steps.size()) {
             findings.add(
-                    "missing-step",
+                    Anomaly.of("missing-step"),
                     "Missing step: " + found + ", after the order was acknowledged as complete",
                     List.of(states.at(end), invocation, inspection),
                     Map.of());
         }
         if (!states.isComplete(end) && done > 0) {
             findings.add(
-                    "missing-compensation",
+                    Anomaly.of("missing-compensation"),
                     "Missing compensation: " + found + states.describeAbort(end),
                     List.of(states.at(end), invocation, inspection),
                     Map.of());

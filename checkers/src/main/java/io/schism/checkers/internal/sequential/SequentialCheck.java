@@ -2,6 +2,7 @@ package io.schism.checkers.internal.sequential;
 
 import static io.schism.checkers.internal.sequential.Access.NONE;
 
+import io.schism.checkers.Anomaly;
 import io.schism.checkers.BudgetMeter;
 import io.schism.checkers.BudgetMeter.BudgetExceededException;
 import io.schism.checkers.Evidence;
@@ -219,7 +220,12 @@ final class SequentialCheck {
         String summary =
                 core.size() > OPERATIONS_IN_SUMMARY ? headline : headline + ": " + String.join("; ", processes);
         return new Evidence(
-                "not-sequentially-consistent", summary, explanation, operations, new Details(initial), null);
+                Anomaly.of("not-sequentially-consistent"),
+                summary,
+                explanation,
+                operations,
+                new Details(initial),
+                null);
     }
 
     private String describe(Access access) {

@@ -1,5 +1,6 @@
 package io.schism.checkers.spi.raft;
 
+import io.schism.checkers.Anomaly;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Evidence;
 import io.schism.checkers.Verdict;
@@ -8,11 +9,13 @@ import io.schism.checkers.raft.RaftMessage;
 import io.schism.checkers.raft.RaftRule;
 import io.schism.checkers.spi.Formats;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * What a {@link RaftChecker} checked and found: the details of the result {@value #NAME}. Immutable.
@@ -90,13 +93,19 @@ public record ProtocolReport(
 
         private Evidence evidence() {
             String events = steps.stream().map(SequenceDiagram.Step::describe).collect(Collectors.joining("\n"));
+            List<String> members = steps.stream()
+                    .sorted(Comparator.comparingLong(SequenceDiagram.Step::time).reversed())
+                    .flatMap(step -> Stream.of(step.from(), step.to()))
+                    .toList();
             return new Evidence(
-                    rule,
-                    describe(),
-                    statement + "\n" + events,
-                    List.of(),
-                    new Details(deviation, count, time()),
-                    svg());
+                            Anomaly.of(rule),
+                            describe(),
+                            statement + "\n" + events,
+                            List.of(),
+                            new Details(deviation, count, time()),
+                            svg())
+                    .withNodes(members)
+                    .withTime(time());
         }
     }
 

@@ -1,5 +1,6 @@
 package io.schism.checkers.spi.replica;
 
+import io.schism.checkers.Anomaly;
 import io.schism.checkers.Budget;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.IncrementalCheck;
@@ -162,10 +163,10 @@ public final class ReplicaConsistency implements IncrementalChecker {
                             new Term(responses.restoresBefore(status), status.term()), key -> new LinkedHashMap<>());
                     if (term.putIfAbsent(node, status) == null && term.size() > 1) {
                         Status other = term.values().iterator().next();
-                        findings.add(
-                                "two-leaders",
+                        findings.addOnNodes(
+                                Anomaly.of("two-leaders"),
                                 "Two leaders in term " + status.term() + ": " + other.node() + " and " + status.node(),
-                                List.of(),
+                                List.of(status.node(), other.node()),
                                 ReplicaObservations.details(other, status));
                         findings.observedAt(Math.max(
                                 other.occasion().responseTime(),
@@ -224,13 +225,13 @@ public final class ReplicaConsistency implements IncrementalChecker {
                     Status third = statuses.get(i);
                     boolean comparable = responses.restoresBefore(first) == responses.restoresBefore(third);
                     if (comparable && ahead(first, second) && ahead(second, third)) {
-                        findings.add(
-                                "applied-before-committed",
+                        findings.addOnNodes(
+                                Anomaly.of("applied-before-committed"),
                                 "Applied before committed: " + node + " reported applied index " + first.applied()
                                         + Formats.at(first.occasion().responseTime()) + ", but later only commit index "
                                         + second.commit()
                                         + Formats.at(second.occasion().responseTime()),
-                                List.of(),
+                                List.of(node),
                                 ReplicaObservations.details(first, second, third));
                         findings.observedAt(third.occasion().responseTime());
                     }

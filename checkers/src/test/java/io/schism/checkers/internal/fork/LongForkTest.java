@@ -69,7 +69,7 @@ class LongForkTest {
         CheckResult result = check(
                 "8 invoke write [[\"w\",\"x\",1]]\n8 fail write [[\"w\",\"x\",1]]\n" + read(0, "ok", "1", "null"));
 
-        assertThat(result.evidence().get(0).anomaly()).isEqualTo("unexpected-value");
+        assertThat(result.evidence().get(0).anomaly().id()).isEqualTo("unexpected-value");
     }
 
     @Test

@@ -39,7 +39,7 @@ class UniqueIdsTest {
                 .isEqualTo(
                         "Duplicate ID: generate by process 1 returned 7, which generate by process 0 had already returned");
         assertThat(result.evidence()).singleElement().satisfies(evidence -> {
-            assertThat(evidence.anomaly()).isEqualTo("duplicate-id");
+            assertThat(evidence.anomaly().id()).isEqualTo("duplicate-id");
             assertThat(evidence.operations())
                     .extracting(operation -> operation.process())
                     .containsExactly(0, 1);

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.schism.checkers.Budget;
 import io.schism.checkers.CheckResult;
-import io.schism.checkers.Evidence;
 import io.schism.checkers.Verdict;
 import io.schism.checkers.history.History;
 import io.schism.checkers.history.Operation;
@@ -44,7 +43,9 @@ class MembershipDurabilityTest {
     void reportsAForgottenChangeOnce(String stages, String message) {
         observe(stages);
 
-        assertThat(result().evidence()).extracting(Evidence::anomaly).containsExactly("membership-reverted");
+        assertThat(result().evidence())
+                .extracting(found -> found.anomaly().id())
+                .containsExactly("membership-reverted");
         assertThat(result().reason()).startsWith("Membership change reverted: member d4 was " + message);
     }
 

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.schism.checkers.Budget;
 import io.schism.checkers.CheckResult;
-import io.schism.checkers.Evidence;
 import io.schism.checkers.LaterFaults;
 import io.schism.checkers.Verdict;
 import io.schism.checkers.history.History;
@@ -397,7 +396,7 @@ class ReplicaConsistencyTest {
     private Set<String> anomalies() {
         return result().parts().stream()
                 .flatMap(part -> part.evidence().stream())
-                .map(Evidence::anomaly)
+                .map(found -> found.anomaly().id())
                 .collect(Collectors.toSet());
     }
 
@@ -468,7 +467,7 @@ class ReplicaConsistencyTest {
                 .flatExtracting(CheckResult::evidence)
                 .singleElement()
                 .satisfies(evidence -> {
-                    assertThat(evidence.anomaly()).isEqualTo(title);
+                    assertThat(evidence.anomaly().id()).isEqualTo(title);
                     assertThat(evidence.details()).isNotEmpty();
                 });
     }

@@ -21,19 +21,21 @@ record CauseSymptom(Cause.Rule rule) implements Symptom {
         return violation
                 .evidence()
                 .details(Incident.Details.class)
-                .map(exit -> rule == Cause.Rule.POWER_LOSS && exitedAfterPowerFailure(violation, exit))
+                .map(exit -> rule == Cause.Rule.POWER_LOSS && exitedAfterPowerFailure(violation))
                 .orElseGet(() -> violation.cause(rule).isPresent());
     }
 
     /** Returns whether a node exited within 30 s of being started on the files that a power failure left. */
-    private static boolean exitedAfterPowerFailure(Violation violation, Incident.Details exit) {
-        long time = exit.timeNanos();
-        return SystemFailure.of(violation.evidence().anomaly())
+    private static boolean exitedAfterPowerFailure(Violation violation) {
+        long time = violation.time();
+        return violation
+                        .anomaly()
+                        .systemFailure()
                         .filter(kind -> kind == SystemFailure.CRASH || kind == SystemFailure.FAILED_RESTART)
                         .isPresent()
                 && violation.run().faults().stream()
                         .anyMatch(fault -> fault.is(Family.POWER)
-                                && fault.targets().containsAll(exit.nodes())
+                                && fault.targets().containsAll(violation.nodes())
                                 && fault.overlaps(time - Duration.ofSeconds(30).toNanos(), time));
     }
 

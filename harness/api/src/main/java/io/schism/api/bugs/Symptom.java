@@ -34,8 +34,7 @@ public interface Symptom {
 
     /** Returns the {@link #missingEvidence} for a violation that does not resemble the bug. */
     static Optional<String> unexplained(Violation violation) {
-        return Optional.of(
-                "that bug does not explain the run's " + violation.evidence().anomaly() + " violation");
+        return Optional.of("that bug does not explain the run's " + violation.anomaly() + " violation");
     }
 
     /**

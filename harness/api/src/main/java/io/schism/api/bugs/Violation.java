@@ -1,17 +1,29 @@
 package io.schism.api.bugs;
 
+import io.schism.checkers.Anomaly;
 import io.schism.checkers.Evidence;
 import io.schism.results.Cause;
 import io.schism.results.RunRecord;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
 
 /**
- * One violation that a checker found in a run.
+ * One violation that a checker found in a run: its anomaly, cause, nodes, time and evidence.
  *
  * @param causes finds its cause on demand
  */
 public record Violation(RunRecord run, Evidence evidence, Supplier<Optional<Cause>> causes) {
+    /** Returns the kind of violation, which also names the violated guarantee. */
+    public Anomaly anomaly() {
+        return evidence.anomaly();
+    }
+
+    /** Returns the nodes involved, as in {@link Evidence#nodes}. */
+    public List<String> nodes() {
+        return evidence.nodes();
+    }
+
     /** Returns the violation's cause if the given rule explains it. Takes time linear in the history's length. */
     public Optional<Cause> cause(Cause.Rule rule) {
         return cause().filter(cause -> cause.rule() == rule);
@@ -22,8 +34,8 @@ public record Violation(RunRecord run, Evidence evidence, Supplier<Optional<Caus
         return causes.get();
     }
 
-    /** Returns when the offending response arrived, in nanoseconds since the start of the run. */
+    /** Returns when the violation happened, in nanoseconds since the start of the run; 0 if that is unknown. */
     public long time() {
-        return evidence.completedAt().orElse(0);
+        return evidence.time().orElse(0);
     }
 }

@@ -126,7 +126,8 @@ final class DeviationRecognitionTest extends RecognitionFixture {
         others = List.of(
                 report().result(ProtocolMode.AUTO),
                 CheckResult.invalid("supervisor", "exited", Map.of(), List.of(exit))
-                        .withDetails(new CheckResult.Counts(Map.of(exit.anomaly(), 1L))));
+                        .withDetails(
+                                new CheckResult.Counts(Map.of(exit.anomaly().id(), 1L))));
 
         assertThat(classify("etcd", ETCD).failures()).extracting(Failure::bug).containsExactly(expected);
     }

@@ -3,6 +3,7 @@ package io.schism.distribution.bugs;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.schism.api.bugs.KnownBugs;
+import io.schism.checkers.Anomaly;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Evidence;
 import io.schism.checkers.Verdict;
@@ -100,7 +101,7 @@ class LongRunRecognitionTest extends RecognitionFixture {
     @Test
     void examinesEvidenceWithoutOperations() {
         expiredLease("a", 10, 2, 22.5);
-        Evidence bare = new Evidence("diverged", "", "", List.of(), Map.of(), null);
+        Evidence bare = new Evidence(Anomaly.of("diverged"), "", "", List.of(), Map.of(), null);
         CheckResult result =
                 CheckResult.invalid("replicas", "", Map.of("anomalies", Map.of("diverged", 1L)), List.of(bare));
         RunRecord run = record("etcd", ETCD)
@@ -110,7 +111,7 @@ class LongRunRecognitionTest extends RecognitionFixture {
 
         assertThat(Recognition.classify(run, HistoryArchive.of(history()), bugs, List.of(), budget)
                         .failures())
-                .containsExactly(new Failure("replicas", "diverged", "", 1, ""));
+                .containsExactly(new Failure("replicas", Anomaly.of("diverged"), "", 1, ""));
     }
 
     private void fill(double second) {

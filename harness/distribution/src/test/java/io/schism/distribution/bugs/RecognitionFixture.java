@@ -281,7 +281,7 @@ abstract class RecognitionFixture {
 
     List<String> failures(String system, Map<String, String> settings) {
         return classify(system, settings).failures().stream()
-                .map(failure -> (failure.count() + " " + failure.anomaly() + " " + failure.bug()).strip())
+                .map(failure -> (failure.count() + " " + failure.kind() + " " + failure.bug()).strip())
                 .toList();
     }
 

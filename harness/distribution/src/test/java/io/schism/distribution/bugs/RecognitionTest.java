@@ -7,6 +7,7 @@ import io.schism.api.bugs.KnownBugs;
 import io.schism.api.bugs.Symptom;
 import io.schism.api.bugs.Violation;
 import io.schism.api.system.DatabaseProvider;
+import io.schism.checkers.Anomaly;
 import io.schism.checkers.Budget;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Checker;
@@ -219,7 +220,8 @@ class RecognitionTest extends RecognitionFixture {
                 .containsExactly(tuple("composite: lease-expired-early", 12L));
 
         ViolationCollector ghosts = new ViolationCollector("ghosts");
-        ghosts.add("ghost", "never registered", history().operations().subList(0, 2), Map.of());
+        ghosts.add(
+                Anomaly.of("ghost"), "never registered", history().operations().subList(0, 2), Map.of());
         others.add(ghosts.result(Map.of(), null, ""));
 
         assertThat(outcome("etcd", ETCD)).isEqualTo("resembles etcd-leases-after-pause");
@@ -566,16 +568,15 @@ class RecognitionTest extends RecognitionFixture {
             String family, String anomaly, String node, double second, boolean expected) {
         fault(family, "");
         staleRead("a", 2);
-        Incident.Details details = new Incident.Details(
-                Optional.empty(),
-                Optional.empty(),
-                Optional.empty(),
-                Optional.empty(),
-                List.of(node),
+        Incident.Failed incident = new Incident.Failed(
+                nanos(second),
+                Anomaly.of(anomaly).systemFailure().orElseThrow(),
                 "panic",
-                nanos(second));
-        Violation exit = new Violation(
-                record("etcd", ETCD), new Evidence(anomaly, "", "", List.of(), details, null), Optional::empty);
+                List.of(node),
+                "",
+                Incident.NodeFacts.NONE,
+                List.of());
+        Violation exit = new Violation(record("etcd", ETCD), incident.evidence(), Optional::empty);
 
         assertThat(Symptom.causedBy(Cause.Rule.POWER_LOSS).resembles(exit)).isEqualTo(expected);
         assertThat(Symptom.causedBy(Cause.Rule.STALE_LEADER).resembles(exit)).isFalse();

@@ -4,10 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.schism.api.bugs.KnownBugs;
 import io.schism.api.bugs.Violation;
+import io.schism.checkers.Anomaly;
 import io.schism.checkers.Evidence;
 import io.schism.checkers.Verdict;
 import io.schism.checkers.history.FaultPeriod;
 import io.schism.checkers.replay.Replay;
+import io.schism.checkers.spi.replica.ReplicaStates;
+import io.schism.checkers.spi.replica.ReplicaStates.Reported;
 import io.schism.core.spi.verdict.CheckedRun;
 import io.schism.core.spi.verdict.RunVerdict;
 import io.schism.nemesis.Verification;
@@ -114,9 +117,9 @@ class SkippedSnapshotTest extends RecognitionFixture {
         if (repaired) {
             logged("n2", NodeEvent.Kind.SNAPSHOT_INSTALLED, 35);
         }
-        Map<String, Object> states = Map.of("n1", n1, "n2", n2, "n3", n3);
+        ReplicaStates states = new ReplicaStates(List.of(hash("n1", n1), hash("n2", n2), hash("n3", n3)));
 
-        assertThat(explains(new Evidence("replicas-diverged", "", "", List.of(), states, null)))
+        assertThat(explains(new Evidence(Anomaly.REPLICAS_DIVERGED, "", "", List.of(), states, null)))
                 .isEqualTo(expected);
     }
 
@@ -128,7 +131,7 @@ class SkippedSnapshotTest extends RecognitionFixture {
         logged("n2", NodeEvent.Kind.SNAPSHOT_INSTALLED, 35);
         Views views = new Views(nanos(second), "user root", Map.of("n1", "a", "n2", "b", "n3", "a"));
 
-        assertThat(explains(new Evidence("views-diverged", "", "", List.of(), views, null)))
+        assertThat(explains(new Evidence(Anomaly.of("views-diverged"), "", "", List.of(), views, null)))
                 .isEqualTo(expected);
     }
 
@@ -156,5 +159,9 @@ class SkippedSnapshotTest extends RecognitionFixture {
         List<String> node = List.of("n2");
         faults.add(new FaultPeriod(
                 1, "power", "one", "", node, null, nanos(30), nanos(31), true, "", "", null, node, List.of(), loss, 0));
+    }
+
+    private static Reported hash(String node, String text) {
+        return new Reported(node, text.substring(0, 1), text.endsWith(" after the run"));
     }
 }

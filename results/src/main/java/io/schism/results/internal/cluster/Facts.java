@@ -1,5 +1,6 @@
 package io.schism.results.internal.cluster;
 
+import io.schism.checkers.Anomaly;
 import io.schism.checkers.Evidence;
 import io.schism.checkers.history.FaultPeriod;
 import io.schism.checkers.spi.Formats;
@@ -9,7 +10,6 @@ import io.schism.results.RoleChange;
 import io.schism.results.RoleChange.Role;
 import io.schism.results.RunRecord;
 import io.schism.results.spi.cluster.CauseContext;
-import io.schism.results.spi.cluster.LeaseRenewal;
 import io.schism.results.spi.cluster.ViolationCalls;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -17,7 +17,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.function.Predicate;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -44,7 +43,7 @@ final class Facts {
         ViolationCalls violation = context.violation();
         Facts facts = new Facts(context.run(), violation.offending().end());
         List<String> nodes = new ArrayList<>(cause == null ? List.of() : cause.nodes());
-        if (LeaseRenewal.isEarlyExpiry(violation.title())) {
+        if (violation.anomaly().equals(Anomaly.LEASE_EXPIRED_EARLY)) {
             // Leaders expire leases. The node that responded may be only a witness.
             context.roles().leaderIntervals().stream()
                     .filter(leader -> leader.span().from() <= facts.time)
@@ -54,7 +53,10 @@ final class Facts {
         }
         if (cause == null || nodes.isEmpty()) {
             nodes.add(context.nodeOf(violation.offending()));
-            nodes.addAll(facts.namedIn(violation.evidence()));
+        }
+        if (cause == null) {
+            // If two nodes contradict each other, either may be wrong.
+            nodes.addAll(violation.evidence().nodes());
         }
         return Stream.concat(facts.describe(nodes), Writers.of(context).stream())
                 .toList();
@@ -63,16 +65,7 @@ final class Facts {
     /** Returns one sentence per node, for a violation without client calls, such as a crash or diverged replicas. */
     static List<String> of(RunRecord run, Evidence evidence, long time) {
         Facts facts = new Facts(run, time);
-        return facts.describe(facts.namedIn(evidence)).toList();
-    }
-
-    /** Returns the nodes that the message names. If two contradict each other, either may be wrong. */
-    private List<String> namedIn(Evidence evidence) {
-        return run.info().nodes().stream()
-                .filter(node -> Pattern.compile("\\b" + Pattern.quote(node) + "\\b")
-                        .matcher(evidence.message())
-                        .find())
-                .toList();
+        return facts.describe(evidence.nodes()).toList();
     }
 
     private Stream<String> describe(List<String> nodes) {

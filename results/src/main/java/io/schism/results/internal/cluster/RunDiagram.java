@@ -148,7 +148,7 @@ public final class RunDiagram {
         }
         return CauseContext.of(run, evidence.get())
                 .map(context -> Facts.of(context, null))
-                .orElseGet(() -> Facts.of(run, evidence.get(), Math.min(failure.timeIn(result), diagram.end())));
+                .orElseGet(() -> Facts.of(run, evidence.get(), Math.min(failure.time(), diagram.end())));
     }
 
     /** Returns the lines of a console table of the first violation's calls; empty if there is no violation. */

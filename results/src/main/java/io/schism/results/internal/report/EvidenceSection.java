@@ -2,12 +2,10 @@ package io.schism.results.internal.report;
 
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Evidence;
-import io.schism.checkers.SystemFailure;
 import io.schism.checkers.history.FaultPeriod;
 import io.schism.checkers.history.History;
 import io.schism.checkers.linear.Linearizable;
 import io.schism.checkers.spi.Formats;
-import io.schism.results.Incident;
 import io.schism.results.RecordedCall;
 import io.schism.results.RunInfo;
 import io.schism.results.internal.timeline.EvidenceCalls;
@@ -143,7 +141,7 @@ public record EvidenceSection(
                 "evidence-section-" + number,
                 collapsed,
                 checker.checker(),
-                (SystemFailure.of(evidence.anomaly()).isPresent() ? "System failure: " : "") + heading(evidence),
+                (evidence.anomaly().systemFailure().isPresent() ? "System failure: " : "") + heading(evidence),
                 withoutTitle(evidence),
                 explanation(evidence),
                 DetailTree.of(details(evidence)),
@@ -156,9 +154,7 @@ public record EvidenceSection(
                 surroundings,
                 surroundingsCaption(core, key, around),
                 indices(calls),
-                evidence.details(Incident.Details.class)
-                        .map(Incident.Details::timeNanos)
-                        .orElse(evidence.completedAt().orElse(-1)));
+                evidence.time().orElse(-1));
     }
 
     /** Returns the key of the violation if the operations have no key of their own, as in the store workload. */
@@ -208,7 +204,9 @@ public record EvidenceSection(
                         "operations",
                         "operationsBefore",
                         "confirmed",
-                        "transactions"));
+                        "transactions",
+                        "errors",
+                        "log"));
         if (details.get("lastState") instanceof List<?> states && states.size() > MAX_STATES) {
             List<Object> shown = new ArrayList<>(states.subList(0, MAX_STATES));
             shown.add("and " + (states.size() - MAX_STATES) + " more");
@@ -230,7 +228,7 @@ public record EvidenceSection(
     /** Returns the anomaly name that starts the message, such as "Stale read", or else the anomaly's id. */
     private static String heading(Evidence evidence) {
         Matcher name = ANOMALY_NAME.matcher(evidence.message());
-        return name.lookingAt() ? name.group(1) : evidence.anomaly();
+        return name.lookingAt() ? name.group(1) : evidence.anomaly().id();
     }
 
     private static String explanation(Evidence evidence) {

@@ -1,5 +1,6 @@
 package io.schism.results.spi.cluster;
 
+import io.schism.checkers.Anomaly;
 import io.schism.checkers.Evidence;
 import io.schism.checkers.history.History;
 import io.schism.checkers.history.Operation;
@@ -22,11 +23,6 @@ import org.jspecify.annotations.Nullable;
 public record LeaseRenewal(long sent, long acknowledged, long ttl) {
     private static final Set<String> FUNCTIONS = Set.of("grant", "renew");
 
-    /** Returns whether an anomaly is the early expiry of a lease. */
-    public static boolean isEarlyExpiry(String anomaly) {
-        return anomaly.equals("lease-expired-early");
-    }
-
     /** Returns whether an operation belongs to a grant or a keep-alive. */
     public static boolean renews(Operation operation) {
         return FUNCTIONS.contains(operation.f());
@@ -37,7 +33,7 @@ public record LeaseRenewal(long sent, long acknowledged, long ttl) {
      * evidence shows another anomaly, or if the grant is not recorded.
      */
     public static List<LeaseRenewal> of(Evidence evidence, History history) {
-        if (!isEarlyExpiry(evidence.anomaly())) {
+        if (!evidence.anomaly().equals(Anomaly.LEASE_EXPIRED_EARLY)) {
             return List.of();
         }
         // A lease can be much older than the excerpt of a long run, but the evidence may have its grant.

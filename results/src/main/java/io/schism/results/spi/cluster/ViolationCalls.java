@@ -1,5 +1,6 @@
 package io.schism.results.spi.cluster;
 
+import io.schism.checkers.Anomaly;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Evidence;
 import io.schism.checkers.Verdict;
@@ -24,8 +25,7 @@ import org.jspecify.annotations.Nullable;
  * @param offending the offending call, whose response is inconsistent with the others
  */
 public record ViolationCalls(Evidence evidence, List<RecordedCall> calls, RecordedCall offending) {
-    /** Returns the anomaly's id. */
-    public String title() {
+    public Anomaly anomaly() {
         return evidence.anomaly();
     }
 
@@ -58,7 +58,7 @@ public record ViolationCalls(Evidence evidence, List<RecordedCall> calls, Record
 
     /** Returns whether the offending call read a state that was overwritten before the call was invoked. */
     public boolean isStaleRead() {
-        if (title().equals("stale-read") || title().equals("stale")) {
+        if (anomaly().equals(Anomaly.STALE_READ) || anomaly().equals(Anomaly.STALE_ELEMENT)) {
             return true;
         }
         if (EvidenceCalls.staleReader(evidence).isPresent()) {

@@ -272,7 +272,7 @@ public final class Report {
     public static Failure.Card card(RunRecord run, String id, List<Failure> failures, String directory) {
         List<Failure> others = failures.subList(1, failures.size());
         String consequences = others.stream()
-                .map(other -> other.anomaly() + " × " + Formats.count(other.count()))
+                .map(other -> other.kind() + " × " + Formats.count(other.count()))
                 .collect(Collectors.joining(", "));
         boolean replayable =
                 !run.info().commandLine().isEmpty() && (!run.info().inLockStep() || RunDescription.hasReproducer(run));
@@ -364,14 +364,12 @@ public final class Report {
             String repeat,
             @Nullable String replayCommand,
             String checkAgain) {
-        @Nullable
-        String notTested() {
+        @Nullable String notTested() {
             return guarantees.notTested().orElse(null);
         }
 
         /** Counts the broken rules of Raft that leave the verdict alone; null if there are none. */
-        @Nullable
-        String brokenRules() {
+        @Nullable String brokenRules() {
             return protocol.isEmpty() ? null : Formats.count(protocol.size(), "rule");
         }
 

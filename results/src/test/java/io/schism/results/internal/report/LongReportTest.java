@@ -2,6 +2,7 @@ package io.schism.results.internal.report;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.schism.checkers.Anomaly;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Evidence;
 import io.schism.checkers.history.FaultPeriod;
@@ -52,7 +53,7 @@ class LongReportTest {
                     new Operation(index, index, 0, index % 2 == 0 ? Type.INVOKE : Type.OK, "txn", null, writes, null));
         }
         List<Evidence> evidence = IntStream.range(0, 12)
-                .mapToObj(i -> new Evidence("anomaly-" + i, "Wrong.", "Wrong.", operations, Map.of(), null))
+                .mapToObj(i -> new Evidence(Anomaly.of("anomaly-" + i), "Wrong.", "Wrong.", operations, Map.of(), null))
                 .toList();
         CheckResult result = CheckResult.invalid("large", "Wrong.", Map.of(), evidence);
 

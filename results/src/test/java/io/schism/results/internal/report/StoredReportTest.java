@@ -2,6 +2,7 @@ package io.schism.results.internal.report;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.schism.checkers.Anomaly;
 import io.schism.checkers.ViolationCollector;
 import io.schism.checkers.history.History;
 import io.schism.checkers.history.Operation;
@@ -151,7 +152,7 @@ class StoredReportTest {
                 new Operation(0, 1_000_000_000, 0, Operation.Type.INVOKE, "put", null, put, null),
                 new Operation(1, 2_000_000_000, 0, Operation.Type.OK, "put", null, Map.of("at", 77L), null));
         ViolationCollector violations = new ViolationCollector("replay");
-        violations.add("revoked", "lease " + lease + " was revoked", calls, Map.of());
+        violations.add(Anomaly.of("revoked"), "lease " + lease + " was revoked", calls, Map.of());
         List<String> command =
                 List.of("/opt/me/schism", "test", "--json", "--runs", "out", "--binary=/opt/me/server", "--seed", "1");
         RunInfo info = new RunInfo(

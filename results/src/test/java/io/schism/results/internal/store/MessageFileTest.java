@@ -2,6 +2,7 @@ package io.schism.results.internal.store;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.schism.checkers.Anomaly;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Evidence;
 import io.schism.checkers.history.Operation;
@@ -57,7 +58,10 @@ class MessageFileTest {
                 new Operation(2, 9000, 1, Type.INVOKE, "read", null, null, null),
                 new Operation(3, 9010, 1, Type.OK, "read", null, List.of(), null));
         CheckResult lost = CheckResult.invalid(
-                "set", "7 was lost", Map.of(), List.of(new Evidence("lost", "", "", operations, Map.of(), null)));
+                "set",
+                "7 was lost",
+                Map.of(),
+                List.of(new Evidence(Anomaly.LOST_ELEMENT, "", "", operations, Map.of(), null)));
 
         assertThat(MessageFile.violationOrigin(CheckResult.compose("run", List.of(lost))))
                 .hasValue(20);

@@ -2,6 +2,7 @@ package io.schism.results.internal.timeline;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.schism.checkers.Anomaly;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Evidence;
 import io.schism.checkers.history.History;
@@ -126,7 +127,8 @@ class TimelineTest {
 
         assertThat(orders.failing()).isPositive();
         assertThat(orders.paths()).isNotEmpty();
-        assertThat(Linearizations.of(new Evidence("", "", "", List.of(), Map.of("failingInvocation", "?"), null))
+        assertThat(Linearizations.of(
+                                new Evidence(Anomaly.of(""), "", "", List.of(), Map.of("failingInvocation", "?"), null))
                         .failing())
                 .isEqualTo(-1);
     }

@@ -2,6 +2,7 @@ package io.schism.results.spi.report;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.schism.checkers.Anomaly;
 import io.schism.checkers.Budget;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.ExemptionRule;
@@ -14,6 +15,7 @@ import io.schism.checkers.spi.Records;
 import io.schism.checkers.spi.raft.ProtocolMode;
 import io.schism.checkers.spi.raft.ProtocolReport;
 import io.schism.checkers.spi.raft.ProtocolReport.Finding;
+import io.schism.checkers.spi.replica.ReplicaStates;
 import io.schism.checkers.stats.Statistics;
 import io.schism.nemesis.Coverage;
 import io.schism.results.Failure;
@@ -120,7 +122,7 @@ class ConsoleSummaryTest {
     void leadsWithTheEarliestViolationAndOnlyTheEventsBeforeIt() {
         RunRecord stale = SampleRuns.invalid(900);
         ViolationCollector hashes = new ViolationCollector("hashes");
-        hashes.add("replicas-diverged", "Replicas diverged on n1", List.of(), Map.of());
+        hashes.addOnNodes(Anomaly.REPLICAS_DIVERGED, "Replicas diverged on n1", List.of("n1"), new ReplicaStates(List.of()));
         hashes.observedAt(1_000_000);
         CheckResult result =
                 CheckResult.compose("run", List.of(stale.result().parts().get(0), hashes.result(Map.of(), null, "")));
@@ -133,7 +135,7 @@ class ConsoleSummaryTest {
                 List.of(
                         new RoleChange("n1", 0, 0, RoleChange.Role.LEADER, 1),
                         new RoleChange("n1", 9_000_000, 9_000_000, RoleChange.Role.FOLLOWER, 2)));
-        Failure.Card card = Report.card(run, "3fa9c2d1", Failure.chronological(Failure.in(result), result), "r");
+        Failure.Card card = Report.card(run, "3fa9c2d1", Failure.chronological(Failure.in(result)), "r");
 
         assertThat(card.events()).containsExactly("Last events on n1 before 0.001 s: elected in term 1.");
         assertThat(ConsoleSummary.of(run, "invalid", List.of(card), "r", false))
@@ -176,7 +178,7 @@ class ConsoleSummaryTest {
     private static String summaryOf(String... anomalies) {
         ViolationCollector findings = new ViolationCollector("checker");
         for (String anomaly : anomalies) {
-            findings.add(anomaly, "a " + anomaly + " value", List.of(), Map.of());
+            findings.add(Anomaly.of(anomaly), "a " + anomaly + " value", List.of(), Map.of());
         }
         CheckResult result = CheckResult.compose("run", List.of(findings.result(Map.of(), null, "")));
         return ConsoleSummary.of(

@@ -2,6 +2,7 @@ package io.schism.results.spi.report;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.schism.checkers.Anomaly;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Evidence;
 import io.schism.checkers.history.History;
@@ -24,8 +25,8 @@ class ReportTest {
         List<Operation> operations = List.of(
                 new Operation(0, 0, 0, Type.INVOKE, HOSTILE, HOSTILE, null, null),
                 new Operation(1, 5, 0, Type.OK, HOSTILE, HOSTILE, Map.of(HOSTILE, HOSTILE), HOSTILE));
-        Evidence evidence =
-                new Evidence(HOSTILE, HOSTILE, HOSTILE + "\n", operations, Map.of(HOSTILE, HOSTILE), HOSTILE);
+        Evidence evidence = new Evidence(
+                Anomaly.of(HOSTILE), HOSTILE, HOSTILE + "\n", operations, Map.of(HOSTILE, HOSTILE), HOSTILE);
         CheckResult result =
                 CheckResult.invalid(HOSTILE, HOSTILE, Map.of(HOSTILE, List.of(HOSTILE)), List.of(evidence));
         RunRecord run = new RunRecord(

@@ -145,7 +145,7 @@ class StoredRunTest {
         assertThat(result.reason()).isEqualTo("linearizable: " + linearizable.reason());
         assertThat(linearizable.details()).containsEntry("model", "cas-register");
         Evidence evidence = linearizable.evidence().get(0);
-        assertThat(evidence.anomaly()).isEqualTo("nonlinearizable");
+        assertThat(evidence.anomaly().id()).isEqualTo("nonlinearizable");
         assertThat(evidence.message()).startsWith("read 1 on key 0 by process 7");
         assertThat(evidence.explanation()).startsWith(evidence.message()).endsWith("read 1\n");
         assertThat(evidence.operations()).extracting(Operation::index).containsExactly(2L, 22L, 42L, 59L, 64L, 82L);

@@ -1,5 +1,6 @@
 package io.schism.workloads.internal.application;
 
+import io.schism.checkers.Anomaly;
 import io.schism.checkers.Budget;
 import io.schism.checkers.IncrementalCheck;
 import io.schism.checkers.IncrementalChecker;
@@ -30,7 +31,7 @@ public final class Deliveries implements IncrementalChecker {
     /** How long a watch may take to deliver a change in a healthy cluster. */
     public static final Duration STALL_TIME = Duration.ofSeconds(10);
 
-    public static final String REPEATED_EVENT = "repeated-event";
+    public static final Anomaly REPEATED_EVENT = Anomaly.of("repeated-event");
 
     static final String NAME = "deliveries";
 

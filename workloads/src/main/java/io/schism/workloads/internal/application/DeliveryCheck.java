@@ -1,5 +1,6 @@
 package io.schism.workloads.internal.application;
 
+import io.schism.checkers.Anomaly;
 import io.schism.checkers.Budget;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.GuaranteeTally;
@@ -137,7 +138,7 @@ final class DeliveryCheck extends ApplicationCheck<DeliveryCheck.Watch> {
                 && (response.number("at") < expected.revision()
                         || found.stream().anyMatch(entry -> entry.modRevision() < expected.revision()))) {
             findings.add(
-                    "stale-read",
+                    Anomaly.STALE_READ,
                     "Stale read: get " + expected.key() + " by process "
                             + get.invocation().process() + " returned " + found + " of revision "
                             + response.number("at") + Formats.at(get.response().time()) + ", but " + expected
@@ -153,7 +154,7 @@ final class DeliveryCheck extends ApplicationCheck<DeliveryCheck.Watch> {
         if (known != null) {
             if (!known.key().equals(change.key()) || !Objects.equals(known.value(), change.value())) {
                 findings.add(
-                        "wrong-event",
+                        Anomaly.WRONG_EVENT,
                         "Wrong event: process " + change.source().invocation().process() + " saw " + change
                                 + Formats.at(change.source().response().time()) + ", but process "
                                 + known.source().invocation().process() + " saw " + known,
@@ -165,7 +166,7 @@ final class DeliveryCheck extends ApplicationCheck<DeliveryCheck.Watch> {
         Change twin = change.value() == null ? null : byValue.put(change.value(), change);
         if (twin != null) {
             findings.add(
-                    "duplicate-write",
+                    Anomaly.of("duplicate-write"),
                     "Write applied twice: " + twin + " also took effect at revision " + change.revision(),
                     operations(twin.source(), change.source()),
                     Map.of());
@@ -227,7 +228,7 @@ final class DeliveryCheck extends ApplicationCheck<DeliveryCheck.Watch> {
         if (!watch.matches(change)) {
             report(
                     watch,
-                    "wrong-event",
+                    Anomaly.WRONG_EVENT,
                     "Wrong event: " + delivered + ", which it did not ask for",
                     null,
                     listen,
@@ -305,14 +306,14 @@ final class DeliveryCheck extends ApplicationCheck<DeliveryCheck.Watch> {
             String message = "Stalled watch: " + watch.describe() + " had not delivered " + overdue + " for "
                     + Formats.duration(watch.stalledNanos)
                     + Formats.at(listen.response().time()) + ", although no fault was active";
-            report(watch, "stalled-watch", message, overdue.source(), listen, false);
+            report(watch, Anomaly.of("stalled-watch"), message, overdue.source(), listen, false);
             watch.ended = true;
         }
     }
 
     private void report(
             Watch watch,
-            String anomaly,
+            Anomaly anomaly,
             String message,
             @Nullable OperationPair source,
             OperationPair listen,

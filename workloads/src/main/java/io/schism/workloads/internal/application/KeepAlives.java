@@ -1,5 +1,6 @@
 package io.schism.workloads.internal.application;
 
+import io.schism.checkers.Anomaly;
 import io.schism.checkers.Budget;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.GuaranteeTally;
@@ -162,7 +163,7 @@ public final class KeepAlives implements IncrementalChecker {
             } else if (connected && keepAlive.unrenewedNanos > STALL_TIME.toNanos()) {
                 report(
                         keepAlive,
-                        "stalled-keep-alive",
+                        Anomaly.of("stalled-keep-alive"),
                         "Stalled keep-alive: " + keepAlive.describe() + " had not been renewed for "
                                 + Formats.duration(keepAlive.unrenewedNanos) + at
                                 + ", although no fault was active since its grant",
@@ -170,7 +171,7 @@ public final class KeepAlives implements IncrementalChecker {
             }
         }
 
-        private void report(KeepAlive keepAlive, String anomaly, String message, OperationPair listen) {
+        private void report(KeepAlive keepAlive, Anomaly anomaly, String message, OperationPair listen) {
             keepAlive.reported = true;
             findings.add(
                     anomaly,

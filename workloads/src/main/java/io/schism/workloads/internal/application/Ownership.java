@@ -1,5 +1,6 @@
 package io.schism.workloads.internal.application;
 
+import io.schism.checkers.Anomaly;
 import io.schism.checkers.Budget;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.ExemptionRule;
@@ -167,7 +168,7 @@ public final class Ownership implements IncrementalChecker {
                 observations++;
                 if (subscription.leader != null && SUCCESSION.compare(leader, subscription.leader) < 0) {
                     findings.add(
-                            "leader-regression",
+                            Anomaly.of("leader-regression"),
                             "Leader regression: an observer in process "
                                     + listen.invocation().process() + " heard of " + leader
                                     + Formats.at(listen.response().time()) + ", after " + subscription.leader,
@@ -269,7 +270,7 @@ public final class Ownership implements IncrementalChecker {
             } else if (present && attempt.release.outcome() == Operation.Type.OK) {
                 report(
                         attempt,
-                        "unreleased-lock",
+                        Anomaly.of("unreleased-lock"),
                         "Unreleased lock: " + attempt.process() + " released " + attempt.name
                                 + Formats.at(attempt.release.response().time()) + ", but its key " + attempt.key
                                 + " existed" + Formats.at(inspection.response().time()),
@@ -345,7 +346,7 @@ public final class Ownership implements IncrementalChecker {
                         : wrong.response().error();
                 report(
                         attempt,
-                        "wrong-leader",
+                        Anomaly.of("wrong-leader"),
                         "Wrong leader: " + attempt.process() + " led " + attempt.name + " with " + attempt.key + "="
                                 + attempt.value + at + ", but "
                                 + wrong.invocation().f() + " returned " + returned,
@@ -354,7 +355,7 @@ public final class Ownership implements IncrementalChecker {
         }
 
         /** Reports at most one violation of each attempt. */
-        private void report(Attempt attempt, String anomaly, String message, List<Operation> operations) {
+        private void report(Attempt attempt, Anomaly anomaly, String message, List<Operation> operations) {
             if (!attempt.reported) {
                 attempt.reported = true;
                 findings.add(anomaly, message, operations, new LibraryAnomalies.HolderKey(attempt.keyDeleted));

@@ -1,5 +1,6 @@
 package io.schism.workloads.internal.pipeline;
 
+import io.schism.checkers.Anomaly;
 import io.schism.checkers.Budget;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.IncrementalCheck;
@@ -83,7 +84,12 @@ public final class PipelineOrder implements IncrementalChecker {
             long highest = -1;
             for (Object value : list) {
                 if (!(value instanceof Long element) || element < 0 || element >= sent) {
-                    report("unexpected-element", "Unexpected element", value + ", which was never sent", write, read);
+                    report(
+                            Anomaly.of("unexpected-element"),
+                            "Unexpected element",
+                            value + ", which was never sent",
+                            write,
+                            read);
                 } else if (!seen.add(element)) {
                     report(
                             LibraryAnomalies.DUPLICATE_WRITE,
@@ -105,11 +111,15 @@ public final class PipelineOrder implements IncrementalChecker {
                         .filter(element -> !seen.contains(element))
                         .findFirst()
                         .ifPresent(lost -> report(
-                                "lost-write", "Lost write", "no " + lost + ", which was acknowledged", write, read));
+                                Anomaly.LOST_WRITE,
+                                "Lost write",
+                                "no " + lost + ", which was acknowledged",
+                                write,
+                                read));
             }
         }
 
-        private void report(String anomaly, String title, String content, OperationPair append, OperationPair read) {
+        private void report(Anomaly anomaly, String title, String content, OperationPair append, OperationPair read) {
             Operation response = read.response();
             if (reported.add(anomaly + " " + response.key())) {
                 List<Operation> operations = new ArrayList<>(append.operations());

@@ -2,7 +2,6 @@ package io.schism.workloads.internal.application;
 
 import io.schism.checkers.Budget;
 import io.schism.checkers.CheckResult;
-import io.schism.checkers.Evidence;
 import io.schism.checkers.IncrementalCheck;
 import io.schism.checkers.IncrementalChecker;
 import io.schism.checkers.LaterFaults;
@@ -100,7 +99,7 @@ final class Script {
     List<String> outcome(IncrementalChecker checker) {
         CheckResult result = check(checker);
         return result.verdict() == Verdict.INVALID
-                ? result.evidence().stream().map(Evidence::anomaly).toList()
+                ? result.evidence().stream().map(found -> found.anomaly().id()).toList()
                 : List.of(result.verdict().id());
     }
 }

@@ -3,7 +3,6 @@ package io.schism.workloads.internal.pipeline;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.schism.checkers.CheckResult;
-import io.schism.checkers.Evidence;
 import io.schism.checkers.LaterFaults;
 import io.schism.checkers.Lines;
 import io.schism.checkers.Verdict;
@@ -40,7 +39,10 @@ class PipelineOrderTest {
         CheckResult result =
                 check("0 invoke append [k] 3\n0 " + outcome + " append [k] 3\n" + read + read + CORRECT_KEY);
 
-        assertThat(result.allEvidence().map(Evidence::anomaly).sorted().collect(Collectors.joining(" ")))
+        assertThat(result.allEvidence()
+                        .map(found -> found.anomaly().id())
+                        .sorted()
+                        .collect(Collectors.joining(" ")))
                 .isEqualTo(anomalies);
         assertThat(result.verdict()).isEqualTo(anomalies.isEmpty() ? Verdict.VALID : Verdict.INVALID);
     }

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.schism.checkers.Budget;
 import io.schism.checkers.CheckResult;
-import io.schism.checkers.Evidence;
 import io.schism.checkers.Verdict;
 import io.schism.checkers.history.History;
 import io.schism.checkers.history.Operation;
@@ -57,7 +56,9 @@ class FinalSituationsTest {
     @ParameterizedTest
     @CsvSource({"SKIPS_BACKLOG, missed-events", "STUCK_PROGRESS, progress-stuck"})
     void detectsTheBug(Bug bug, String anomaly) {
-        assertThat(run(bug, 60).evidence()).extracting(Evidence::anomaly).containsOnly(anomaly);
+        assertThat(run(bug, 60).evidence())
+                .extracting(found -> found.anomaly().id())
+                .containsOnly(anomaly);
     }
 
     @Test
@@ -80,7 +81,7 @@ class FinalSituationsTest {
         Generator watches = new FinalWatchGenerator.After(Generators.nothing(), DeliveredEvents.NONE, 1, store);
 
         assertThat(run(Bug.SILENT, watches, 1).evidence())
-                .extracting(Evidence::anomaly)
+                .extracting(found -> found.anomaly().id())
                 .contains("no-progress");
     }
 

@@ -216,7 +216,7 @@ interface CheckOutput {
 
         private static void write(JsonGenerator generator, Evidence evidence) throws IOException {
             generator.writeStartObject();
-            generator.writeStringField("title", evidence.anomaly());
+            generator.writeStringField("title", evidence.anomaly().id());
             generator.writeStringField("message", evidence.message());
             generator.writeArrayFieldStart("operations");
             for (Operation operation : evidence.operations()) {
@@ -232,7 +232,7 @@ interface CheckOutput {
         Set<String> names = listed(result, IsolationDetails::anomalies);
         result.details(CheckResult.Counts.class)
                 .ifPresent(counts -> names.addAll(counts.anomalies().keySet()));
-        result.evidence().forEach(evidence -> names.add(evidence.anomaly()));
+        result.evidence().forEach(evidence -> names.add(evidence.anomaly().id()));
         result.parts().forEach(part -> names.addAll(anomalies(part)));
         return names;
     }

@@ -432,6 +432,8 @@ class CheckCommandTest {
         Path recorded = Path.of("src/test/resources/recorded-run");
         Files.copy(recorded.resolve("history.jsonl"), run.resolve("history.jsonl"));
         Files.copy(recorded.resolve("run.json"), run.resolve("run.json"));
+        Files.writeString(
+                Files.createDirectories(run.resolve("nodes/n1")).resolve("output.log"), "panic: index 17 is missing\n");
         String note = "uncaught exception or panic on n1: panic: index 17 is missing (nodes/n1/output.log:1)";
         RunStore.open(run)
                 .writeVerdict(CheckResult.unknown("run", "stopped early"), List.of(note), Classification.NONE, false);

@@ -1,11 +1,11 @@
 package io.schism.core.internal.cause;
 
 import io.schism.api.bugs.KnownBugs;
+import io.schism.checkers.Anomaly;
 import io.schism.checkers.Evidence;
 import io.schism.results.Cause;
 import io.schism.results.RunRecord;
 import io.schism.results.spi.cluster.CauseContext;
-import io.schism.results.spi.cluster.LeaseRenewal;
 import io.schism.results.spi.cluster.ViolationCalls;
 import java.util.Optional;
 import java.util.Set;
@@ -29,7 +29,7 @@ public final class Causes {
     }
 
     private static Optional<Cause> inAnySystem(CauseContext context) {
-        if (LeaseRenewal.isEarlyExpiry(context.violation().title())) {
+        if (context.violation().anomaly().equals(Anomaly.LEASE_EXPIRED_EARLY)) {
             return Optional.empty(); // depends on how the system implements leases
         }
         if (!Set.of("", "pinned").contains(context.setting("client"))) {

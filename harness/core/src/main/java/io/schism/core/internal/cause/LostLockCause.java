@@ -1,5 +1,6 @@
 package io.schism.core.internal.cause;
 
+import io.schism.checkers.Anomaly;
 import io.schism.checkers.history.Operation;
 import io.schism.results.Cause;
 import io.schism.results.RecordedCall;
@@ -27,8 +28,8 @@ final class LostLockCause {
      * released it.
      */
     Optional<Cause> acquiredByAnother() {
-        boolean overlappingHolds = context.violation().title().equals("lock-held-twice");
-        if (!overlappingHolds && !context.violation().title().equals("stale-token-accepted")) {
+        boolean overlappingHolds = context.violation().anomaly().equals(Anomaly.LOCK_HELD_TWICE);
+        if (!overlappingHolds && !context.violation().anomaly().equals(Anomaly.of("stale-token-accepted"))) {
             return Optional.empty();
         }
         List<RecordedCall> all = RecordedCall.of(context.run().history());

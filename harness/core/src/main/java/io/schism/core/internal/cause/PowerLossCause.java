@@ -1,5 +1,6 @@
 package io.schism.core.internal.cause;
 
+import io.schism.checkers.Anomaly;
 import io.schism.checkers.history.FaultPeriod;
 import io.schism.checkers.history.FaultPeriod.Family;
 import io.schism.checkers.history.Operation;
@@ -30,7 +31,7 @@ final class PowerLossCause {
                 .filter(call ->
                         Set.of("add", "write").contains(call.invocation().f()));
         if (write.isEmpty()
-                || !(context.violation().title().equals("lost")
+                || !(context.violation().anomaly().equals(Anomaly.LOST_ELEMENT)
                         || context.violation().isStaleRead())) {
             return Optional.empty();
         }
@@ -49,7 +50,7 @@ final class PowerLossCause {
     /** Detects that the store restarted from an older state and reused revisions for different changes. */
     Optional<Cause> reusedRevision() {
         Long revision = context.violation().subject().revision().orElse(null);
-        if (!context.violation().title().equals("watches-diverged") || revision == null) {
+        if (!context.violation().anomaly().equals(Anomaly.WATCHES_DIVERGED) || revision == null) {
             return Optional.empty();
         }
         List<Long> responseTimes = context.violation().calls().stream()

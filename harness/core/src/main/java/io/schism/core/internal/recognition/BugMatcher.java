@@ -66,13 +66,13 @@ final class BugMatcher implements Symptom {
 
     @Override
     public boolean resembles(Violation violation) {
-        return isDeviation(violation.evidence()) || isHarm(violation.evidence()) || symptom.resembles(violation);
+        return isDeviation(violation.evidence()) || isHarm(violation) || symptom.resembles(violation);
     }
 
     @Override
     public Optional<String> missingEvidence(Violation violation, int total) {
         Evidence evidence = violation.evidence();
-        if (isDeviation(evidence) || isHarm(evidence)) {
+        if (isDeviation(evidence) || isHarm(violation)) {
             return Optional.empty();
         }
         return symptom.missingEvidence(violation, total)
@@ -102,12 +102,12 @@ final class BugMatcher implements Symptom {
             return Optional.empty();
         }
         long cases = protocol.filter(report -> failure.checker().equals(ProtocolReport.NAME))
-                .map(report -> report.cases().get(failure.anomaly()))
+                .map(report -> report.cases().get(failure.anomaly().id()))
                 .orElse(run.activity().invocations());
         long limit = bug.signature().ceiling().maxViolations(cases);
         return failure.count() <= limit
                 ? Optional.empty()
-                : Optional.of("the run has " + Formats.count(failure.count(), failure.anomaly() + " violation") + " in "
+                : Optional.of("the run has " + Formats.count(failure.count(), failure.kind() + " violation") + " in "
                         + Formats.count(cases, "case") + ", and that bug causes at most " + Formats.count(limit));
     }
 
@@ -133,14 +133,15 @@ final class BugMatcher implements Symptom {
                 .isPresent();
     }
 
-    private boolean isHarm(Evidence evidence) {
+    private boolean isHarm(Violation violation) {
+        Evidence evidence = violation.evidence();
         return timeOf(evidence).stream().anyMatch(this::decidedElectionBy)
                 || evidence.details(Incident.Details.class)
                         .filter(incident -> incident.exitStatus().isPresent())
                         .filter(exit -> harms.stream()
-                                .anyMatch(harm -> harm.member().map(List::of).equals(Optional.of(exit.nodes()))
-                                        && harm.from() <= exit.timeNanos()
-                                        && exit.timeNanos() - EXIT_NANOS <= harm.to()))
+                                .anyMatch(harm -> harm.member().map(List::of).equals(Optional.of(violation.nodes()))
+                                        && harm.from() <= violation.time()
+                                        && violation.time() - EXIT_NANOS <= harm.to()))
                         .isPresent();
     }
 
@@ -148,14 +149,8 @@ final class BugMatcher implements Symptom {
         return harms.stream().anyMatch(harm -> harm.member().isEmpty() && harm.from() <= time);
     }
 
+    /** A broken rule of Raft is matched only by its deviation, whenever it happened. */
     private static OptionalLong timeOf(Evidence evidence) {
-        return evidence.details(Incident.Details.class)
-                .map(Incident.Details::timeNanos)
-                .or(() -> evidence.details(CheckResult.FirstViolation.class)
-                        .filter(first ->
-                                evidence.details(ProtocolReport.Details.class).isEmpty())
-                        .map(CheckResult.FirstViolation::firstViolationNanos))
-                .map(OptionalLong::of)
-                .orElseGet(evidence::completedAt);
+        return evidence.details(ProtocolReport.Details.class).isPresent() ? OptionalLong.empty() : evidence.time();
     }
 }

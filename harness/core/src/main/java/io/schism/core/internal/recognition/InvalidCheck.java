@@ -63,8 +63,7 @@ record InvalidCheck(String checker, int index, CheckResult result) {
 
     /** Adds the keys that could not be examined as unexplained, and merges failures of the same kind. */
     List<Failure> withUnexamined(List<Failure> examined, long keys) {
-        Failure first = failures().get(0);
-        Failure unexamined = new Failure(first.checker(), first.anomaly(), "", keys, first.message());
+        Failure unexamined = failures().get(0).withCount(keys);
         return Failure.merge(
                 Stream.concat(examined.stream(), Stream.of(unexamined)).filter(failure -> failure.count() > 0));
     }

@@ -21,6 +21,7 @@ import io.schism.checkers.spi.raft.ProtocolReport;
 import io.schism.core.internal.cause.Causes;
 import io.schism.results.Assessment;
 import io.schism.results.BugLabel;
+import io.schism.results.Cause;
 import io.schism.results.Classification;
 import io.schism.results.Failure;
 import io.schism.results.RunRecord;
@@ -28,7 +29,6 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -267,15 +267,13 @@ public final class Recognition {
                         .map(Recognizable::id)
                         .findFirst()
                         .orElse("");
-                String message = evidence.message();
-                byBug.merge(bug, new Failure(total.checker(), total.anomaly(), bug, count, message), Failure::plus);
+                byBug.merge(bug, total.shownBy(evidence).causedBy(bug).withCount(count), Failure::plus);
             }
             long hidden = total.count() - examined;
             if (hidden > 0 && !byBug.isEmpty() && !byBug.containsKey("")) {
                 byBug.put("", total.notExamined(hidden));
             } else if (hidden > 0) {
-                byBug.merge(
-                        "", new Failure(total.checker(), total.anomaly(), "", hidden, total.message()), Failure::plus);
+                byBug.merge("", total.withCount(hidden), Failure::plus);
             }
             failures.addAll(byBug.values());
         }
@@ -290,8 +288,7 @@ public final class Recognition {
                         missingInLinearizability(matcher(bug), part, history).isEmpty())
                 .findFirst()
                 .map(bug -> part.failures().stream()
-                        .map(failure ->
-                                new Failure(failure.checker(), failure.anomaly(), bug.id(), keys, failure.message()))
+                        .map(failure -> failure.causedBy(bug.id()).withCount(keys))
                         .toList());
     }
 
@@ -350,17 +347,14 @@ public final class Recognition {
     }
 
     /**
-     * Appends the cause to the anomaly of a linearizability violation. They all have the same anomaly, which would make
+     * Adds the cause to the failure of a linearizability violation. They all have the same anomaly, which would make
      * a stale read and a lost write look alike.
      */
     private List<Failure> byCause(InvalidCheck part) {
-        String cause = violations(part.result())
-                .findFirst()
-                .flatMap(Violation::cause)
-                .map(found -> "/" + found.rule().name().toLowerCase(Locale.ROOT).replace('_', '-'))
-                .orElse("");
+        Optional<Cause.Rule> rule =
+                violations(part.result()).findFirst().flatMap(Violation::cause).map(Cause::rule);
         return part.failures().stream()
-                .map(each -> new Failure(each.checker(), each.anomaly() + cause, "", each.count(), each.message()))
+                .map(failure -> rule.map(failure::withCause).orElse(failure))
                 .toList();
     }
 

@@ -106,7 +106,7 @@ record RelaxedHistory(Recognizable bug, RunRecord run, History relaxed) {
                             .mapToLong(Failure::count)
                             .sum();
             if (explained > 0) {
-                failures.add(new Failure(all.checker(), all.anomaly(), bug.id(), explained, all.message()));
+                failures.add(all.causedBy(bug.id()).withCount(explained));
             }
         }
         failures.addAll(classify.apply(new RunRecord(run.info(), relaxed, run.faults(), weaker, List.of(), run.roles())

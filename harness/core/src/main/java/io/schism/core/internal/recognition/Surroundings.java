@@ -2,6 +2,7 @@ package io.schism.core.internal.recognition;
 
 import io.schism.api.bugs.KnownBugs;
 import io.schism.api.bugs.Violation;
+import io.schism.checkers.Anomaly;
 import io.schism.checkers.Evidence;
 import io.schism.checkers.history.HistoryArchive;
 import io.schism.checkers.history.Operation;
@@ -45,7 +46,7 @@ final class Surroundings {
             return violation(run, evidence);
         }
         // Whether a lease had expired at a former leader depends on keep-alives from long before the violation.
-        boolean needsRenewals = LeaseRenewal.isEarlyExpiry(evidence.anomaly());
+        boolean needsRenewals = evidence.anomaly().equals(Anomaly.LEASE_EXPIRED_EARLY);
         if (anchor < 0
                 || index < anchor - Excerpt.MARGIN / 2
                 || index > anchor + REACH

@@ -1,5 +1,6 @@
 package io.schism.core.internal.recording;
 
+import io.schism.checkers.Anomaly;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Verdict;
 import io.schism.checkers.ViolationCollector;
@@ -97,7 +98,7 @@ public final class UnsavedWrites {
             Operation invocation = history.get(history.pairOf(i));
             if (invocation.time() > loss.stalled() && completion.time() < loss.dead()) {
                 findings.add(
-                        "unsynced-write",
+                        Anomaly.of("unsynced-write"),
                         "Unsynced write: " + completion.f() + " " + completion.origin()
                                 + " was invoked and acknowledged while fsync was blocked on all nodes,"
                                 + " and was lost in the power failure that followed",

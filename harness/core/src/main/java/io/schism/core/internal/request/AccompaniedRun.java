@@ -2,6 +2,7 @@ package io.schism.core.internal.request;
 
 import io.schism.api.environment.EnvironmentException;
 import io.schism.api.event.RunEvent;
+import io.schism.checkers.Anomaly;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Evidence;
 import io.schism.checkers.Verdict;
@@ -149,10 +150,11 @@ public final class AccompaniedRun {
     public void fail(Throwable failure) {
         long time = run.events().nanos();
         String message = "Failed test: " + failure.toString().strip().replaceAll("\\s+", " ") + Formats.at(time);
-        CheckResult.FirstViolation when = new CheckResult.FirstViolation(time);
-        Evidence evidence = new Evidence("failed-test", message, message, List.of(), when, null);
+
+        Evidence evidence =
+                new Evidence(Anomaly.of("failed-test"), message, message, List.of(), Map.of(), null).withTime(time);
         result = CheckResult.invalid(RESULT, message, Map.of(), List.of(evidence))
-                .withDetails(when);
+                .withDetails(new CheckResult.FirstViolation(time));
     }
 
     /** Lets the run end, and waits for its outcome. Idempotent. */

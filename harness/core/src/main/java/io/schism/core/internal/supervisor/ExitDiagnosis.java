@@ -4,6 +4,7 @@ import io.schism.checkers.spi.Formats;
 import io.schism.nemesis.control.ProcessExit;
 import io.schism.process.spi.CrashReport;
 import io.schism.process.spi.CrashReport.Severity;
+import io.schism.results.Incident.LoggedError;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -116,6 +117,11 @@ record ExitDiagnosis(ProcessExit exit, Optional<CrashReport> report) {
                 + (severity() == Severity.NONE
                         ? "exit status " + exit.status()
                         : report.orElseThrow().signature());
+    }
+
+    List<LoggedError> errors() {
+        return report.map(found -> new LoggedError(found.message(), false)).stream()
+                .toList();
     }
 
     List<String> lines() {

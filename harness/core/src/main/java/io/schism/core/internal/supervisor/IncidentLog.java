@@ -111,7 +111,7 @@ public final class IncidentLog implements ResultSource {
         List<Evidence> evidence =
                 failures.stream().map(Incident.Failed::evidence).toList();
         Map<String, Long> counts = new LinkedHashMap<>();
-        evidence.forEach(failure -> counts.merge(failure.anomaly(), 1L, Long::sum));
+        evidence.forEach(failure -> counts.merge(failure.anomaly().id(), 1L, Long::sum));
         long first = all(Incident.Failed.class).mapToLong(Incident::time).min().orElseThrow();
         String others =
                 evidence.size() == 1 ? "" : " (and " + Formats.count(evidence.size() - 1L, "more failure") + ")";

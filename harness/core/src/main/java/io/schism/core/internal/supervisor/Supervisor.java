@@ -219,9 +219,9 @@ public final class Supervisor implements AutoCloseable {
     private void recordFailure(SystemFailure kind, ExitDiagnosis diagnosis, long time, String message) {
         String node = diagnosis.exit().node().name();
         int limit = kind == SystemFailure.CRASH ? MAX_REPEATS : 1;
-        if (repeats.merge(List.of(node, kind.id(diagnosis.signature())), 1, Integer::sum) <= limit) {
+        if (repeats.merge(List.of(node, kind.id(), diagnosis.signature()), 1, Integer::sum) <= limit) {
             Incident.NodeFacts facts =
-                    Incident.NodeFacts.exited(diagnosis.exit().status());
+                    Incident.NodeFacts.exited(diagnosis.exit().status()).withErrors(diagnosis.errors());
             incidents.add(new Incident.Failed(
                     time, kind, diagnosis.signature(), List.of(node), message, facts, diagnosis.lines()));
         }

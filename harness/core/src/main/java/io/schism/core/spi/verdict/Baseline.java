@@ -114,7 +114,7 @@ public record Baseline(List<Entry> entries) {
      */
     public List<Decision> decide(String target, List<String> faults, List<Failure> failures, LocalDate today) {
         Map<Boolean, List<Failure>> byExamined =
-                failures.stream().collect(Collectors.partitioningBy(failure -> !failure.wasNotExamined()));
+                failures.stream().collect(Collectors.partitioningBy(failure -> !failure.unexamined()));
         List<Decision> decisions = new ArrayList<>();
         Fingerprint.group(target, byExamined.getOrDefault(true, List.of())).forEach((id, group) -> {
             // Nothing shows that the others follow from the first, so its entry must not cover them.

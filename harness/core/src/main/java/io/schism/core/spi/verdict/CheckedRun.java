@@ -66,7 +66,7 @@ public record CheckedRun(
         List<Baseline.Decision> decisions = baseline.decide(
                 target(),
                 Baseline.verifiedLabels(record.faults()),
-                Failure.chronological(classification.failures(), result()),
+                Failure.chronological(classification.failures()),
                 LocalDate.now(ZoneId.systemDefault()));
         return new RunVerdict(withHidden(classification.failures()), classification, decisions, failedFast);
     }
@@ -163,7 +163,7 @@ public record CheckedRun(
 
     /** Returns the cards of the failures: the earliest first, but known bugs last. */
     private List<Failure.Card> cards(RunRecord run, List<Failure> failures, RunDirectory directory) {
-        return Fingerprint.group(target(), Failure.chronological(failures, result())).entrySet().stream()
+        return Fingerprint.group(target(), Failure.chronological(failures)).entrySet().stream()
                 .sorted(Comparator.comparing(
                         group -> !group.getValue().get(0).bug().isEmpty()))
                 .map(group -> Report.card(

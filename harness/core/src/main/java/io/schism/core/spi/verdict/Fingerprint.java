@@ -1,5 +1,7 @@
 package io.schism.core.spi.verdict;
 
+import io.schism.checkers.Anomaly;
+import io.schism.results.Cause;
 import io.schism.results.Failure;
 import io.schism.results.RunInfo;
 import io.schism.results.spec.TestKey;
@@ -14,10 +16,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.TreeMap;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 
 /**
  * Identifies a bug across runs, campaigns and machines, by the guarantee that it violates, its cause if that is known,
@@ -25,55 +24,6 @@ import java.util.regex.Pattern;
  */
 public final class Fingerprint {
     private static final int BYTES = 4;
-
-    private static final String DIVERGENCE = "replica-agreement";
-    private static final String STALE_READ = "stale-read";
-
-    /** The anomalies by which the checkers of other workloads report a {@value #STALE_READ}. */
-    private static final Set<String> STALE_READS =
-            Set.of("stale", "nonlinearizable/stale-leader", "nonlinearizable/local-read");
-
-    /** The anomalies by guarantee. Any other anomaly stands for itself. */
-    private static final Map<String, Set<String>> GUARANTEES = Map.of(
-            DIVERGENCE,
-            Set.of("replicas-diverged", "watches-diverged"),
-            "linearizability",
-            Set.of("nonlinearizable", STALE_READ, "write-out-of-order"),
-            "durability",
-            Set.of("lost-write", "revision-used-twice", "revision-reused", "lost"),
-            "responses-match-state",
-            Set.of("wrong-response", "wrong-list"),
-            "watch-events",
-            Set.of("missed-events", "missing-event", "events-out-of-order", "wrong-event"));
-
-    /** The anomalies that are also a cause, because other bugs produce them than the rest of their guarantee. */
-    private static final Set<String> CAUSES =
-            Set.of(STALE_READ, "write-out-of-order", "wrong-list", "events-out-of-order", "wrong-event");
-
-    /** The other anomalies of a node's stored state, which clients may observe before the divergence that caused them. */
-    private static final Set<String> AFTER_DIVERGENCE = Set.of(
-            "write-applied-twice",
-            "failed-write-applied",
-            "unexpected-write",
-            "torn-write",
-            "corruption-alarm",
-            "compacted-revision-served",
-            "key-survived-revocation",
-            "revoked-lease-accepted",
-            "lock-owner-gone");
-
-    /** Maps an anomaly to those that the same misbehavior can then show. */
-    private static final Map<String, Set<String>> CONSEQUENCES = Map.of(
-            "lease-expired-early",
-            Set.of("lease-granted-twice", "lock-held-twice"),
-            STALE_READ,
-            Set.of("compacted-revision-served"));
-
-    /** Matches Adya's phenomena, such as {@code G1c} and {@code G-single-realtime}. */
-    private static final Pattern ISOLATION = Pattern.compile("G[-\\d].*");
-
-    /** Splits an anomaly such as {@code nonlinearizable/power-loss}, but not the signature of a crash. */
-    private static final Pattern WITH_CAUSE = Pattern.compile("([\\w-]+)/([\\w-]+)");
 
     private Fingerprint() {}
 
@@ -85,14 +35,15 @@ public final class Fingerprint {
      */
     public static Map<String, List<Failure>> group(String target, List<Failure> failures) {
         Optional<Failure> divergence = failures.stream()
-                .filter(failure -> failure.bug().isEmpty() && guarantee(failure).equals(DIVERGENCE))
+                .filter(failure -> failure.bug().isEmpty() && failure.anomaly().isDivergence())
                 .findFirst();
         Map<String, List<Failure>> groups = new LinkedHashMap<>();
         for (int i = 0; i < failures.size(); i++) {
             Failure failure = failures.get(i);
             List<Failure> earlier = failures.subList(0, i);
             Failure root = divergence
-                    .filter(found -> followsFromDivergence(failure))
+                    .filter(found ->
+                            failure.bug().isEmpty() && failure.anomaly().mayFollow(found.anomaly()))
                     .or(() -> earlier.stream()
                             .filter(cause -> explainsLater(cause, failure))
                             .findFirst())
@@ -108,41 +59,21 @@ public final class Fingerprint {
         return cause.bug().isEmpty()
                 && later.bug().isEmpty()
                 && cause.checker().equals(later.checker())
-                && (guarantee(cause).equals(DIVERGENCE)
-                        || CONSEQUENCES.getOrDefault(cause.anomaly(), Set.of()).contains(later.anomaly()));
-    }
-
-    private static boolean followsFromDivergence(Failure failure) {
-        return failure.bug().isEmpty()
-                && (GUARANTEES.containsKey(guarantee(failure)) || AFTER_DIVERGENCE.contains(failure.anomaly()));
+                && (cause.anomaly().isDivergence() || later.anomaly().mayFollow(cause.anomaly()));
     }
 
     /** Returns the guarantee that a failure violates, such as {@code durability}, or else its checker and anomaly. */
     public static String guarantee(Failure failure) {
-        Matcher parts = WITH_CAUSE.matcher(anomaly(failure));
-        String anomaly = parts.matches() ? parts.group(1) : anomaly(failure);
-        if (ISOLATION.matcher(anomaly).matches()) {
-            return "isolation";
-        }
-        return GUARANTEES.entrySet().stream()
-                .filter(guarantee -> guarantee.getValue().contains(anomaly))
-                .map(Map.Entry::getKey)
-                .findFirst()
-                .orElse(failure.name());
+        return failure.anomaly().guarantee().orElseGet(failure::name);
     }
 
     /** Returns what tells bugs with the same guarantee apart, in parentheses; empty if nothing does. */
     private static String cause(Failure failure) {
-        String anomaly = anomaly(failure);
-        if (CAUSES.contains(anomaly) || ISOLATION.matcher(anomaly).matches()) {
-            return " (" + anomaly + ")";
-        }
-        Matcher parts = WITH_CAUSE.matcher(anomaly);
-        return parts.matches() ? " (" + parts.group(2) + ")" : "";
-    }
-
-    private static String anomaly(Failure failure) {
-        return STALE_READS.contains(failure.anomaly()) ? STALE_READ : failure.anomaly();
+        Cause.Rule rule = failure.cause();
+        Optional<String> variant = rule != null && rule.impliesStaleRead()
+                ? Anomaly.STALE_READ.variant()
+                : failure.qualifier().or(failure.anomaly()::variant);
+        return variant.map(id -> " (" + id + ")").orElse("");
     }
 
     /**

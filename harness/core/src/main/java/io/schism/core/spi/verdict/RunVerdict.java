@@ -48,7 +48,7 @@ public record RunVerdict(
         }
         return accepted().stream()
                 .map(Decision::failure)
-                .filter(Failure::wasNotExamined)
+                .filter(Failure::unexamined)
                 .findFirst()
                 .map(rest -> Formats.count(rest.count(), "violation")
                         + " could not be compared with the known bugs; raise --check-budget, or use shorter runs");

@@ -15,6 +15,7 @@ import io.schism.checkers.spi.raft.ProtocolReport;
 import io.schism.checkers.spi.raft.RaftTraceReader;
 import io.schism.checkers.spi.replica.ReplicaConsistency;
 import io.schism.core.internal.coverage.CoverageChecker;
+import io.schism.core.internal.logs.NodeLogScan;
 import io.schism.core.internal.recognition.Excerpt;
 import io.schism.core.internal.supervisor.IncidentLog;
 import io.schism.core.internal.verdict.Announcement;
@@ -145,10 +146,8 @@ public record StoredRun(RunDirectory directory, RunInfo info, Optional<DatabaseP
         return Announcement.read(directory).stream().map(Announcement::describe).toList();
     }
 
-    /** Returns the notes about node crashes that were stored with the verdict of a finished run. */
+    /** Returns the notes about the uncaught exceptions and panics in the node logs of a run. */
     public static List<String> crashNotes(RunDirectory run) {
-        return run.readNotes().stream()
-                .filter(note -> note.contains("uncaught exception"))
-                .toList();
+        return NodeLogScan.notes(run.path());
     }
 }

@@ -2,8 +2,10 @@ package io.schism.core.internal.cause;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.schism.checkers.Anomaly;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Evidence;
+import io.schism.checkers.SystemFailure;
 import io.schism.checkers.history.FaultPeriod;
 import io.schism.checkers.history.History;
 import io.schism.checkers.history.Operation;
@@ -313,20 +315,15 @@ class CauseTest {
     @Test
     void listsWhatHappenedAtANodeBeforeItCrashed() {
         replaceLeader(6, 7);
-        Evidence crash = new Evidence(
-                "crash",
-                "Crash: n3 exited",
-                "",
-                List.of(),
-                new Incident.Details(
-                        Optional.empty(),
-                        Optional.empty(),
-                        Optional.empty(),
-                        Optional.empty(),
-                        List.of("n3"),
+        Evidence crash = new Incident.Failed(
+                        nanos(5),
+                        SystemFailure.CRASH,
                         "panic",
-                        nanos(5)),
-                null);
+                        List.of("n3"),
+                        "it exited after a message from n1",
+                        Incident.NodeFacts.NONE,
+                        List.of())
+                .evidence();
         RunInfo info =
                 new RunInfo("w", "s", "local", NODES, 3, 1, Instant.EPOCH, null, null, List.of(), Map.of(), Map.of());
         CheckResult result = CheckResult.invalid("c", "", Map.of(), List.of(crash));
@@ -375,7 +372,7 @@ class CauseTest {
     private Explained diagram(String title, Map<String, @Nullable Object> details, Map<String, String> versions) {
         boolean lock = title.contains("token");
         List<Operation> shown = lock ? operations.subList(4, 8) : operations.subList(0, 4);
-        Evidence evidence = new Evidence(title, "", "", shown, details, null);
+        Evidence evidence = new Evidence(Anomaly.of(title), "", "", shown, details, null);
         RunInfo info =
                 new RunInfo("w", "s", "local", NODES, 3, 1, Instant.EPOCH, null, null, List.of(), Map.of(), versions);
         RunRecord run = new RunRecord(

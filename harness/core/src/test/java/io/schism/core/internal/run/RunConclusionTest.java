@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.schism.api.event.RunEvent.ReplicaObserved;
 import io.schism.checkers.CheckResult;
-import io.schism.checkers.Evidence;
 import io.schism.checkers.replica.Observation;
 import io.schism.results.spi.store.RunDirectory;
 import io.schism.results.spi.store.RunStore;
@@ -31,7 +30,7 @@ class RunConclusionTest {
         }
 
         assertThat(result.parts()).map(CheckResult::checker).contains("replica-consistency");
-        assertThat(result.allEvidence().map(Evidence::anomaly).anyMatch("replicas-diverged"::equals))
+        assertThat(result.allEvidence().map(found -> found.anomaly().id()).anyMatch("replicas-diverged"::equals))
                 .isEqualTo(diverged);
     }
 

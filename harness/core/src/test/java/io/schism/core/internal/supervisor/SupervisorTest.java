@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.schism.api.system.Lifecycle;
 import io.schism.checkers.CheckResult;
-import io.schism.checkers.Evidence;
 import io.schism.checkers.Verdict;
 import io.schism.core.internal.event.EventBus;
 import io.schism.nemesis.Hazard;
@@ -296,7 +295,7 @@ class SupervisorTest implements RecoveryCheck.Run {
     }
 
     private List<String> anomalies() {
-        return result().evidence().stream().map(Evidence::anomaly).toList();
+        return result().evidence().stream().map(found -> found.anomaly().id()).toList();
     }
 
     @Override

@@ -3,6 +3,7 @@ package io.schism.core.spi.verdict;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
 
+import io.schism.checkers.Anomaly;
 import io.schism.core.spi.verdict.Baseline.Decision;
 import io.schism.core.spi.verdict.Baseline.Entry;
 import io.schism.results.Failure;
@@ -27,8 +28,8 @@ class BaselineTest {
 
     @Test
     void acceptedDivergenceHidesNoOtherAnomaly() {
-        Failure diverged = new Failure("replica-consistency", "replicas-diverged", "", 1, "");
-        Failure lost = new Failure("replay", "lost-write", "", 1, "");
+        Failure diverged = new Failure("replica-consistency", Anomaly.REPLICAS_DIVERGED, "", 1, "");
+        Failure lost = new Failure("replay", Anomaly.LOST_WRITE, "", 1, "");
         String id = Fingerprint.of("etcd", diverged);
         Baseline baseline = new Baseline(List.of(new Entry(id, "reported", "", "", false)));
 

@@ -2,18 +2,59 @@ package io.schism.core.spi.verdict;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.schism.checkers.Anomaly;
+import io.schism.results.Cause;
 import io.schism.results.Failure;
 import io.schism.results.RunInfo;
+import io.schism.results.spi.store.Json;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class FingerprintTest {
     private static final String ETCD = "etcd 3.7.5, local";
-    private static final Failure LEASE = new Failure("replay", "lease-expired-early", "lease-bug", 3, "Lease expired.");
-    private static final Failure LOST = new Failure("replay", "lost-write", "", 1, "Lost write.");
+    private static final Failure LEASE =
+            new Failure("replay", Anomaly.LEASE_EXPIRED_EARLY, "lease-bug", 3, "Lease expired.");
+    private static final Failure LOST = new Failure("replay", Anomaly.LOST_WRITE, "", 1, "Lost write.");
+
+    /** Baselines hold hashes of these descriptions. */
+    @ParameterizedTest
+    @CsvSource({
+        "watches-diverged, , replica-agreement",
+        "nonlinearizable, , linearizability",
+        "nonlinearizable, POWER_LOSS, linearizability (power-loss)",
+        "nonlinearizable, LOCAL_READ, linearizability (stale-read)",
+        "stale, , linearizability (stale-read)",
+        "lost, , durability",
+        "wrong-list, , responses-match-state (wrong-list)",
+        "missing-event, , watch-events",
+        "G1a, , isolation (G1a)",
+        "G-single-item-realtime, , isolation (G-single-item-realtime)",
+        "torn-write, , replay: torn-write",
+        "lost/found, , replay: lost/found",
+        "G7-summit, , replay: G7-summit"
+    })
+    void derivesTheSameIdFromAFailureAndItsStoredCopy(String anomaly, Cause.Rule cause, String expected) {
+        Failure failure =
+                new Failure("replay", Anomaly.of(anomaly), cause, "", 2, "Any text.", List.of("n2"), 7L, false);
+        Failure stored = Json.read(Json.line(failure), Failure.class).orElseThrow();
+
+        assertThat(stored).isEqualTo(failure);
+        assertThat(Fingerprint.describe(ETCD, stored)).isEqualTo(expected + " on etcd 3.7, local");
+    }
+
+    @Test
+    void keepsUnexaminedViolationsApartAfterStoringThem() {
+        Failure stored =
+                Json.read(Json.line(LOST.notExamined(3)), Failure.class).orElseThrow();
+
+        assertThat(stored.unexamined()).isTrue();
+        assertThat(Fingerprint.of(ETCD, stored)).isNotEqualTo(Fingerprint.of(ETCD, LOST));
+    }
 
     @Test
     void knownBugIsItsOwnFingerprint() {
@@ -25,10 +66,10 @@ class FingerprintTest {
         assertThat(List.of(
                         Fingerprint.of(ETCD, LOST),
                         Fingerprint.of("etcd 3.7.5, docker", LOST),
-                        Fingerprint.of(ETCD, failure("nonlinearizable/power-loss")),
+                        Fingerprint.of(ETCD, failure("nonlinearizable").withCause(Cause.Rule.POWER_LOSS)),
                         Fingerprint.of(ETCD, failure("crash (a/b)")),
                         Fingerprint.of(ETCD, failure("crash (a/c)")),
-                        Fingerprint.of(ETCD, new Failure("replay", "stale-read", "", 1, ""))))
+                        Fingerprint.of(ETCD, new Failure("replay", Anomaly.STALE_READ, "", 1, ""))))
                 .startsWith("ceeb4b8d")
                 .doesNotHaveDuplicates();
     }
@@ -48,8 +89,9 @@ class FingerprintTest {
         Failure served = failure("compacted-revision-served");
 
         assertThat(List.of(
-                        new Failure("set-full", "stale", "", 1, ""),
-                        new Failure("linearizable", "nonlinearizable/stale-leader", "", 1, "")))
+                        new Failure("set-full", Anomaly.STALE_ELEMENT, "", 1, ""),
+                        new Failure("linearizable", Anomaly.NONLINEARIZABLE, "", 1, "")
+                                .withCause(Cause.Rule.STALE_LEADER)))
                 .map(failure -> Fingerprint.of(ETCD, failure))
                 .containsOnly(Fingerprint.of(ETCD, stale));
         assertThat(Fingerprint.group(ETCD, List.of(stale, served))).hasSize(1);
@@ -75,7 +117,7 @@ class FingerprintTest {
     void countsOnlyWhatFollowsFromDivergedReplicasUnderTheirId() {
         Failure diverged = failure("watches-diverged");
         Failure expired = failure("lease-expired-early");
-        Failure crash = new Failure("supervisor", "crash", "", 1, "");
+        Failure crash = new Failure("supervisor", Anomaly.of("crash"), "", 1, "");
 
         assertThat(Fingerprint.group(ETCD, List.of(LOST, expired, diverged, crash, failure("replicas-diverged")))
                         .values())
@@ -96,7 +138,7 @@ class FingerprintTest {
     }
 
     private static Failure failure(String anomaly) {
-        return new Failure("replay", anomaly, "", 1, "");
+        return new Failure("replay", Anomaly.of(anomaly), "", 1, "");
     }
 
     @Test

@@ -36,7 +36,9 @@ class LimitsTest {
 
         assertThat(result.verdict()).isEqualTo(Verdict.INVALID);
         assertThat(result.reason()).endsWith("the error rate outside faults was 1.23 %, over the limit of 0.5 %");
-        assertThat(Failure.in(result)).extracting(Failure::anomaly).containsExactly("p99", "outage", "errors");
+        assertThat(Failure.in(result))
+                .extracting(found -> found.anomaly().id())
+                .containsExactly("p99", "outage", "errors");
         assertThat(verdicts(result)).containsExactly("valid", "invalid", "valid");
     }
 

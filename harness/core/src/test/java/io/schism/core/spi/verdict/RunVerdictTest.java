@@ -2,6 +2,7 @@ package io.schism.core.spi.verdict;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.schism.checkers.Anomaly;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Verdict;
 import io.schism.core.spi.verdict.Baseline.Decision;
@@ -14,12 +15,13 @@ import org.junit.jupiter.api.Test;
 
 class RunVerdictTest {
     private static final String ETCD = "etcd 3.7.5, local";
-    private static final Failure LEASE = new Failure("replay", "lease-expired-early", "lease-bug", 3, "Lease expired.");
-    private static final Failure LOST = new Failure("replay", "lost-write", "", 1, "Lost write.");
+    private static final Failure LEASE =
+            new Failure("replay", Anomaly.LEASE_EXPIRED_EARLY, "lease-bug", 3, "Lease expired.");
+    private static final Failure LOST = new Failure("replay", Anomaly.LOST_WRITE, "", 1, "Lost write.");
 
     private static final CheckResult VIOLATED = CheckResult.of("replay", Verdict.INVALID, "first", Map.of());
     private static final CheckResult SLOW = CheckResult.of("limits", Verdict.INVALID, "slow", Map.of());
-    private static final Failure P99 = new Failure("limits", "p99", "", 1, "slow");
+    private static final Failure P99 = new Failure("limits", Anomaly.of("p99"), "", 1, "slow");
 
     @Test
     void isValidWhenEveryFailureIsAccepted() {

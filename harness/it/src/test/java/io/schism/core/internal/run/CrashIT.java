@@ -67,7 +67,9 @@ class CrashIT {
         RunOutcome outcome = run.execute();
 
         assertThat(run.failedFast()).isTrue();
-        assertThat(Failure.in(outcome.result())).extracting(Failure::anomaly).containsExactly(anomaly);
+        assertThat(Failure.in(outcome.result()))
+                .extracting(found -> found.anomaly().id())
+                .containsExactly(anomaly);
         assertThat(outcome.directory().resolve("verdict.json"))
                 .content(StandardCharsets.UTF_8)
                 .contains("\"systemFailure\" : \"crash\"");

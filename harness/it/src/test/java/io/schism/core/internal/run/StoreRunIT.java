@@ -217,7 +217,7 @@ class StoreRunIT {
         for (int seed = 1; seed <= MAX_RUNS; seed++) {
             CheckResult replay = replay(options.seed(seed));
             if (replay.verdict() == Verdict.INVALID) {
-                assertThat(replay.evidence().get(0).anomaly()).isEqualTo("stale-read");
+                assertThat(replay.evidence().get(0).anomaly().id()).isEqualTo("stale-read");
                 return;
             }
         }

@@ -2,7 +2,6 @@ package io.schism.etcd.internal;
 
 import io.schism.api.bugs.Symptom;
 import io.schism.api.bugs.Violation;
-import io.schism.checkers.Evidence;
 import io.schism.results.Incident;
 import java.util.Set;
 import java.util.regex.Pattern;
@@ -26,15 +25,16 @@ record CrashSymptom(int signature, Set<Integer> callers) implements Symptom {
 
     @Override
     public boolean resembles(Violation violation) {
-        Evidence evidence = violation.evidence();
-        return evidence.details(Incident.Details.class)
-                        .filter(crash -> crash.signature().hashCode() == signature)
-                        .isPresent()
-                && (callers.isEmpty()
-                        || functions(evidence).map(String::hashCode).anyMatch(callers::contains));
+        return violation
+                .evidence()
+                .details(Incident.Details.class)
+                .filter(crash -> crash.signature().hashCode() == signature)
+                .filter(crash -> callers.isEmpty()
+                        || functions(crash).map(String::hashCode).anyMatch(callers::contains))
+                .isPresent();
     }
 
-    private static Stream<String> functions(Evidence crash) {
-        return crash.explanation().lines().map(frame -> ARGUMENTS.matcher(frame).replaceFirst(""));
+    private static Stream<String> functions(Incident.Details crash) {
+        return crash.log().stream().map(frame -> ARGUMENTS.matcher(frame).replaceFirst(""));
     }
 }

@@ -20,6 +20,7 @@ import io.etcd.jetcd.api.MemberUpdateRequest;
 import io.etcd.jetcd.api.Permission;
 import io.grpc.MethodDescriptor;
 import io.schism.api.event.EventStream;
+import io.schism.checkers.Anomaly;
 import io.schism.checkers.spi.Formats;
 import io.schism.grpc.spi.PinnedChannel;
 import io.schism.nemesis.ActiveFault;
@@ -198,7 +199,8 @@ record InvalidRequests(List<Node> targets, Controls controls, EtcdOperator opera
             String message = "Invalid request accepted: " + request.name() + " succeeded" + Formats.at(events.nanos());
             operator.tested(
                     "rejection-has-no-effect",
-                    Optional.of(new OperatorViolation("invalid-request-accepted", message, request.name(), Map.of())));
+                    Optional.of(new OperatorViolation(
+                            Anomaly.of("invalid-request-accepted"), message, request.name(), Map.of())));
         }
         return false;
     }

@@ -4,6 +4,7 @@ import static io.schism.etcd.internal.EtcdSymptom.unless;
 
 import io.schism.api.bugs.Symptom;
 import io.schism.api.bugs.Violation;
+import io.schism.checkers.Anomaly;
 import io.schism.checkers.Evidence;
 import io.schism.workloads.spi.LibraryAnomalies;
 import java.util.Optional;
@@ -32,7 +33,7 @@ enum JetcdSymptom implements Symptom {
 
     @Override
     public boolean resembles(Violation violation) {
-        String anomaly = violation.evidence().anomaly();
+        Anomaly anomaly = violation.anomaly();
         return switch (this) {
             case LOCK_KEY_DELETED ->
                 anomaly.equals(LibraryAnomalies.TWO_HOLDERS) || anomaly.equals(LibraryAnomalies.LOST_LOCK);

@@ -1,5 +1,6 @@
 package io.schism.etcd.internal;
 
+import io.schism.checkers.Anomaly;
 import io.schism.checkers.Evidence;
 import io.schism.checkers.history.FaultPeriod;
 import io.schism.checkers.history.FaultPeriod.Family;
@@ -48,7 +49,7 @@ final class LeaseExpiryCause {
 
     /** Returns the cause of an early expiry; empty unless the run shows all of its preconditions. */
     static Optional<Cause> of(RunRecord run, Evidence evidence) {
-        return LeaseRenewal.isEarlyExpiry(evidence.anomaly())
+        return evidence.anomaly().equals(Anomaly.LEASE_EXPIRED_EARLY)
                 ? CauseContext.of(run, evidence)
                         .flatMap(context -> new LeaseExpiryCause(context).revokedByFormerLeader())
                 : Optional.empty();

@@ -2,6 +2,7 @@ package io.schism.etcd.internal;
 
 import io.schism.api.bugs.Symptom;
 import io.schism.api.bugs.Violation;
+import io.schism.checkers.Anomaly;
 import io.schism.checkers.history.FaultPeriod.Family;
 import io.schism.checkers.history.Operation;
 import io.schism.checkers.spi.Formats;
@@ -42,9 +43,9 @@ enum LeaseSymptom implements Symptom {
     @Override
     public boolean resembles(Violation violation) {
         if (this == RENEWED_AFTER_REVOCATION) {
-            return violation.evidence().anomaly().equals("renewed-after-revocation");
+            return violation.anomaly().equals(Anomaly.of("renewed-after-revocation"));
         }
-        if (!LeaseRenewal.isEarlyExpiry(violation.evidence().anomaly())) {
+        if (!violation.anomaly().equals(Anomaly.LEASE_EXPIRED_EARLY)) {
             return false;
         }
         if (this == RENEWED_WHILE_EXPIRING) {

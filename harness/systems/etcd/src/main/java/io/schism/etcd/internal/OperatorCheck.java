@@ -3,6 +3,7 @@ package io.schism.etcd.internal;
 import io.schism.api.event.EventChecker;
 import io.schism.api.event.RunEvent;
 import io.schism.api.event.RunEvent.OperationRecorded;
+import io.schism.checkers.Anomaly;
 import io.schism.checkers.Budget;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Exemption;
@@ -137,7 +138,7 @@ final class OperatorCheck implements EventChecker<RunEvent> {
         String message = "Corruption alarm: " + alarmed.node() + " reported " + alarmed.alarm() + " on " + subject
                 + Formats.at(alarmed.time()) + ", although no corruption was injected";
         return new OperatorViolation(
-                OperatorViolation.CORRUPTION_ALARM,
+                Anomaly.CORRUPTION_ALARM,
                 message,
                 subject,
                 Map.of(alarmed.node().name(), alarmed.alarm().toString()));
@@ -175,9 +176,13 @@ final class OperatorCheck implements EventChecker<RunEvent> {
             long time = tested.time();
             if (time <= until
                     && collector.guarantee(tested.guarantee()).checkUnless(exemption(found, time))
-                    && reported.add(List.of(found.anomaly(), found.subject()))) {
+                    && reported.add(List.of(found.anomaly().id(), found.subject()))) {
                 var details = new OperatorViolation.Details(time, found.subject(), found.states());
-                collector.add(found.anomaly(), found.message(), List.of(), details);
+                collector.addOnNodes(
+                        found.anomaly(),
+                        found.message(),
+                        List.copyOf(found.states().keySet()),
+                        details);
                 collector.observedAt(time);
             }
         }

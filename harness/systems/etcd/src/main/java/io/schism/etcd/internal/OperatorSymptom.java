@@ -2,6 +2,7 @@ package io.schism.etcd.internal;
 
 import io.schism.api.bugs.Symptom;
 import io.schism.api.bugs.Violation;
+import io.schism.checkers.Anomaly;
 import io.schism.checkers.history.FaultPeriod;
 import io.schism.checkers.history.Operation;
 import io.schism.results.RecordedCall;
@@ -29,18 +30,17 @@ enum OperatorSymptom implements Symptom {
         return switch (this) {
             case REJECTED_UPDATE ->
                 is(violation, OperatorViolation.REJECTED_REQUEST_APPLIED, InvalidRequests.DUPLICATE_URL_UPDATE);
-            case EMPTY_STORE_ALARM -> is(violation, OperatorViolation.CORRUPTION_ALARM, OperatorViolation.EMPTY_STORE);
+            case EMPTY_STORE_ALARM -> is(violation, Anomaly.CORRUPTION_ALARM, OperatorViolation.EMPTY_STORE);
             case LEARNER_LIMITS ->
                 OperatorViolation.details(violation, OperatorViolation.VIEWS_DIVERGED)
                                 .filter(details -> followsLearnerLimits(violation.run(), details))
                                 .isPresent()
                         || listsDifferInLearners(violation);
-            case RAISED_TTL ->
-                LeaseRenewal.isEarlyExpiry(violation.evidence().anomaly()) && lastedRequestedTtl(violation);
+            case RAISED_TTL -> violation.anomaly().equals(Anomaly.LEASE_EXPIRED_EARLY) && lastedRequestedTtl(violation);
         };
     }
 
-    private static boolean is(Violation violation, String anomaly, String subject) {
+    private static boolean is(Violation violation, Anomaly anomaly, String subject) {
         return OperatorViolation.details(violation, anomaly)
                 .filter(details -> details.subject().equals(subject))
                 .isPresent();
@@ -61,7 +61,7 @@ enum OperatorSymptom implements Symptom {
     private static boolean listsDifferInLearners(Violation violation) {
         record MemberList(long responseMs, String voters) {}
         record Lists(List<MemberList> responses) {}
-        if (!violation.evidence().anomaly().equals("membership-reverted")) {
+        if (!violation.anomaly().equals(Anomaly.of("membership-reverted"))) {
             return false;
         }
         List<MemberList> lists =

@@ -1,6 +1,7 @@
 package io.schism.etcd.internal;
 
 import io.schism.api.bugs.Violation;
+import io.schism.checkers.Anomaly;
 import io.schism.checkers.Evidence;
 import java.util.Map;
 import java.util.Optional;
@@ -9,13 +10,12 @@ import java.util.Optional;
  * A violation that the {@link OperatorCheck} reports.
  *
  * @param subject the request or the item of a {@link MemberView} that it is about; each is reported once per anomaly
- * @param states what each node reported, or other facts, by name
+ * @param states what each node reported, by its name
  */
-record OperatorViolation(String anomaly, String message, String subject, Map<String, String> states) {
-    static final String VIEWS_DIVERGED = "views-diverged";
-    static final String REJECTED_REQUEST_APPLIED = "rejected-request-applied";
-    static final String CORRUPTION_ALARM = "corruption-alarm";
-    static final String QUORUM_LOST = "quorum-lost";
+record OperatorViolation(Anomaly anomaly, String message, String subject, Map<String, String> states) {
+    static final Anomaly VIEWS_DIVERGED = Anomaly.of("views-diverged");
+    static final Anomaly REJECTED_REQUEST_APPLIED = Anomaly.of("rejected-request-applied");
+    static final Anomaly QUORUM_LOST = Anomaly.of("quorum-lost");
 
     /** The subject of an alarm at a node without keys. */
     static final String EMPTY_STORE = "an empty store";
@@ -29,7 +29,7 @@ record OperatorViolation(String anomaly, String message, String subject, Map<Str
     }
 
     /** Returns the details of a recorded violation, if it has this anomaly. */
-    static Optional<Details> details(Violation violation, String anomaly) {
+    static Optional<Details> details(Violation violation, Anomaly anomaly) {
         Evidence evidence = violation.evidence();
         return evidence.anomaly().equals(anomaly) ? evidence.details(Details.class) : Optional.empty();
     }

@@ -2,6 +2,7 @@ package io.schism.etcd.internal;
 
 import io.schism.api.bugs.Symptom;
 import io.schism.api.bugs.Violation;
+import io.schism.checkers.Anomaly;
 import io.schism.checkers.history.Operation;
 import io.schism.checkers.replay.Column;
 import io.schism.checkers.replay.StoreRequest;
@@ -26,8 +27,9 @@ enum RangeSymptom implements Symptom {
 
     @Override
     public boolean resembles(Violation violation) {
-        String anomaly = this == NEGATIVE_REVISION_IN_TRANSACTION ? "latest-revision-rejected" : "wrong-list";
-        return violation.evidence().anomaly().equals(anomaly)
+        Anomaly anomaly =
+                this == NEGATIVE_REVISION_IN_TRANSACTION ? Anomaly.of("latest-revision-rejected") : Anomaly.WRONG_LIST;
+        return violation.anomaly().equals(anomaly)
                 && RecordedCall.of(
                                 violation.evidence().operations(),
                                 violation.run().history())

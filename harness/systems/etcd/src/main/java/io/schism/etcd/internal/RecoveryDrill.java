@@ -10,6 +10,7 @@ import io.schism.api.environment.NodeConfig;
 import io.schism.api.environment.Provisioning;
 import io.schism.api.spi.admin.OperatorClient;
 import io.schism.api.spi.admin.SnapshotFile;
+import io.schism.checkers.Anomaly;
 import io.schism.checkers.spi.Formats;
 import io.schism.grpc.spi.PinnedChannel;
 import io.schism.nemesis.ActiveFault;
@@ -204,7 +205,8 @@ record RecoveryDrill(Source source, Node target, Controls controls, EtcdOperator
         String message =
                 "Recovery failed" + Formats.at(operator.events().nanos()) + ": after " + source.id() + ", " + problem;
         operator.tested(
-                GUARANTEE, Optional.of(new OperatorViolation("recovery-failed", message, source.id(), Map.of())));
+                GUARANTEE,
+                Optional.of(new OperatorViolation(Anomaly.of("recovery-failed"), message, source.id(), Map.of())));
         return new Verification(true, problem, Map.of());
     }
 

@@ -1,11 +1,11 @@
 package io.schism.etcd.internal;
 
 import io.schism.api.bugs.Violation;
+import io.schism.checkers.Anomaly;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Evidence;
 import io.schism.checkers.history.FaultPeriod.Family;
 import io.schism.checkers.history.Operation;
-import io.schism.checkers.history.PowerFailures;
 import io.schism.checkers.replay.KeyRange;
 import io.schism.checkers.replay.StoreRequest;
 import io.schism.results.RecordedCall;
@@ -54,7 +54,7 @@ record Rollback(long first, long last) {
     }
 
     private static boolean reusesRevision(Evidence evidence) {
-        return evidence.anomaly().equals(PowerFailures.REVISION_REUSED);
+        return evidence.anomaly().equals(Anomaly.REVISION_REUSED);
     }
 
     private static Rollback at(long failure, List<RecordedCall> calls) {

@@ -2,6 +2,7 @@ package io.schism.etcd.internal;
 
 import io.schism.api.bugs.Symptom;
 import io.schism.api.bugs.Violation;
+import io.schism.checkers.Anomaly;
 import io.schism.checkers.history.Operation;
 import io.schism.checkers.replay.Comparison;
 import io.schism.checkers.replay.Entry;
@@ -33,31 +34,35 @@ import org.jspecify.annotations.Nullable;
 /** The symptoms of the known bugs of the gRPC proxy and of kine, as the {@code store} workload shows them. */
 enum ServerSymptom implements Symptom {
     /** A watch skips events, soon after a watch on its node received a full batch of backlog. */
-    SKIPPED_BACKLOG("missed-events", "watches-diverged"),
+    SKIPPED_BACKLOG(Anomaly.MISSED_EVENTS, Anomaly.WATCHES_DIVERGED),
     /** A violation at the revisions that a power failure lost, or of a key that they changed. */
     ROLLBACK,
     /** A put outside a transaction races with another write of its key, and its value never appears. */
-    DROPPED_PUT("lost-write", "wrong-response", "write-out-of-order", "revision-used-twice"),
+    DROPPED_PUT(Anomaly.LOST_WRITE, Anomaly.WRONG_RESPONSE, Anomaly.WRITE_OUT_OF_ORDER, Anomaly.REVISION_USED_TWICE),
     /** Progress, or a response that changed nothing, has an old revision. */
-    OLD_CURRENT_REVISION("progress-stuck", "stale-read", "wrong-response"),
+    OLD_CURRENT_REVISION(Anomaly.of("progress-stuck"), Anomaly.STALE_READ, Anomaly.WRONG_RESPONSE),
 
     /** A transaction that reads and deletes without a guard has the wrong number of responses. */
-    UNGUARDED_DELETE("wrong-response"),
+    UNGUARDED_DELETE(Anomaly.WRONG_RESPONSE),
     /** A watch delivers the type of event that it filters out. */
-    IGNORED_FILTER("wrong-event"),
+    IGNORED_FILTER(Anomaly.WRONG_EVENT),
     /** A transaction whose comparison and steps name different keys is executed on one of them. */
     TXN_ON_ONE_KEY(
-            "lost-write",
-            "wrong-response",
-            "torn-write",
-            "unexpected-write",
-            "write-out-of-order",
-            "revision-used-twice"),
+            Anomaly.LOST_WRITE,
+            Anomaly.WRONG_RESPONSE,
+            Anomaly.TORN_WRITE,
+            Anomaly.UNEXPECTED_WRITE,
+            Anomaly.WRITE_OUT_OF_ORDER,
+            Anomaly.REVISION_USED_TWICE),
     /** A transaction that asks for prev_kv returns none, or the wrong revision. */
-    TXN_PREV_KV("wrong-response", "lost-write", "revision-used-twice"),
+    TXN_PREV_KV(Anomaly.WRONG_RESPONSE, Anomaly.LOST_WRITE, Anomaly.REVISION_USED_TWICE),
     /** A guarded delete has the wrong outcome if the key is missing. */
     DELETE_OF_MISSING_KEY(
-            "wrong-response", "lost-write", "unexpected-write", "write-out-of-order", "revision-used-twice");
+            Anomaly.WRONG_RESPONSE,
+            Anomaly.LOST_WRITE,
+            Anomaly.UNEXPECTED_WRITE,
+            Anomaly.WRITE_OUT_OF_ORDER,
+            Anomaly.REVISION_USED_TWICE);
 
     /** The most revisions that etcd sends in one response. */
     private static final int BATCH = 1_000;
@@ -65,15 +70,15 @@ enum ServerSymptom implements Symptom {
     private static final long RECENT = TimeUnit.SECONDS.toNanos(10);
 
     @SuppressWarnings("ImmutableEnumChecker") // Set.of
-    private final Set<String> anomalies;
+    private final Set<Anomaly> anomalies;
 
-    ServerSymptom(String... anomalies) {
+    ServerSymptom(Anomaly... anomalies) {
         this.anomalies = Set.of(anomalies);
     }
 
     @Override
     public boolean resembles(Violation violation) {
-        String anomaly = violation.evidence().anomaly();
+        Anomaly anomaly = violation.anomaly();
         if (this != ROLLBACK && !anomalies.contains(anomaly)) {
             return false;
         }
@@ -84,11 +89,11 @@ enum ServerSymptom implements Symptom {
             case ROLLBACK -> Rollback.explains(violation);
             case DROPPED_PUT ->
                 request instanceof Put put
-                        && (anomaly.equals("lost-write") || !delivered(put, violation))
+                        && (anomaly.equals(Anomaly.LOST_WRITE) || !delivered(put, violation))
                         && racesWithAWrite(call.orElseThrow(), put.key(), violation);
             case OLD_CURRENT_REVISION ->
-                anomaly.equals("progress-stuck")
-                        || (anomaly.equals("stale-read") && request instanceof Compact)
+                anomaly.equals(Anomaly.of("progress-stuck"))
+                        || (anomaly.equals(Anomaly.STALE_READ) && request instanceof Compact)
                         || (request instanceof Txn txn
                                 && guardsAbsence(txn)
                                 && !deletes(txn)

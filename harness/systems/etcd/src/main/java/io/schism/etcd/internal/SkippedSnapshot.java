@@ -2,8 +2,11 @@ package io.schism.etcd.internal;
 
 import io.schism.api.bugs.Symptom;
 import io.schism.api.bugs.Violation;
+import io.schism.checkers.Anomaly;
 import io.schism.checkers.history.FaultPeriod;
 import io.schism.checkers.history.Operation;
+import io.schism.checkers.spi.replica.ReplicaStates;
+import io.schism.checkers.spi.replica.ReplicaStates.Reported;
 import io.schism.nemesis.Verification;
 import io.schism.results.NodeEvent;
 import io.schism.results.RecordedCall;
@@ -12,7 +15,6 @@ import io.schism.results.spi.cluster.Roles;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
@@ -25,9 +27,6 @@ import java.util.stream.Stream;
  */
 final class SkippedSnapshot implements Symptom {
     private static final String RENAME = ".snap.db to member/snap/db";
-
-    /** Marks a final state hash, which a member that has been repaired must get right. */
-    private static final String AFTER_THE_RUN = " after the run";
 
     /** A rename becomes durable within five seconds; the rest allows for a busy machine. */
     private static final long UNSYNCED_NANOS = TimeUnit.SECONDS.toNanos(10);
@@ -42,23 +41,32 @@ final class SkippedSnapshot implements Symptom {
     @Override
     public boolean resembles(Violation violation) {
         List<Damage> damages = damages(violation.run());
-        if (violation.evidence().anomaly().equals("replicas-diverged")) {
-            Map<String, ?> states = violation.evidence().details();
+        if (violation.anomaly().equals(Anomaly.REPLICAS_DIVERGED)) {
+            List<Reported> states = violation
+                    .evidence()
+                    .details(ReplicaStates.class)
+                    .map(ReplicaStates::states)
+                    .orElse(List.of());
+            // A member that has been repaired must get its final hash right.
+            List<String> hashed = states.stream()
+                    .filter(Reported::finalHash)
+                    .map(Reported::node)
+                    .toList();
             return othersAgree(
                     states,
                     damages.stream()
-                            .filter(damage -> damage.to() == Long.MAX_VALUE
-                                    || !String.valueOf(states.get(damage.node()))
-                                            .contains(AFTER_THE_RUN))
+                            .filter(damage -> damage.to() == Long.MAX_VALUE || !hashed.contains(damage.node()))
                             .toList());
         }
         Optional<OperatorViolation.Details> views =
                 OperatorViolation.details(violation, OperatorViolation.VIEWS_DIVERGED);
         if (views.isPresent()) {
-            return othersAgree(views.get().states(), visibleAt(views.get().time(), damages));
+            List<Reported> states = views.get().states().entrySet().stream()
+                    .map(view -> new Reported(view.getKey(), view.getValue(), false))
+                    .toList();
+            return othersAgree(states, visibleAt(views.get().time(), damages));
         }
-        Optional<OperatorViolation.Details> alarm =
-                OperatorViolation.details(violation, OperatorViolation.CORRUPTION_ALARM);
+        Optional<OperatorViolation.Details> alarm = OperatorViolation.details(violation, Anomaly.CORRUPTION_ALARM);
         if (alarm.isPresent()) {
             return !visibleAt(alarm.get().time(), damages).isEmpty();
         }
@@ -89,19 +97,13 @@ final class SkippedSnapshot implements Symptom {
                 .toList();
     }
 
-    private static boolean othersAgree(Map<String, ?> states, List<Damage> damages) {
-        List<String> others = states.keySet().stream()
-                .filter(node ->
-                        damages.stream().noneMatch(damage -> damage.node().equals(node)))
-                .map(node -> String.valueOf(states.get(node)))
+    private static boolean othersAgree(List<Reported> states, List<Damage> damages) {
+        List<String> others = states.stream()
+                .filter(state ->
+                        damages.stream().noneMatch(damage -> damage.node().equals(state.node())))
+                .map(Reported::state)
                 .toList();
-        return others.size() < states.size()
-                && others.stream()
-                                .flatMap(state ->
-                                        List.of(state.replace(AFTER_THE_RUN, "").split(", ")).stream())
-                                .distinct()
-                                .count()
-                        <= 1;
+        return others.size() < states.size() && others.stream().distinct().count() <= 1;
     }
 
     private static List<Damage> damages(RunRecord run) {

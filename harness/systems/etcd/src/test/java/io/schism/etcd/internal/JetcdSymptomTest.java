@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.schism.api.bugs.KnownBugs.Recognizable;
 import io.schism.api.bugs.Violation;
+import io.schism.checkers.Anomaly;
 import io.schism.checkers.Evidence;
 import io.schism.checkers.history.FaultPeriod;
 import io.schism.checkers.history.History;
@@ -39,8 +40,8 @@ class JetcdSymptomTest {
             String jetcd, String anomaly, String f, String detail, String value, long faultSecond, String expected) {
         Operation call = new Operation(0, nanos(30), 0, Operation.Type.INVOKE, f, null, null, null);
         Object fact = value.matches("true|false") ? Boolean.valueOf(value) : value;
-        Evidence evidence =
-                new Evidence(anomaly, "", "", List.of(call), Map.of(detail, fact, "failing", call.index()), null);
+        Evidence evidence = new Evidence(
+                Anomaly.of(anomaly), "", "", List.of(call), Map.of(detail, fact, "failing", call.index()), null);
         List<String> nodes = List.of("n1");
         RunInfo info = new RunInfo(
                 "application",

@@ -2,6 +2,7 @@ package io.schism.etcd.internal;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.schism.checkers.Anomaly;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Evidence;
 import io.schism.checkers.history.FaultPeriod;
@@ -74,7 +75,7 @@ class LeaseExpiryCauseTest {
 
     private Explained diagram() {
         Evidence evidence =
-                new Evidence("lease-expired-early", "", "", operations.subList(0, 4), Map.of("lease", 7L), null);
+                new Evidence(Anomaly.LEASE_EXPIRED_EARLY, "", "", operations.subList(0, 4), Map.of("lease", 7L), null);
         RunInfo info =
                 new RunInfo("w", "s", "local", NODES, 3, 1, Instant.EPOCH, null, null, List.of(), Map.of(), Map.of());
         RunRecord run = new RunRecord(

@@ -3,6 +3,7 @@ package io.schism.etcd.internal;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.schism.api.bugs.Violation;
+import io.schism.checkers.Anomaly;
 import io.schism.checkers.Evidence;
 import io.schism.checkers.history.FaultPeriod;
 import io.schism.checkers.history.History;
@@ -219,8 +220,8 @@ class LongRunBugsTest {
                 Map.of(),
                 Map.of("version", version));
         RunRecord run = new RunRecord(info, History.of(operations), faults, null, List.of(), List.of());
-        Violation violation =
-                new Violation(run, new Evidence(anomaly, "", "", operations, details, null), Optional::empty);
+        Violation violation = new Violation(
+                run, new Evidence(Anomaly.of(anomaly), "", "", operations, details, null), Optional::empty);
         return EtcdBugs.OF_LONG_RUNS.stream()
                 .filter(bug -> bug.signature().affects(info))
                 .filter(bug ->

@@ -6,7 +6,6 @@ import io.etcd.jetcd.api.StatusResponse;
 import io.schism.api.event.RunEvent;
 import io.schism.api.event.RunEvent.OperationRecorded;
 import io.schism.checkers.CheckResult;
-import io.schism.checkers.Evidence;
 import io.schism.checkers.Verdict;
 import io.schism.checkers.history.Operation;
 import io.schism.etcd.internal.OperatorEvent.Alarmed;
@@ -60,7 +59,7 @@ class OperatorCheckTest {
     void reportsARejectedRequestOnceWhetherSomeOrAllMembersApplyIt() {
         assertThat(check(MOVE, views(MOVED, MOVED)).verdict()).isEqualTo(Verdict.INVALID);
         assertThat(check(MOVE, views(HEALTHY, MOVED), views(MOVED, MOVED)).evidence())
-                .map(Evidence::anomaly)
+                .map(found -> found.anomaly().id())
                 .containsExactly("rejected-request-applied");
     }
 

@@ -4,13 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.schism.api.bugs.Symptom;
 import io.schism.api.bugs.Violation;
+import io.schism.checkers.Anomaly;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Evidence;
 import io.schism.checkers.SystemFailure;
 import io.schism.checkers.history.FaultPeriod;
 import io.schism.checkers.history.History;
 import io.schism.checkers.history.Operation;
-import io.schism.checkers.history.PowerFailures;
 import io.schism.results.Cause;
 import io.schism.results.Incident;
 import io.schism.results.RunInfo;
@@ -82,7 +82,7 @@ class ServerCrashesTest {
 
     private static Violation afterPowerFailure(Evidence evidence) {
         CheckResult result = CheckResult.invalid(
-                "replay", "invalid", Map.of(), List.of(evidence(PowerFailures.REVISION_REUSED, 20), evidence));
+                "replay", "invalid", Map.of(), List.of(evidence(Anomaly.REVISION_REUSED.id(), 20), evidence));
         FaultPeriod power = new FaultPeriod(
                 1,
                 "power",
@@ -120,6 +120,6 @@ class ServerCrashesTest {
 
     private static Evidence evidence(String anomaly, long time) {
         Operation completion = new Operation(0, time, 0, Operation.Type.OK, "put", null, null, null);
-        return new Evidence(anomaly, anomaly, "", List.of(completion), Map.of(), null);
+        return new Evidence(Anomaly.of(anomaly), anomaly, "", List.of(completion), Map.of(), null);
     }
 }

@@ -1,5 +1,6 @@
 package io.schism.maelstrom.internal;
 
+import io.schism.checkers.Anomaly;
 import io.schism.checkers.Budget;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Checker;
@@ -79,12 +80,13 @@ record ProtocolChecker(List<Violation> violations, long messages, long lost, Lis
                             Map.of(),
                             errors.stream()
                                     .map(violation -> new Evidence(
-                                            "protocol",
-                                            violation.message(),
-                                            describe(violation),
-                                            List.of(),
-                                            Map.of("node", violation.node()),
-                                            null))
+                                                    Anomaly.of("protocol"),
+                                                    violation.message(),
+                                                    describe(violation),
+                                                    List.of(),
+                                                    Map.of("node", violation.node()),
+                                                    null)
+                                            .withNodes(List.of(violation.node())))
                                     .toList())
                     .withDetails(details);
         }

@@ -2,6 +2,7 @@ package io.schism.ratis.internal;
 
 import io.schism.api.bugs.Symptom;
 import io.schism.api.bugs.Violation;
+import io.schism.checkers.Anomaly;
 import io.schism.checkers.history.FaultPeriod.Family;
 import java.util.List;
 import java.util.Set;
@@ -12,7 +13,8 @@ import java.util.concurrent.TimeUnit;
  * that gave the later one lost power in between.
  */
 final class ForgottenVote implements Symptom {
-    private static final Set<String> ANOMALIES = Set.of("term-decreased", "vote-changed", "two-leaders");
+    private static final Set<Anomaly> ANOMALIES =
+            Set.of(Anomaly.of("term-decreased"), Anomaly.of("vote-changed"), Anomaly.of("two-leaders"));
 
     private record Response(String node, long requestMs, long responseMs) {}
 
@@ -20,7 +22,7 @@ final class ForgottenVote implements Symptom {
 
     @Override
     public boolean resembles(Violation violation) {
-        if (!ANOMALIES.contains(violation.evidence().anomaly())) {
+        if (!ANOMALIES.contains(violation.anomaly())) {
             return false;
         }
         List<Response> pair = violation

@@ -2,6 +2,7 @@ package io.schism.ratis.internal;
 
 import io.schism.api.bugs.Symptom;
 import io.schism.api.bugs.Violation;
+import io.schism.checkers.Anomaly;
 import io.schism.checkers.history.FaultPeriod.Family;
 import io.schism.results.NodeEvent;
 import io.schism.results.RoleChange;
@@ -16,15 +17,16 @@ enum RetriedWrites implements Symptom {
     /** Any new leader rejects writes until it is ready. */
     REORDERED(LibraryAnomalies.REORDERED_WRITES);
 
-    private final String anomaly;
+    @SuppressWarnings("ImmutableEnumChecker") // immutable, but not annotated
+    private final Anomaly anomaly;
 
-    RetriedWrites(String anomaly) {
+    RetriedWrites(Anomaly anomaly) {
         this.anomaly = anomaly;
     }
 
     @Override
     public boolean resembles(Violation violation) {
-        return violation.evidence().anomaly().equals(anomaly)
+        return violation.anomaly().equals(anomaly)
                 && violation
                         .evidence()
                         .details(InFlight.class)

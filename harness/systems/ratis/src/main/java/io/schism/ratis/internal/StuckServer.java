@@ -7,6 +7,8 @@ import io.schism.checkers.history.FaultPeriod;
 import io.schism.checkers.history.FaultPeriod.Family;
 import io.schism.nemesis.Verification;
 import io.schism.results.Incident;
+import io.schism.results.Incident.LoggedError;
+import io.schism.results.Incident.StallKind;
 import io.schism.results.RoleChange;
 import java.io.EOFException;
 import java.util.Comparator;
@@ -14,6 +16,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /** The ways in which a single server of Ratis is known to stop making progress. */
 enum StuckServer implements Symptom {
@@ -38,11 +41,11 @@ enum StuckServer implements Symptom {
 
     private static final String SNAPSHOT_LOADER = "ReplicatedStore.load(";
     private static final Pattern DUPLICATE_APPENDER =
-            Pattern.compile("the heal: IllegalStateException: Found duplicated element ");
-    private static final Pattern STILL_STARTING = Pattern.compile(
-            "during the heal: ServerNotReadyException: .* is not in \\[RUNNING]: current state is STARTING");
-    private static final Pattern MISPLACED_ENTRY = Pattern.compile(
-            "the heal: IllegalStateException: lastWrittenIndex == (\\d{1,18}), entry == term: (\\d{1,18})");
+            Pattern.compile("IllegalStateException: Found duplicated element ");
+    private static final Pattern STILL_STARTING =
+            Pattern.compile("ServerNotReadyException: .* is not in \\[RUNNING]: current state is STARTING");
+    private static final Pattern MISPLACED_ENTRY =
+            Pattern.compile("IllegalStateException: lastWrittenIndex == (\\d{1,18}), entry == term: (\\d{1,18})");
     private static final Pattern SNAPSHOT_INDEX = Pattern.compile("entire snapshot-(\\d{1,18})");
     private static final Pattern SNAPSHOT_FILE = Pattern.compile("[^/]+/sm/snapshot\\.\\d+_(\\d{1,18})");
 
@@ -53,7 +56,9 @@ enum StuckServer implements Symptom {
         if (details == null) {
             return false;
         }
-        Optional<Long> stalledAt = SystemFailure.of(violation.evidence().anomaly())
+        Optional<Long> stalledAt = violation
+                .anomaly()
+                .systemFailure()
                 .filter(SystemFailure.NO_PROGRESS::equals)
                 .flatMap(stall -> details.appliedIndex());
         Matcher snapshot = SNAPSHOT_INDEX.matcher(details.lastSnapshot().orElse(""));
@@ -61,48 +66,61 @@ enum StuckServer implements Symptom {
         return switch (this) {
             case LOST_SNAPSHOT ->
                 details.exitStatus().isPresent()
-                        && violation.evidence().message().contains(EOFException.class.getName())
-                        && violation.evidence().explanation().contains(SNAPSHOT_LOADER)
-                        && lostSnapshot(violation, details, 0);
+                        && details.errors().stream()
+                                .anyMatch(error -> error.text().contains(EOFException.class.getName()))
+                        && details.log().stream().anyMatch(line -> line.contains(SNAPSHOT_LOADER))
+                        && lostSnapshot(violation, 0);
             case AFTER_SNAPSHOT ->
                 installed >= 0
                         && stalledAt.filter(applied -> applied <= installed).isPresent()
-                        && !lostSnapshot(violation, details, installed);
+                        && !lostSnapshot(violation, installed);
             case CLOSED_AFTER_SNAPSHOT -> endsAtSnapshot(violation, details);
-            case IDLE_LEADER -> violation.evidence().anomaly().equals("no-progress (idle leader)");
-            case IGNORED_LISTENER -> violation.evidence().anomaly().equals("no-progress (ignored learner)");
-            case FAILED_TAKEOVER -> isLeaderless(violation, DUPLICATE_APPENDER);
-            case REFUSED_VOTES -> isLeaderless(violation, STILL_STARTING);
-            case CLOSED_ON_OLD_ENTRY -> loggedOldEntry(violation, details.nodes());
+            case IDLE_LEADER -> violation.anomaly().equals(StallKind.IDLE_LEADER.anomaly());
+            case IGNORED_LISTENER -> violation.anomaly().equals(StallKind.IGNORED_LEARNER.anomaly());
+            case FAILED_TAKEOVER ->
+                isLeaderless(violation)
+                        && first(details.errors().stream(), DUPLICATE_APPENDER).isPresent();
+            case REFUSED_VOTES ->
+                isLeaderless(violation)
+                        && first(details.errors().stream().filter(LoggedError::duringHeal), STILL_STARTING)
+                                .isPresent();
+            case CLOSED_ON_OLD_ENTRY -> loggedOldEntry(violation, details);
             case FIRST_LEADER ->
                 stalledAt.filter(applied -> applied <= 0).isPresent()
                         && violation.run().roles().stream()
                                 .filter(change -> change.role() == RoleChange.Role.LEADER)
                                 .min(Comparator.comparingLong(RoleChange::term))
-                                .filter(first -> List.of(first.node()).equals(details.nodes()))
+                                .filter(first -> List.of(first.node()).equals(violation.nodes()))
                                 .isPresent();
         };
     }
 
-    private static boolean isLeaderless(Violation violation, Pattern logged) {
-        return violation.evidence().anomaly().equals("no-progress (no leader)")
-                && logged.matcher(violation.evidence().explanation()).find();
+    private static boolean isLeaderless(Violation violation) {
+        return violation.anomaly().equals(StallKind.NO_LEADER.anomaly());
+    }
+
+    private static Optional<Matcher> first(Stream<LoggedError> errors, Pattern start) {
+        return errors.map(error -> start.matcher(error.text()))
+                .filter(Matcher::lookingAt)
+                .findFirst();
     }
 
     /** Ratis counts entries from 0, and messages count them from 1. */
     private static boolean endsAtSnapshot(Violation violation, Incident.Details details) {
-        Matcher entry = MISPLACED_ENTRY.matcher(violation.evidence().explanation());
-        return violation.evidence().anomaly().equals("no-progress (member)")
-                && entry.find()
-                && details.snapshotIndex().equals(Optional.of(Long.parseLong(entry.group(1)) + 1));
+        Optional<Matcher> entry = first(details.errors().stream(), MISPLACED_ENTRY);
+        return violation.anomaly().equals(StallKind.MEMBER.anomaly())
+                && entry.isPresent()
+                && details.snapshotIndex()
+                        .equals(Optional.of(Long.parseLong(entry.get().group(1)) + 1));
     }
 
-    private static boolean loggedOldEntry(Violation violation, List<String> stalled) {
-        Matcher entry = MISPLACED_ENTRY.matcher(violation.evidence().explanation());
-        if (!violation.evidence().anomaly().equals("no-progress (member)") || stalled.size() != 1 || !entry.find()) {
+    private static boolean loggedOldEntry(Violation violation, Incident.Details details) {
+        List<String> stalled = violation.nodes();
+        Optional<Matcher> entry = first(details.errors().stream(), MISPLACED_ENTRY);
+        if (!violation.anomaly().equals(StallKind.MEMBER.anomaly()) || stalled.size() != 1 || entry.isEmpty()) {
             return false;
         }
-        long term = Long.parseLong(entry.group(2));
+        long term = Long.parseLong(entry.get().group(2));
         List<RoleChange> roles = violation.run().roles();
         return roles.stream().anyMatch(change -> change.role() == RoleChange.Role.LEADER && change.term() > term)
                 && roles.stream()
@@ -112,10 +130,10 @@ enum StuckServer implements Symptom {
     }
 
     /** Returns whether the run measured that a snapshot of the server, at or after the index, lost data. */
-    private static boolean lostSnapshot(Violation violation, Incident.Details details, long minIndex) {
-        String node = details.nodes().size() == 1 ? details.nodes().get(0) : "";
+    private static boolean lostSnapshot(Violation violation, long minIndex) {
+        String node = violation.nodes().size() == 1 ? violation.nodes().get(0) : "";
         List<FaultPeriod> earlier = violation.run().faults().stream()
-                .filter(fault -> fault.start() <= details.timeNanos())
+                .filter(fault -> fault.start() <= violation.time())
                 .toList();
         long replacedAt = earlier.stream()
                 .filter(fault -> fault.is(Family.MEMBERSHIP) && fault.targets().contains(node))

@@ -9,6 +9,7 @@ import io.schism.checkers.history.FaultPeriod;
 import io.schism.checkers.history.History;
 import io.schism.nemesis.Verification;
 import io.schism.results.Incident;
+import io.schism.results.Incident.LoggedError;
 import io.schism.results.RoleChange;
 import io.schism.results.RunInfo;
 import io.schism.results.RunRecord;
@@ -78,23 +79,23 @@ class StuckServerTest {
 
     @ParameterizedTest
     @CsvSource({
-        "FAILED_TAKEOVER, no leader, before the heal: IllegalStateException: Found duplicated element n4, true",
-        "FAILED_TAKEOVER, member, before the heal: IllegalStateException: Found duplicated element n4, false",
-        "FAILED_TAKEOVER, no leader, during the heal: IllegalStateException: closed, false",
-        "REFUSED_VOTES, no leader, during the heal: ServerNotReadyException: n4 is not in [RUNNING]: current state is STARTING, true",
-        "REFUSED_VOTES, no leader, before the heal: ServerNotReadyException: n4 is not in [RUNNING]: current state is STARTING, false",
-        "REFUSED_VOTES, cluster, during the heal: ServerNotReadyException: n4 is not in [RUNNING]: current state is STARTING, false"
+        "FAILED_TAKEOVER, no leader, false, IllegalStateException: Found duplicated element n4, true",
+        "FAILED_TAKEOVER, member, false, IllegalStateException: Found duplicated element n4, false",
+        "FAILED_TAKEOVER, no leader, true, IllegalStateException: closed, false",
+        "REFUSED_VOTES, no leader, true, ServerNotReadyException: n4 is not in [RUNNING]: current state is STARTING, true",
+        "REFUSED_VOTES, no leader, false, ServerNotReadyException: n4 is not in [RUNNING]: current state is STARTING, false",
+        "REFUSED_VOTES, cluster, true, ServerNotReadyException: n4 is not in [RUNNING]: current state is STARTING, false"
     })
     void explainsALeaderlessGroupOnlyWithTheExceptionOfTheBug(
-            StuckServer symptom, String signature, String logged, boolean expected) {
+            StuckServer symptom, String signature, boolean duringHeal, String logged, boolean expected) {
         Evidence stall = new Incident.Failed(
                         9,
                         SystemFailure.NO_PROGRESS,
                         signature,
                         List.of("n1"),
                         "",
-                        Incident.NodeFacts.NONE,
-                        List.of(logged))
+                        Incident.NodeFacts.NONE.withErrors(List.of(new LoggedError(logged, duringHeal))),
+                        List.of())
                 .evidence();
 
         assertThat(symptom.resembles(violation(stall, List.of()))).isEqualTo(expected);
@@ -103,15 +104,15 @@ class StuckServerTest {
     @ParameterizedTest
     @CsvSource({"n3, 1, true", "n3, 2, false", "n1, 1, false"})
     void doesNotExplainEveryMisplacedEntry(String node, int term, boolean expected) {
-        String logged = "before the heal: IllegalStateException: lastWrittenIndex == 21, entry == term: " + term;
+        String logged = "IllegalStateException: lastWrittenIndex == 21, entry == term: " + term;
         Evidence stall = new Incident.Failed(
                         9,
                         SystemFailure.NO_PROGRESS,
                         "member",
                         List.of(node),
                         "",
-                        Incident.NodeFacts.NONE,
-                        List.of(logged))
+                        Incident.NodeFacts.NONE.withErrors(List.of(new LoggedError(logged, false))),
+                        List.of())
                 .evidence();
 
         assertThat(StuckServer.CLOSED_ON_OLD_ENTRY.resembles(violation(stall, List.of())))
@@ -127,8 +128,10 @@ class StuckServerTest {
                         signature,
                         List.of("n2"),
                         "",
-                        Incident.NodeFacts.stuckInLockStep((long) snapshot),
-                        List.of("before the heal: IllegalStateException: lastWrittenIndex == 10, entry == term: 3"))
+                        Incident.NodeFacts.stuckInLockStep((long) snapshot)
+                                .withErrors(List.of(new LoggedError(
+                                        "IllegalStateException: lastWrittenIndex == 10, entry == term: 3", false))),
+                        List.of())
                 .evidence();
 
         assertThat(StuckServer.CLOSED_AFTER_SNAPSHOT.resembles(violation(stall, List.of())))
@@ -141,8 +144,8 @@ class StuckServerTest {
                         SystemFailure.FAILED_RESTART,
                         error,
                         List.of("n2"),
-                        "n2 exited with status 1: " + error,
-                        Incident.NodeFacts.exited(1),
+                        "",
+                        Incident.NodeFacts.exited(1).withErrors(List.of(new LoggedError(error, false))),
                         List.of("at " + method + "(Unknown Source)"))
                 .evidence();
         return StuckServer.LOST_SNAPSHOT.resembles(violation(exit, List.of(faults)));

@@ -1,5 +1,6 @@
 package io.schism.maelstrom.internal.checker;
 
+import io.schism.checkers.Anomaly;
 import io.schism.checkers.Budget;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Checker;
@@ -52,7 +53,7 @@ public final class ConvergentCounter implements Checker {
             long value = read.value() instanceof Long number ? number : 0;
             if (!sums.allows(value)) {
                 findings.add(
-                        "wrong-sum",
+                        Anomaly.of("wrong-sum"),
                         "Wrong sum: final " + OperationLabel.of(read) + " returned " + read.value() + ", but "
                                 + sums.describe(),
                         List.of(history.get(history.pairOf(index)), read),

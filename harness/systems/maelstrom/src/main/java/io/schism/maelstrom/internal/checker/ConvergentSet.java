@@ -1,5 +1,6 @@
 package io.schism.maelstrom.internal.checker;
 
+import io.schism.checkers.Anomaly;
 import io.schism.checkers.Budget;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Checker;
@@ -46,7 +47,7 @@ public final class ConvergentSet implements Checker {
                 if (!seen.contains(element) && since < history.pairOf(index)) {
                     Operation before = history.get(since);
                     findings.add(
-                            "missing",
+                            Anomaly.of("missing"),
                             "Missing element: final " + OperationLabel.of(read) + " did not return "
                                     + Literal.of(element)
                                     + ", although " + OperationLabel.of(before) + " had already "

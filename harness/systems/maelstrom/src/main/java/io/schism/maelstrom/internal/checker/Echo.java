@@ -1,5 +1,6 @@
 package io.schism.maelstrom.internal.checker;
 
+import io.schism.checkers.Anomaly;
 import io.schism.checkers.Budget;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.IncrementalCheck;
@@ -51,7 +52,7 @@ public final class Echo implements IncrementalChecker {
             Operation request = call.invocation();
             if (!Objects.equals(request.value(), response.value())) {
                 findings.add(
-                        "wrong-echo",
+                        Anomaly.of("wrong-echo"),
                         "Wrong echo: " + OperationLabel.of(response) + " returned " + Literal.of(response.value())
                                 + ", expected " + Literal.of(request.value()),
                         List.of(request, response),

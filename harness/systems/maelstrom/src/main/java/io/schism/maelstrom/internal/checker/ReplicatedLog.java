@@ -1,5 +1,6 @@
 package io.schism.maelstrom.internal.checker;
 
+import io.schism.checkers.Anomaly;
 import io.schism.checkers.Budget;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Checker;
@@ -220,7 +221,7 @@ public final class ReplicatedLog implements Checker {
                     .putIfAbsent(offset, new Seen(message, index));
             if (before != null && !before.message().equals(message)) {
                 findings.add(
-                        "inconsistent-offsets",
+                        Anomaly.of("inconsistent-offsets"),
                         "Inconsistent offsets: " + process(index) + " observed " + message + " at offset " + offset
                                 + when(index) + ", but " + process(before.index()) + " observed " + before.message()
                                 + " there",
@@ -230,7 +231,7 @@ public final class ReplicatedLog implements Checker {
             Long otherOffset = offsetByMessage.putIfAbsent(message, offset);
             if (otherOffset != null && !otherOffset.equals(offset)) {
                 findings.add(
-                        "duplicate",
+                        Anomaly.of("duplicate"),
                         "Duplicate message: " + process(index) + " observed " + message + " at offset " + offset
                                 + when(index) + ", but it is also at offset " + otherOffset,
                         evidence(index),
@@ -292,7 +293,7 @@ public final class ReplicatedLog implements Checker {
                 Long before = last.put(send.message().key(), offset);
                 if (before != null && offset <= before) {
                     findings.add(
-                            "nonmonotonic-send",
+                            Anomaly.of("nonmonotonic-send"),
                             "Non-monotonic send: " + process(index) + " received offset " + offset + " for key "
                                     + send.message().key() + when(index) + ", but its previous send had offset "
                                     + before,
@@ -323,14 +324,14 @@ public final class ReplicatedLog implements Checker {
                             + ", which a rebalance may explain after subscribe; record a rebalance-log, or use assign");
                 } else if (next == null || offset <= before) {
                     findings.add(
-                            "nonmonotonic-poll",
+                            Anomaly.of("nonmonotonic-poll"),
                             "Non-monotonic poll: " + process(index) + " polled offset " + offset + " of key " + key
                                     + " after offset " + before + when(index),
                             evidence(index),
                             Map.of("offset", offset));
                 } else {
                     findings.add(
-                            "poll-skip",
+                            Anomaly.of("poll-skip"),
                             "Poll skip: " + process(index) + " went from offset " + before + " of key " + key + " to "
                                     + offset + when(index) + ", skipping "
                                     + next.getValue().message() + " at offset " + next.getKey(),
@@ -353,7 +354,7 @@ public final class ReplicatedLog implements Checker {
                         findings.malformed(history.get(i), "the history has no send of " + entry.message());
                     } else if (history.pairOf(invocation) == i) {
                         findings.add(
-                                "precommitted-read",
+                                Anomaly.of("precommitted-read"),
                                 "Precommitted read: " + process(i) + " polled " + entry.message() + when(i)
                                         + " in the transaction that sent it",
                                 evidence(i),
@@ -366,7 +367,7 @@ public final class ReplicatedLog implements Checker {
             List<Integer> chain = ReadCycles.find(history, writers);
             if (!chain.isEmpty()) {
                 boolean closed = chain.get(0).equals(chain.get(chain.size() - 1));
-                String anomaly = closed ? "G1c" : "G1c-realtime";
+                Anomaly anomaly = Anomaly.of(closed ? "G1c" : "G1c-realtime");
                 findings.add(
                         anomaly,
                         anomaly + ": each of the transactions "
@@ -389,7 +390,7 @@ public final class ReplicatedLog implements Checker {
                     int sendIndex = sent.getOrDefault(message, reached.index());
                     int end = history.pairOf(sendIndex);
                     findings.add(
-                            "G1c-realtime",
+                            Anomaly.of("G1c-realtime"),
                             "G1c-realtime: " + process(reached.index()) + " had polled key " + message.key()
                                     + " up to offset "
                                     + reached.offset() + " before " + process(sendIndex) + " sent " + message
@@ -416,14 +417,14 @@ public final class ReplicatedLog implements Checker {
                 } else if (missing) {
                     lost++;
                     findings.add(
-                            "lost-write",
+                            Anomaly.LOST_WRITE,
                             "Lost write: " + each.getKey() + " from " + process(end) + " was acknowledged with offset "
                                     + offsetByMessage.get(each.getKey()) + when(end) + ", but no poll returned it",
                             evidence(end),
                             Map.of());
                 } else if (outcome == Operation.Type.FAIL && reader != null) {
                     findings.add(
-                            "aborted-read",
+                            Anomaly.of("aborted-read"),
                             "Aborted read: " + process(reader) + " polled " + each.getKey() + when(reader)
                                     + ", but its send by " + process(end) + " had failed",
                             evidence(end, reader),

@@ -1,5 +1,6 @@
 package io.schism.maelstrom.internal.workload;
 
+import io.schism.checkers.Anomaly;
 import io.schism.checkers.Budget;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Checker;
@@ -23,7 +24,8 @@ record StallAwareChecker(Checker convergence) implements Checker {
             new ExemptionRule("stalled-convergence", "the harness stalled while the nodes were converging");
 
     /** The anomalies that late messages can cause. */
-    private static final Set<String> DELAYS = Set.of("missing", "lost", "stale", "wrong-sum");
+    private static final Set<Anomaly> DELAYS =
+            Set.of(Anomaly.of("missing"), Anomaly.LOST_ELEMENT, Anomaly.STALE_ELEMENT, Anomaly.of("wrong-sum"));
 
     @Override
     public String name() {

@@ -1,5 +1,6 @@
 package io.schism.maelstrom.internal.workload;
 
+import io.schism.checkers.Anomaly;
 import io.schism.checkers.Budget;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Checker;
@@ -78,7 +79,7 @@ record WriteCycles(IntFunction<String> node, int nodes) implements Checker {
                         name(),
                         message,
                         Map.of("registers", lastWriterByKey.size()),
-                        List.of(new Evidence("G0", message, message, operations, Map.of(), null)))
+                        List.of(new Evidence(Anomaly.of("G0"), message, message, operations, Map.of(), null)))
                 .withGuarantee("no-write-cycle", lastWriterByKey.size());
     }
 

@@ -120,7 +120,7 @@ class LogClaimsTest {
             for (Evidence evidence :
                     new ReplicatedLog().check(history, Budget.ofDefaults()).evidence()) {
                 CLAIMS.assertTrue(history, evidence.message());
-                if (kinds.add(evidence.anomaly())) {
+                if (kinds.add(evidence.anomaly().id())) {
                     LaterFaults.assertKeepViolations(new ReplicatedLog(), history);
                 }
             }

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.schism.checkers.Budget;
 import io.schism.checkers.CheckResult;
-import io.schism.checkers.Evidence;
 import io.schism.checkers.Verdict;
 import io.schism.checkers.history.FaultPeriod;
 import io.schism.checkers.history.History;
@@ -51,7 +50,7 @@ class StallAwareCheckerTest {
 
         CheckResult result = new StallAwareChecker(new SetFull(false)).check(history, Budget.ofDefaults());
 
-        assertThat(result.evidence()).extracting(Evidence::anomaly).containsExactly("unexpected");
+        assertThat(result.evidence()).extracting(found -> found.anomaly().id()).containsExactly("unexpected");
         assertThat(result.guarantees().get(0).describe())
                 .isEqualTo("no-lost-element: 0 checked, 1 excused by stalled-convergence");
     }

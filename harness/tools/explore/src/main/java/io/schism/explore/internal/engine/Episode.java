@@ -18,7 +18,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.stream.LongStream;
 
 /**
  * An episode that has ended and been checked. In its history and trace, the time in whole seconds is the number of the
@@ -62,7 +61,7 @@ public record Episode(
     /** Returns a result that counts its violations, without which none is attributed to a known bug. */
     static CheckResult invalid(String checker, List<Evidence> violations) {
         Map<String, Long> counts = new LinkedHashMap<>();
-        violations.forEach(violation -> counts.merge(violation.anomaly(), 1L, Long::sum));
+        violations.forEach(violation -> counts.merge(violation.anomaly().id(), 1L, Long::sum));
         return CheckResult.invalid(checker, violations.get(0).message(), Map.of(), violations)
                 .withDetails(new CheckResult.Counts(counts));
     }
@@ -89,16 +88,13 @@ public record Episode(
 
     /** Returns this episode's failure of the same anomaly as another's. A known deviation matches only itself. */
     public Optional<Failure> find(Failure other) {
-        return evidenceOf(other)
-                .map(evidence -> new Failure(other.checker(), other.anomaly(), other.bug(), 1, evidence.message()));
+        return evidenceOf(other).map(evidence -> other.shownBy(evidence).withCount(1));
     }
 
     /** Returns the number of the step that completed a failure, or that of the last step if it is not known. */
     public int stepOf(Failure failure) {
         return evidenceOf(failure).stream()
-                .flatMapToLong(evidence -> evidence.details(CheckResult.FirstViolation.class)
-                        .map(first -> LongStream.of(first.firstViolationNanos()))
-                        .orElseGet(() -> evidence.completedAt().stream()))
+                .flatMapToLong(evidence -> evidence.time().stream())
                 .mapToInt(Episode::stepAt)
                 .findFirst()
                 .orElse(lines.size());

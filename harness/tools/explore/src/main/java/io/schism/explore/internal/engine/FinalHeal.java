@@ -10,6 +10,8 @@ import io.schism.explore.internal.schedule.ScheduleStep;
 import io.schism.explore.internal.schedule.StepKind;
 import io.schism.nemesis.control.Node;
 import io.schism.results.Incident;
+import io.schism.results.Incident.LoggedError;
+import io.schism.results.Incident.StallKind;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -181,27 +183,38 @@ final class FinalHeal {
                 ? stepper.running().stream().map(SteppedNode::name).toList()
                 : List.copyOf(behind);
         List<String> names = nodes.stream().map(Node::name).toList();
-        String signature = "cluster";
+        StallKind kind = StallKind.CLUSTER;
         String stall = "no write succeeded";
         if (acknowledged.isPresent()) {
-            signature = names.stream().allMatch(name -> IgnoredLearner.in(cluster.log.trace, start, name))
-                    ? "ignored learner"
-                    : "member";
+            kind = names.stream().allMatch(name -> IgnoredLearner.in(cluster.log.trace, start, name))
+                    ? StallKind.IGNORED_LEARNER
+                    : StallKind.MEMBER;
             stall = String.join(", ", names) + " did not apply a new write";
         } else if (IdleLeader.in(cluster.log.trace, start)) {
-            signature = "idle leader";
+            kind = StallKind.IDLE_LEADER;
         } else if (nodes.size() > 1 && stepper.running().stream().noneMatch(SteppedNode::leads)) {
-            signature = "no leader";
+            kind = StallKind.NO_LEADER;
             stall = "no node became a working leader";
+        }
+        List<LoggedError> errors = new ArrayList<>();
+        List<String> log = new ArrayList<>();
+        for (Node node : nodes) {
+            List<LoggedError> logged = exceptionsOf(node);
+            // The report supplies the heading of the first node.
+            if (!logged.isEmpty() && !node.equals(nodes.get(0))) {
+                log.add("Log of " + node + ":");
+            }
+            logged.forEach(error -> log.add((error.duringHeal() ? "during" : "before") + " the heal: " + error.text()));
+            errors.addAll(logged);
         }
         cluster.failures.add(new Incident.Failed(
                 cluster.log.now(),
                 SystemFailure.NO_PROGRESS,
-                signature,
+                kind.signature(),
                 names,
                 stall + " in " + Formats.count(rounds, "heartbeat interval") + ", although every message was delivered",
-                names.size() == 1 ? facts(names.get(0)) : Incident.NodeFacts.NONE,
-                exceptionsOf(nodes)));
+                (names.size() == 1 ? facts(names.get(0)) : Incident.NodeFacts.NONE).withErrors(errors),
+                log));
     }
 
     private Incident.NodeFacts facts(String node) {
@@ -217,23 +230,13 @@ final class FinalHeal {
         return Incident.NodeFacts.stuckInLockStep(snapshot);
     }
 
-    /** The report supplies the heading of the first node. */
-    private List<String> exceptionsOf(List<Node> nodes) throws IOException {
-        List<String> lines = new ArrayList<>();
-        for (Node name : nodes) {
-            Optional<SteppedNode> node = cluster.find(name).filter(found -> found.started);
-            if (node.isPresent()) {
-                String all = cluster.output(node.get(), node.get().logOffset);
-                String during =
-                        cluster.output(node.get(), Math.max(node.get().logOffset, logOffsets.getOrDefault(name, 0L)));
-                List<String> exceptions =
-                        StallLog.exceptions(all.substring(0, Math.max(0, all.length() - during.length())), during);
-                if (!exceptions.isEmpty() && !name.equals(nodes.get(0))) {
-                    lines.add("Log of " + name + ":");
-                }
-                lines.addAll(exceptions);
-            }
+    private List<LoggedError> exceptionsOf(Node name) throws IOException {
+        Optional<SteppedNode> node = cluster.find(name).filter(found -> found.started);
+        if (node.isEmpty()) {
+            return List.of();
         }
-        return lines;
+        String all = cluster.output(node.get(), node.get().logOffset);
+        String during = cluster.output(node.get(), Math.max(node.get().logOffset, logOffsets.getOrDefault(name, 0L)));
+        return StallLog.exceptions(all.substring(0, Math.max(0, all.length() - during.length())), during);
     }
 }

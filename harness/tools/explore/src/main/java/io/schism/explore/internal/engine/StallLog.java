@@ -1,6 +1,7 @@
 package io.schism.explore.internal.engine;
 
 import io.schism.process.spi.CrashReport;
+import io.schism.results.Incident.LoggedError;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -22,19 +23,19 @@ final class StallLog {
      * @param before what the node logged from its start until the heal
      * @param during what it logged since
      */
-    static List<String> exceptions(String before, String during) {
-        Map<String, String> latest = new LinkedHashMap<>();
-        collect(before, "before the heal: ", latest);
-        collect(during, "during the heal: ", latest);
-        List<String> lines = new ArrayList<>(latest.values());
-        return lines.subList(Math.max(0, lines.size() - MAX_EXCEPTIONS), lines.size());
+    static List<LoggedError> exceptions(String before, String during) {
+        Map<String, LoggedError> latest = new LinkedHashMap<>();
+        collect(before, false, latest);
+        collect(during, true, latest);
+        List<LoggedError> errors = new ArrayList<>(latest.values());
+        return errors.subList(Math.max(0, errors.size() - MAX_EXCEPTIONS), errors.size());
     }
 
-    private static void collect(String log, String phase, Map<String, String> latest) {
+    private static void collect(String log, boolean duringHeal, Map<String, LoggedError> latest) {
         for (Matcher exception = EXCEPTION.matcher(log); exception.find(); ) {
             String kind = exception.group().replaceAll("\\w*\\d\\w*", "");
             latest.remove(kind);
-            latest.put(kind, phase + CrashReport.printable(exception.group()));
+            latest.put(kind, new LoggedError(CrashReport.printable(exception.group()), duringHeal));
         }
     }
 }

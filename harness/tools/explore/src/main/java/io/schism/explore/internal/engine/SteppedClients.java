@@ -2,6 +2,7 @@ package io.schism.explore.internal.engine;
 
 import io.schism.api.system.LockStep.Request;
 import io.schism.api.system.LockStep.Response;
+import io.schism.checkers.Anomaly;
 import io.schism.checkers.Budget;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.CombinedChecker;
@@ -16,6 +17,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -206,8 +208,10 @@ final class SteppedClients {
                 && !read.elements().subList(0, common).equals(other.elements().subList(0, common))) {
             String message = "Replicas diverged: %s returned the writes %s, but %s had returned %s."
                     .formatted(read.node, read.elements(), other.node, other.elements());
-            divergence = Optional.of(new Evidence(
-                    "diverged-replicas", message, message, List.of(), new CheckResult.FirstViolation(log.now()), null));
+            divergence = Optional.of(
+                    new Evidence(Anomaly.of("diverged-replicas"), message, message, List.of(), Map.of(), null)
+                            .withNodes(List.of(read.node.name(), other.node.name()))
+                            .withTime(log.now()));
         }
     }
 

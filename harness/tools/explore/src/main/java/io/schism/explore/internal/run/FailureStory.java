@@ -47,7 +47,7 @@ public record FailureStory(String violation, Optional<String> rule, List<String>
         return new FailureStory(
                 staleRead(episode, failure).orElseGet(() -> inSteps(failure.message())),
                 Stream.of(RaftRule.values())
-                        .filter(rule -> rule.id().equals(failure.anomaly()))
+                        .filter(rule -> rule.id().equals(failure.anomaly().id()))
                         .map(RaftRule::describe)
                         .findFirst(),
                 events);

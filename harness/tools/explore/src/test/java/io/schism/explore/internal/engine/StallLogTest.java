@@ -2,6 +2,7 @@ package io.schism.explore.internal.engine;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.schism.results.Incident.LoggedError;
 import org.junit.jupiter.api.Test;
 
 class StallLogTest {
@@ -12,7 +13,7 @@ class StallLogTest {
 
         assertThat(StallLog.exceptions(before, during))
                 .containsExactly(
-                        "before the heal: IllegalStateException: closed",
-                        "during the heal: IOException: call 27 failed");
+                        new LoggedError("IllegalStateException: closed", false),
+                        new LoggedError("IOException: call 27 failed", true));
     }
 }

@@ -50,7 +50,7 @@ final class Counterexample {
     }
 
     private List<Phrase> describe() {
-        return switch (evidence.anomaly()) {
+        return switch (evidence.anomaly().id()) {
             case "stale", "lost" -> missingElement(evidence.subject().element().orElseThrow());
             case "nonlinearizable" -> calls.stream().anyMatch(call -> version(call) >= 0) ? staleRead() : staleValue();
             case "duplicate-elements" -> duplicateAppend();

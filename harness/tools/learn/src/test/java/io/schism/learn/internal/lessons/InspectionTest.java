@@ -2,6 +2,7 @@ package io.schism.learn.internal.lessons;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.schism.checkers.Anomaly;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Evidence;
 import io.schism.checkers.Verdict;
@@ -77,7 +78,7 @@ class InspectionTest {
                 "linearizable",
                 "stale",
                 Map.of(),
-                List.of(new Evidence("nonlinearizable", "stale", "stale", operations, Map.of(), null)));
+                List.of(new Evidence(Anomaly.NONLINEARIZABLE, "stale", "stale", operations, Map.of(), null)));
 
         LessonResult lessonResult = inspect(RequiredEvent.NEW_LEADER, stale, true, ELECTED);
 

@@ -7,6 +7,7 @@ import io.schism.api.spi.admin.Readiness;
 import io.schism.api.system.Database;
 import io.schism.api.system.Lifecycle;
 import io.schism.api.system.SystemOptions;
+import io.schism.checkers.Anomaly;
 import io.schism.checkers.Budget;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Checker;
@@ -185,7 +186,10 @@ public final class RaftLab {
                         .map(report -> ": " + report.message())
                         .orElse("");
         return CheckResult.invalid(
-                SCRIPT, message, Map.of(), List.of(new Evidence("crash", message, log, List.of(), Map.of(), null)));
+                SCRIPT,
+                message,
+                Map.of(),
+                List.of(new Evidence(Anomaly.of("crash"), message, log, List.of(), Map.of(), null)));
     }
 
     private CaseOutcome conclude(
@@ -234,7 +238,9 @@ public final class RaftLab {
                 labCase,
                 result.verdict(),
                 result.reason(),
-                decisive.allEvidence().findFirst().map(Evidence::anomaly),
+                decisive.allEvidence()
+                        .findFirst()
+                        .map(evidence -> evidence.anomaly().id()),
                 directory.reportFile(),
                 info.started(),
                 Duration.between(info.started(), Instant.now()));

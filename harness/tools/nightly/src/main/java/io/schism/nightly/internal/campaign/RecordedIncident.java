@@ -158,7 +158,7 @@ final class RecordedIncident {
         this.timeLimit = info.test().get(TestKey.TIME_LIMIT).toNanos();
         this.failedFast = run.failedFast();
         CheckResult result = run.readVerdict().orElseGet(() -> CheckResult.unknown("run", "no verdict"));
-        List<Failure> failures = Failure.chronological(run.readFailures(), result);
+        List<Failure> failures = Failure.chronological(run.readFailures());
         Map<String, List<Failure>> groups = new LinkedHashMap<>(Fingerprint.group(target, failures));
         // An anomaly that follows an accepted divergence is sought by its own id.
         failures.stream()
@@ -173,7 +173,7 @@ final class RecordedIncident {
         this.evidence = failure.flatMap(found -> found.evidenceIn(result));
         this.violation = group.stream()
                 .flatMap(entry -> entry.getValue().stream())
-                .mapToLong(found -> found.timeIn(result))
+                .mapToLong(Failure::time)
                 .reduce(timeLimit, Math::min);
         this.expected = new Expectation(
                 failure.map(Fingerprint::guarantee).orElse(""),
@@ -225,7 +225,7 @@ final class RecordedIncident {
                 .max(Comparator.comparingLong(fault -> fault.period().to()));
     }
 
-    /** Returns the node whose response completed the violation, or else the nodes that its description names. */
+    /** Returns the node whose response completed the violation, or else all nodes involved. */
     List<String> failingNodes() {
         Optional<String> responder = evidence.flatMap(found -> found.operations().stream()
                         .filter(operation -> operation.ofClient()
@@ -233,10 +233,7 @@ final class RecordedIncident {
                         .findFirst())
                 .map(operation -> info.nodeOf(operation.process()))
                 .filter(node -> !node.isEmpty());
-        List<String> words = List.of(expected.violation().split("\\W+"));
-        return responder
-                .map(List::of)
-                .orElseGet(() -> info.nodes().stream().filter(words::contains).toList());
+        return responder.map(List::of).or(() -> evidence.map(Evidence::nodes)).orElse(List.of());
     }
 
     /** Returns the kinds of request in the counterexample. */

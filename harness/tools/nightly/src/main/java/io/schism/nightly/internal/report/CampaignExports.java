@@ -109,7 +109,7 @@ final class CampaignExports {
                         kind.status(),
                         kind.representative().target(),
                         kind.failure().checker(),
-                        kind.failure().anomaly(),
+                        kind.failure().kind(),
                         kind.bug(),
                         kind.times(),
                         kind.violations(),

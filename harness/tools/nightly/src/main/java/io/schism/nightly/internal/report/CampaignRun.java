@@ -8,6 +8,7 @@ import com.fasterxml.jackson.databind.SerializerProvider;
 import com.fasterxml.jackson.databind.annotation.JsonDeserialize;
 import com.fasterxml.jackson.databind.annotation.JsonSerialize;
 import com.fasterxml.jackson.databind.util.StdConverter;
+import io.schism.checkers.Anomaly;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Guarantee;
 import io.schism.checkers.Verdict;
@@ -160,7 +161,7 @@ public record CampaignRun(
         test = Objects.requireNonNullElse(test, TestSpec.EMPTY);
         Objects.requireNonNull(started, "started");
         failures = verdict == Verdict.INVALID && failures.isEmpty()
-                ? List.of(new Failure("run", "", "", 1, reason))
+                ? List.of(new Failure("run", Anomaly.UNSPECIFIED, "", 1, reason))
                 : List.copyOf(failures);
         if (incomplete.isEmpty() && (verdict == null || verdict == Verdict.UNKNOWN)) {
             incomplete = reason.isEmpty() ? "no reason was recorded" : reason;

@@ -222,7 +222,7 @@ record FailureKind(
     }
 
     String heading() {
-        String anomaly = failure.anomaly().isEmpty() ? failure.checker() : failure.anomaly();
+        String anomaly = failure.kind().isEmpty() ? failure.checker() : failure.kind();
         return String.join(", ", workloads) + " on " + representative.target() + ": " + anomaly
                 + (failure.exceedsLimit() ? " limit" : "");
     }

@@ -6,6 +6,7 @@ import io.schism.api.bugs.KnownBug;
 import io.schism.api.bugs.KnownBug.Expected;
 import io.schism.api.bugs.KnownBug.Measured;
 import io.schism.api.bugs.Signature;
+import io.schism.checkers.Anomaly;
 import io.schism.checkers.CheckResult;
 import io.schism.results.Classification;
 import io.schism.results.Failure;
@@ -103,7 +104,7 @@ class BugReportTest {
                 CheckResult.invalid("run", "reason", Map.of(), List.of()),
                 List.of(),
                 new Classification(
-                        List.of(new Failure("checker", "anomaly", attributed, 1, "message")),
+                        List.of(new Failure("checker", Anomaly.of("anomaly"), attributed, 1, "message")),
                         Optional.empty(),
                         Optional.empty()),
                 false);

@@ -3,6 +3,7 @@ package io.schism.nightly.internal.report;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.schism.checkers.Anomaly;
 import io.schism.checkers.Verdict;
 import io.schism.results.Failure;
 import io.schism.results.spec.TestSpec;
@@ -81,7 +82,7 @@ class CampaignDirectoryTest {
                 61_500,
                 Verdict.INVALID,
                 "replay: Stale read",
-                List.of(new Failure("replay", "stale-read", "stale", 1, "replay: Stale read")),
+                List.of(new Failure("replay", Anomaly.STALE_READ, "stale", 1, "replay: Stale read")),
                 "",
                 false,
                 "runs/store-1",

@@ -2,6 +2,7 @@ package io.schism.nightly.internal.report;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.schism.checkers.Anomaly;
 import io.schism.checkers.Verdict;
 import io.schism.core.spi.verdict.Baseline;
 import io.schism.results.Failure;
@@ -420,7 +421,8 @@ class CampaignReportTest {
                 reason,
                 anomaly.isEmpty()
                         ? List.of()
-                        : List.of(new Failure(anomaly.split(": ")[0], anomaly.split(": ")[1], "", 1, reason)),
+                        : List.of(
+                                new Failure(anomaly.split(": ")[0], Anomaly.of(anomaly.split(": ")[1]), "", 1, reason)),
                 "",
                 false,
                 "runs/" + workload + "/" + number,

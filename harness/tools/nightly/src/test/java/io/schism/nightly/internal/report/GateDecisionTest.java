@@ -6,6 +6,7 @@ import static io.schism.nightly.internal.report.SampleRuns.LOST;
 import static io.schism.nightly.internal.report.SampleRuns.run;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.schism.checkers.Anomaly;
 import io.schism.core.spi.verdict.Baseline;
 import io.schism.core.spi.verdict.Baseline.Decision;
 import io.schism.core.spi.verdict.Baseline.Entry;
@@ -45,7 +46,7 @@ class GateDecisionTest {
 
     @Test
     void addsUpTheViolationsOfABugOverItsAnomalies() {
-        Failure other = new Failure("lease", "early", "lease-bug", 3, "");
+        Failure other = new Failure("lease", Anomaly.of("early"), "lease-bug", 3, "");
 
         assertThat(gate.decide(run(1, "", LEASE, other)))
                 .containsExactly(new Decision(

@@ -2,6 +2,7 @@ package io.schism.nightly.internal.report;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.schism.checkers.Anomaly;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Verdict;
 import io.schism.core.spi.verdict.Baseline;
@@ -25,9 +26,10 @@ import org.junit.jupiter.api.io.TempDir;
 class GateTest {
     private static final String ETCD = "etcd 3.7.5, local";
     private static final LocalDate TODAY = LocalDate.of(2026, 12, 17);
-    private static final Failure LEASE = new Failure("replay", "lease-expired-early", "lease-bug", 3, "Lease expired.");
-    private static final Failure LOST = new Failure("replay", "lost-write", "", 1, "Lost write.");
-    private static final Failure SLOW = new Failure("limits", "p99", "", 1, "p99 latency was 3 s");
+    private static final Failure LEASE =
+            new Failure("replay", Anomaly.LEASE_EXPIRED_EARLY, "lease-bug", 3, "Lease expired.");
+    private static final Failure LOST = new Failure("replay", Anomaly.LOST_WRITE, "", 1, "Lost write.");
+    private static final Failure SLOW = new Failure("limits", Anomaly.of("p99"), "", 1, "p99 latency was 3 s");
     private static final String LOST_ID = Fingerprint.of(ETCD, LOST);
     private static final String NO_MEMORY = "harness: the heap is full";
 
@@ -47,7 +49,7 @@ class GateTest {
     @Test
     void fingerprintSurvivesPatchUpgradesButNotOtherSettings() {
         assertThat(LOST_ID).as("users have committed this value").isEqualTo("ceeb4b8d");
-        assertThat(Fingerprint.of("etcd 3.7.6, local", new Failure("replay", "lost-write", "", 9, "Other text.")))
+        assertThat(Fingerprint.of("etcd 3.7.6, local", new Failure("replay", Anomaly.LOST_WRITE, "", 9, "Other text.")))
                 .isEqualTo(LOST_ID);
         assertThat(List.of("etcd 3.6.5, local", "etcd 3.7.5 unsafe-no-fsync=on, local", "ratis 3.7.5, local"))
                 .noneMatch(other -> Fingerprint.of(other, LOST).equals(LOST_ID));
@@ -181,7 +183,7 @@ class GateTest {
 
     @Test
     void validRetryDoesNotEraseAFailedRestart() {
-        add(1, NO_MEMORY, new Failure("supervisor", "failed-restart", "", 3, "Failed restart."));
+        add(1, NO_MEMORY, new Failure("supervisor", Anomaly.of("failed-restart"), "", 3, "Failed restart."));
         add(1, "");
 
         assertResults(1, "invalid", "valid", "valid");

@@ -1,5 +1,6 @@
 package io.schism.nightly.internal.report;
 
+import io.schism.checkers.Anomaly;
 import io.schism.checkers.Verdict;
 import io.schism.results.Failure;
 import io.schism.results.spec.TestSpec;
@@ -10,9 +11,9 @@ import java.util.Map;
 /** Runs and failures for the tests of the gate. */
 final class SampleRuns {
     static final String ETCD = "etcd 3.7.5, local";
-    static final Failure LEASE = new Failure("replay", "lease-expired-early", "lease-bug", 3, "Lease expired.");
-    static final Failure LOST = new Failure("replay", "lost-write", "", 1, "Lost write.");
-    static final Failure CRASH = new Failure("supervisor", "crash", "crash-bug", 1, "Crash.");
+    static final Failure LEASE = new Failure("replay", Anomaly.LEASE_EXPIRED_EARLY, "lease-bug", 3, "Lease expired.");
+    static final Failure LOST = new Failure("replay", Anomaly.LOST_WRITE, "", 1, "Lost write.");
+    static final Failure CRASH = new Failure("supervisor", Anomaly.of("crash"), "crash-bug", 1, "Crash.");
 
     private SampleRuns() {}
 

@@ -1,0 +1,23 @@
+package io.schism.checkers.spi.replica;
+
+import java.util.List;
+
+/** The details of {@link io.schism.checkers.Anomaly#REPLICAS_DIVERGED}: states that should have been equal. Immutable. */
+public record ReplicaStates(List<Reported> states) {
+    public ReplicaStates {
+        states = states.stream().distinct().toList();
+    }
+
+    /**
+     * One state of a node, which may have reported several.
+     *
+     * @param state an opaque description; equal states have equal descriptions
+     * @param finalHash whether it is a state hash that was taken after the run
+     */
+    public record Reported(String node, String state, boolean finalHash) {}
+
+    /** Returns the nodes that reported a state, sorted by name. */
+    public List<String> nodes() {
+        return states.stream().map(Reported::node).distinct().sorted().toList();
+    }
+}
