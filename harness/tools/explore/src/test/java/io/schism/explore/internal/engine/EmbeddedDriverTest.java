@@ -5,6 +5,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.schism.api.system.LockStep.Request;
 import io.schism.api.system.SystemOptions;
+import io.schism.checkers.history.Operation;
+import io.schism.checkers.raft.RaftEvent;
+import io.schism.checkers.raft.RaftMessage;
 import io.schism.explore.ToyStore;
 import io.schism.explore.internal.schedule.ClusterShape;
 import io.schism.explore.internal.schedule.ScheduleStep;
@@ -40,6 +43,15 @@ class EmbeddedDriverTest {
                             error == null ? ((Ping) echo).payload().orElseThrow() : "timeout"));
         }
 
+        /** n2 asks n1 before it reads, in a message that it does not describe. */
+        @Override
+        public CompletableFuture<byte[]> read(byte[] query) {
+            return context.name().equals("n1")
+                    ? super.read(query)
+                    : context.call("n1", "ping", new Ping(Optional.empty()), Optional.empty(), Duration.ofSeconds(1))
+                            .thenCompose(echo -> super.read(query));
+        }
+
         @Override
         public void receive(String from, Object message) {
             Call call = (Call) message;
@@ -61,8 +73,12 @@ class EmbeddedDriverTest {
 
     /** Returns what the nodes have printed. */
     private static String play(ClassLoading loading, String steps) throws IOException {
+        return String.join("", run(loading, steps).output().values());
+    }
+
+    private static Episode run(ClassLoading loading, String steps) throws IOException {
         try (Workspace workspace = new Workspace(Optional.empty())) {
-            Episode episode = Stepper.run(
+            return Stepper.run(
                     new Callers().lockStep(SystemOptions.local(Map.of(), Optional.empty())),
                     new ClusterShape(1, 0, false, Map.of()),
                     workspace,
@@ -71,7 +87,6 @@ class EmbeddedDriverTest {
                             .toList()),
                     loading,
                     () -> true);
-            return String.join("", episode.output().values());
         }
     }
 
@@ -98,5 +113,21 @@ class EmbeddedDriverTest {
         assertThatThrownBy(() -> play(ClassLoading.FRESH, "add-learner n1 n2"))
                 .isInstanceOf(IOException.class)
                 .hasMessageContainingAll("cannot be copied", "java.lang.Object");
+    }
+
+    @Test
+    void theReadIndexRulesSeeAReadOnlyIfItsNodeServedItAlone() throws IOException {
+        Episode episode =
+                run(ClassLoading.WARM, CALL + "read n2, read n1, deliver ping n2>n1, deliver ping-response n1>n2");
+
+        assertThat(episode.history().operations())
+                .filteredOn(operation -> operation.type() == Operation.Type.OK)
+                .hasSize(2);
+        assertThat(episode.trace())
+                .filteredOn(RaftEvent.Sent.class::isInstance)
+                .map(event -> ((RaftEvent.Sent) event).message())
+                .filteredOn(message -> message.type() == RaftMessage.MessageType.READ_INDEX_RESPONSE)
+                .map(RaftMessage::from)
+                .containsExactly("n1");
     }
 }
