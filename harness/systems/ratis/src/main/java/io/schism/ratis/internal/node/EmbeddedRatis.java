@@ -16,6 +16,7 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.apache.ratis.conf.RaftProperties;
+import org.apache.ratis.metrics.MetricRegistries;
 import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
 import org.apache.ratis.proto.RaftProtos.RoleInfoProto;
 import org.apache.ratis.protocol.ClientId;
@@ -88,7 +89,7 @@ public final class EmbeddedRatis implements EmbeddedNode {
     public void start(Context newContext) throws IOException {
         context = newContext;
         SYSTEM_PROPERTIES.forEach(System::setProperty);
-        forgetBatchedLogMessages();
+        forgetCrashedServers();
         List<String> arguments =
                 new ArrayList<>(context.setting(ARGUMENTS).lines().toList());
         arguments.addAll(List.of(
@@ -114,8 +115,9 @@ public final class EmbeddedRatis implements EmbeddedNode {
         division = server.getDivision(RatisConfiguration.GROUP);
     }
 
-    /** Ratis batches repeated log messages in a static map. Those of a crashed server never expire, and retain it. */
-    private static void forgetBatchedLogMessages() {
+    /** Empties the static maps in which Ratis would retain crashed servers: its gauges, and its batched log messages. */
+    private static void forgetCrashedServers() {
+        MetricRegistries.global().clear();
         try {
             Field cache = Class.forName("org.apache.ratis.util.BatchLogger").getDeclaredField("LOG_CACHE");
             cache.setAccessible(true);

@@ -170,6 +170,9 @@ final class EmbeddedDriver implements LockStep.Driver {
                 process.dispose();
             }
         } finally {
+            // A node that a static field retains must not retain its peers too.
+            members.clear();
+            processes.clear();
             loaders.endEpisode();
         }
     }
