@@ -10,6 +10,7 @@ import io.schism.core.spi.verdict.RunOutcome;
 import io.schism.core.spi.verdict.RunVerdict;
 import io.schism.explore.internal.engine.Episode;
 import io.schism.explore.internal.engine.Stepper;
+import io.schism.explore.internal.schedule.ScheduleStep;
 import io.schism.explore.internal.schedule.StepKind;
 import io.schism.explore.internal.search.EpisodePool;
 import io.schism.explore.internal.search.RandomSearch;
@@ -260,8 +261,17 @@ public final class Exploration {
     /** Replays a failure with fresh classes, unless its nodes had their own. No time limit ends that replay. */
     private boolean recurs(Hit hit, EpisodePool pool) throws IOException {
         Episode episode = hit.episode();
+        List<ScheduleStep> steps = episode.steps();
+        int failing = hit.steps().size();
+        Stepper.Script untilFailure = cluster -> {
+            Stepper.Script.of(steps.subList(0, failing)).play(cluster);
+            // Some anomalies are proven only by later reads.
+            if (hit.in(cluster.check()).isEmpty()) {
+                Stepper.Script.of(steps.subList(failing, steps.size())).play(cluster);
+            }
+        };
         return !pool.mayShareClasses(episode.shape())
-                || pool.runFresh(episode.shape(), Stepper.Script.of(episode.steps()), () -> !stopped)
+                || pool.runFresh(episode.shape(), untilFailure, () -> !stopped)
                         .flatMap(hit::in)
                         .isPresent();
     }
