@@ -23,8 +23,11 @@ final class ReadIndexRules {
     /** The last request that each member got again after it had been answered. */
     private final Map<String, Traced> retries = new HashMap<>();
 
-    /** A request, and the message with the highest commit index at that time. */
-    private record Request(Traced sent, @Nullable Traced announcement, boolean answered) {
+    /** A request, the message with the highest commit index at that time, and the response once it has been sent. */
+    private record Request(
+            Traced sent,
+            @Nullable Traced announcement,
+            @Nullable RaftMessage reply) {
         boolean precedes(@Nullable Traced response) {
             return response != null
                     && response.position() > sent.position()
@@ -40,7 +43,7 @@ final class ReadIndexRules {
     void request(Traced sent) {
         Map<Long, Request> recent = requests.computeIfAbsent(sent.message().from(), member -> new LinkedHashMap<>());
         // A response may belong to any attempt, so only the first counts.
-        recent.putIfAbsent(sent.message().request(), new Request(sent, logs.announcement, false));
+        recent.putIfAbsent(sent.message().request(), new Request(sent, logs.announcement, null));
         if (recent.size() > MAX_REQUESTS_PER_MEMBER) {
             recent.remove(recent.keySet().iterator().next());
         }
@@ -49,7 +52,7 @@ final class ReadIndexRules {
     void deliver(Traced delivered) {
         RaftMessage message = delivered.message();
         Request request = requests.getOrDefault(message.from(), Map.of()).get(message.request());
-        if (request != null && request.answered()) {
+        if (request != null && request.reply() != null) {
             retries.put(message.to(), delivered);
         }
     }
@@ -61,7 +64,7 @@ final class ReadIndexRules {
         if (request == null || response.rejected()) {
             return;
         }
-        recent.put(response.request(), new Request(request.sent(), request.announcement(), true));
+        recent.put(response.request(), new Request(request.sent(), request.announcement(), response));
         TermState latest = ledTerm(response, term -> true);
         Traced announcement = request.announcement();
         long commit = announcement == null ? 0 : announcement.message().commit();
@@ -75,7 +78,7 @@ final class ReadIndexRules {
                     describe(response) + ", but entry " + commit + " was committed before the request",
                     cite(announcement).cite(request.sent()).cite(sent));
         }
-        if (latest == null) {
+        if (latest == null || isRelayed(response, request)) {
             return;
         }
         Predicate<TermState> confirmed = term -> logs.quorum(
@@ -102,6 +105,21 @@ final class ReadIndexRules {
                             .cite(request.sent())
                             .cite(sent));
         }
+    }
+
+    /**
+     * Returns whether a former leader passes on the index that another member gave it for a later request of its own. That
+     * member's response has been checked.
+     */
+    private boolean isRelayed(RaftMessage response, Request request) {
+        return response.term() == 0
+                && requests.getOrDefault(response.from(), Map.of()).values().stream()
+                        .filter(forwarded ->
+                                forwarded.sent().position() > request.sent().position())
+                        .map(Request::reply)
+                        .anyMatch(reply -> reply != null
+                                && !reply.from().equals(response.from())
+                                && reply.index() == response.index());
     }
 
     /**

@@ -175,4 +175,27 @@ final class RaftRulesTest {
         control.assertClean();
         assertThat(control.report().cases().get(rule.id())).isPositive();
     }
+
+    @Test
+    void aFormerLeaderMayRelayOnlyAReadIndexThatItRequestedAfterTheRead() {
+        relayedRead(true).assertClean();
+        assertThat(relayedRead(false).broken()).containsExactly("read-index-confirmed");
+    }
+
+    /** c asks the former leader a, which returns the index that it got from the leader b. */
+    private static RaftScript relayedRead(boolean forwardsAfterTheRequest) {
+        RaftMessage request = RaftMessage.of(MessageType.READ_INDEX, "c", "a", 0);
+        RaftMessage forwarded = RaftMessage.of(MessageType.READ_INDEX, "a", "b", 0);
+        return new RaftScript()
+                .firstTerm()
+                .elect("b", "a", 2, 1, 1)
+                .replicate("b", "a", 2, entry(2, 2))
+                .pass(forwardsAfterTheRequest ? request : forwarded)
+                .pass(forwardsAfterTheRequest ? forwarded : request)
+                .pass(RaftMessage.of(MessageType.HEARTBEAT_RESPONSE, "a", "b", 2))
+                .pass(RaftMessage.of(MessageType.READ_INDEX_RESPONSE, "b", "a", 0)
+                        .at(0, 2))
+                .send(RaftMessage.of(MessageType.READ_INDEX_RESPONSE, "a", "c", 0)
+                        .at(0, 2));
+    }
 }
