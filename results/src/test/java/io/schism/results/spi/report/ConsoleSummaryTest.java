@@ -122,7 +122,8 @@ class ConsoleSummaryTest {
     void leadsWithTheEarliestViolationAndOnlyTheEventsBeforeIt() {
         RunRecord stale = SampleRuns.invalid(900);
         ViolationCollector hashes = new ViolationCollector("hashes");
-        hashes.addOnNodes(Anomaly.REPLICAS_DIVERGED, "Replicas diverged on n1", List.of("n1"), new ReplicaStates(List.of()));
+        hashes.addOnNodes(
+                Anomaly.REPLICAS_DIVERGED, "Replicas diverged on n1", List.of("n1"), new ReplicaStates(List.of()));
         hashes.observedAt(1_000_000);
         CheckResult result =
                 CheckResult.compose("run", List.of(stale.result().parts().get(0), hashes.result(Map.of(), null, "")));
