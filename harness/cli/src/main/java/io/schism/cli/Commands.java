@@ -21,7 +21,6 @@ final class Commands {
             CheckCommand.class,
             ReplayCommand.class,
             DoctorCommand.class,
-            ContractCommand.class,
             FetchCommand.class,
             ServeCommand.class,
             CompletionCommand.class,

@@ -27,11 +27,20 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** {@code schism doctor}: reports which features are available on this machine. */
-@Command(name = "doctor", description = "Show what works on this machine, what does not, and how to fix it.")
+/** {@code schism doctor}: reports which features are available on this machine, or checks the adapter of a system. */
+@Command(
+        name = "doctor",
+        abbreviateSynopsis = true,
+        description = {
+            "Show what works on this machine or in your system's adapter, and how to fix what does not.",
+            "With --system or --client, starts a cluster and sends one request at a time. If that works, pauses, kills "
+                    + "and isolates nodes."
+        },
+        footer = {"", "Exit codes: 0 done, 1 a check of the adapter failed, 64 usage error, 70 harness error."})
 @HelpPosition(group = HelpPosition.Group.SET_UP, value = 140)
 final class DoctorCommand extends Subcommand {
     @Option(
@@ -43,7 +52,8 @@ final class DoctorCommand extends Subcommand {
     @Option(
             names = "--env",
             paramLabel = "NAME",
-            description = "ssh: check the machines of --hosts instead of this one; exits with 70 if one is unusable.")
+            description = "ssh: check the machines of --hosts instead of this one; exits with 70 if one is unusable. "
+                    + "With --system or --client: where the nodes run (default: local).")
     private @Nullable String environment;
 
     @Option(
@@ -66,6 +76,9 @@ final class DoctorCommand extends Subcommand {
                     + "programs on this machine) or harness (build Schism's own image, for nightly --on kubernetes).")
     private @Nullable ImageAction imageAction;
 
+    @ArgGroup(exclusive = false, heading = "%nCheck the adapter of your own system:%n")
+    private @Nullable AdapterCheck adapter;
+
     private enum ImageAction {
         LIST,
         REMOVE,
@@ -75,6 +88,9 @@ final class DoctorCommand extends Subcommand {
 
     @Override
     public Integer call() {
+        if (adapter != null) {
+            return checkAdapter(adapter).number();
+        }
         if (imageAction != null) {
             manageImages(imageAction);
             return ExitCode.VALID.number();
@@ -111,6 +127,15 @@ final class DoctorCommand extends Subcommand {
         // an optional feature.
         boolean usable = hosts.isEmpty() || machine.stream().allMatch(DoctorCheck::passed);
         return (usable ? ExitCode.VALID : ExitCode.HARNESS).number();
+    }
+
+    private ExitCode checkAdapter(AdapterCheck check) {
+        for (String option : List.of("--binary", "--hosts", "--all", "--json", "--images")) {
+            if (spec.commandLine().getParseResult().hasMatchedOption(option)) {
+                throw new UsageException(option + " does not apply to the check of an adapter; remove it");
+            }
+        }
+        return check.run(plugins(), environment, out(), err());
     }
 
     private void manageImages(ImageAction action) {

@@ -127,7 +127,7 @@ class CustomSystemIT {
     @Test
     void fixedStoreMeetsTheContract() throws IOException {
         assertThat(ForkedJvm.output(
-                        Map.of("FIXED", "true"), "--plugin", classes.toString(), "contract", "--system", "my-store"))
+                        Map.of("FIXED", "true"), "--plugin", classes.toString(), "doctor", "--system", "my-store"))
                 .containsPattern("ok +restart")
                 .contains(" 0 failed");
     }

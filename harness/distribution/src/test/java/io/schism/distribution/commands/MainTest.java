@@ -127,7 +127,7 @@ class MainTest {
 
     @Test
     void rejectsAnOptionOfAnotherCommand() {
-        CommandRun run = CommandRun.of("doctor", "--system", "nothing");
+        CommandRun run = CommandRun.of("doctor", "--faults", "kill");
 
         assertThat(run.exit()).isEqualTo(64);
         assertThat(run.err().lines()).singleElement().asString().startsWith("schism: ");

@@ -1,14 +1,13 @@
 package io.schism.cli;
 
 import io.schism.cli.spi.console.ExitCode;
-import io.schism.cli.spi.console.HelpPosition;
 import io.schism.cli.spi.console.Interrupts;
-import io.schism.cli.spi.console.Subcommand;
 import io.schism.cli.spi.console.UsageException;
 import io.schism.contract.ContractReport;
 import io.schism.core.spi.doctor.Doctor;
 import io.schism.core.spi.options.RunConfiguration;
 import io.schism.core.spi.options.RunOptions;
+import io.schism.core.spi.plugin.Plugins;
 import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -17,20 +16,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
-import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** {@code schism contract}: checks the adapter of a system. */
-@Command(
-        name = "contract",
-        abbreviateSynopsis = true,
-        description = {
-            "Check the adapter of your own system before you test the system.",
-            "Starts a cluster and sends one request at a time. If that works, pauses, kills and isolates nodes."
-        },
-        footer = {"", "Exit codes: 0 no check failed, 1 a check failed, 64 usage error, 70 harness error."})
-@HelpPosition(group = HelpPosition.Group.OWN_SYSTEM, value = 120)
-final class ContractCommand extends Subcommand {
+/** The options and the action of {@code schism doctor} that check a system's adapter against the contract. */
+final class AdapterCheck {
     @Option(names = "--system", paramLabel = "NAME", description = "The system whose adapter to check.")
     private @Nullable String system;
 
@@ -56,9 +45,6 @@ final class ContractCommand extends Subcommand {
             description = "The requests of --client to check: register (default), set or append.")
     private @Nullable String workload;
 
-    @Option(names = "--env", paramLabel = "NAME", description = "Where the nodes run (default: local).")
-    private @Nullable String environment;
-
     @Option(names = "--set", paramLabel = "NAME=VALUE", description = "Change a setting of the system. Repeatable.")
     private Map<String, String> settings = new LinkedHashMap<>();
 
@@ -71,16 +57,14 @@ final class ContractCommand extends Subcommand {
             description = "How long the cluster may take to start or to serve a request (default: as for test).")
     private @Nullable Duration readyTimeout;
 
-    @Override
-    public Integer call() {
+    /** Starts a cluster in the environment, or else in the default one, and prints the result of each check. */
+    ExitCode run(Plugins plugins, @Nullable String environment, PrintWriter out, PrintWriter err) {
         if ((system == null) == (client == null)) {
             throw new UsageException("name what to check with either --system NAME or --client PROGRAM");
         }
-        PrintWriter out = out();
-        PrintWriter err = err();
         try (Interrupts interrupts = Interrupts.handledBy(Thread.currentThread()::interrupt)) {
             RunOptions options = RunConfiguration.builder()
-                    .plugins(plugins())
+                    .plugins(plugins)
                     .composeNodes(composeNodes)
                     .settings(settings)
                     .callTimeout(callTimeout);
@@ -95,7 +79,7 @@ final class ContractCommand extends Subcommand {
             ContractReport report = Doctor.checkContract(
                     options.build(), line -> print(err, line), result -> print(out, result.toString()));
             print(out, report.summary());
-            return (report.passed() ? ExitCode.VALID : ExitCode.INVALID).number();
+            return report.passed() ? ExitCode.VALID : ExitCode.INVALID;
         } catch (IllegalArgumentException e) {
             throw new UsageException(String.valueOf(e.getMessage()));
         }
