@@ -16,6 +16,7 @@
     <module>libraries/process</module>
     <module>libraries/contract</module>
     <module>libraries/grpc</module>
+    <module>libraries/maven</module>
     <module>state-machine</module>
     <module>environments/linux</module>
     <module>environments/local</module>

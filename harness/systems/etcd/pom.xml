@@ -41,6 +41,12 @@
       <artifactId>schism-grpc</artifactId>
     </dependency>
     <dependency>
+      <!-- Only downloads need it, so it stays off the class path of a user's tests. -->
+      <groupId>io.schism</groupId>
+      <artifactId>schism-maven</artifactId>
+      <optional>true</optional>
+    </dependency>
+    <dependency>
       <groupId>org.bouncycastle</groupId>
       <artifactId>bcpkix-jdk18on</artifactId>
     </dependency>

@@ -45,6 +45,12 @@
       <artifactId>schism-grpc</artifactId>
     </dependency>
     <dependency>
+      <!-- Only downloads need it, so it stays off the class path of a user's tests. -->
+      <groupId>io.schism</groupId>
+      <artifactId>schism-maven</artifactId>
+      <optional>true</optional>
+    </dependency>
+    <dependency>
       <groupId>org.apache.ratis</groupId>
       <artifactId>ratis-server</artifactId>
     </dependency>

@@ -150,7 +150,8 @@ public final class EtcdProvider
                 - `schism fetch etcd 3.7` installs the latest 3.7 release there, and `schism fetch etcd 3.5.16` that exact one.
                   It downloads the official archive from GitHub and verifies it against the release's `SHA256SUMS`. A checksum
                   mismatch is an error. If the download fails and Go is installed, it builds 3.5 or later from Go modules instead.
-                - `schism fetch` honors `https_proxy` (without authentication) and `no_proxy`. With `--mirror URL`, it reads
+                - `schism fetch jetcd` uses the mirrors, credentials and proxies of your Maven `settings.xml`.
+                - `schism fetch etcd` honors `https_proxy` (without authentication) and `no_proxy`. With `--mirror URL`, it reads
                   `URL/vVERSION/SHA256SUMS` and the archive beside it, and finds the latest release in the listing at `URL/`.
                 - With `--env docker`, Schism builds an image from the same binary, on demand or with `./schism doctor --images build`.
                   `--image NAME` uses any image that contains etcd, and needs no local binary. Without a binary or an

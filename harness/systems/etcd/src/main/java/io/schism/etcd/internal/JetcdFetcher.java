@@ -2,6 +2,7 @@ package io.schism.etcd.internal;
 
 import io.schism.api.environment.EnvironmentException;
 import io.schism.api.system.ReleaseFetcher;
+import io.schism.maven.spi.MavenRepositories;
 import io.schism.process.spi.Sha256;
 import io.schism.results.spi.file.ResourceText;
 import io.schism.results.spi.report.CommandLine;
@@ -24,13 +25,14 @@ public final class JetcdFetcher implements ReleaseFetcher {
 
     private final Path directory;
     private final Path home;
-    private final Downloads downloads;
+    private final Map<String, String> environment;
     private final List<Jar> jars;
 
-    /** A jar and its path in a Maven repository. */
-    record Jar(String sha256, String path) {
+    /** A jar with its {@code group:artifact:version}. */
+    record Jar(String sha256, String coordinates) {
         Path in(Path directory) {
-            return directory.resolve(path.substring(path.lastIndexOf('/') + 1));
+            return directory.resolve(
+                    coordinates.substring(coordinates.indexOf(':') + 1).replace(':', '-') + ".jar");
         }
 
         boolean matches(Path file) throws IOException {
@@ -47,7 +49,7 @@ public final class JetcdFetcher implements ReleaseFetcher {
         this.directory =
                 EtcdReleases.cache(environment).resolve("jetcd/" + VERSION).toAbsolutePath();
         this.home = home;
-        this.downloads = new Downloads(environment);
+        this.environment = Map.copyOf(environment);
         this.jars = jars;
     }
 
@@ -89,23 +91,19 @@ public final class JetcdFetcher implements ReleaseFetcher {
             throw new IllegalArgumentException("jetcd " + version + " cannot be fetched; use " + VERSION
                     + ", or --set client=jetcd for the bundled release");
         }
-        try (Staging staging = new Staging(directory)) {
-            MavenSettings maven = MavenSettings.of(home);
-            String remote = mirror.orElse(maven.central()).toString().replaceFirst("/*$", "/");
+        try (Staging staging = new Staging(directory);
+                MavenRepositories maven = MavenRepositories.open(
+                        home, environment, mirror, staging.directory().resolve("downloads"))) {
             for (Jar jar : jars) {
                 if (jar.matches(jar.in(directory))) {
                     continue;
                 }
                 Path staged = jar.in(staging.directory());
-                Path local = maven.localRepository().resolve(jar.path());
-                if (jar.matches(local)) {
-                    Files.copy(local, staged);
-                } else {
-                    progress.accept("downloading " + staged.getFileName());
-                    downloads.save(URI.create(remote + jar.path()), staged);
-                }
+                progress.accept("fetching " + staged.getFileName());
+                Path resolved = maven.jar(jar.coordinates());
+                Files.copy(resolved, staged);
                 if (!jar.matches(staged)) {
-                    throw new IOException(jar.path() + " does not have the SHA-256 checksum " + jar.sha256());
+                    throw new IOException(resolved + " does not have the SHA-256 checksum " + jar.sha256());
                 }
                 Files.move(staged, jar.in(directory), StandardCopyOption.ATOMIC_MOVE);
             }
@@ -113,7 +111,7 @@ public final class JetcdFetcher implements ReleaseFetcher {
         } catch (IOException e) {
             throw new EnvironmentException(
                     "jetcd " + VERSION + " cannot be fetched (" + e.getMessage()
-                            + "); name another Maven repository with --mirror",
+                            + "); check ~/.m2, or name another Maven repository with --mirror",
                     e);
         }
     }

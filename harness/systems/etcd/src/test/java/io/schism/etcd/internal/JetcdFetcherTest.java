@@ -3,13 +3,11 @@ package io.schism.etcd.internal;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.sun.net.httpserver.HttpServer;
 import io.schism.process.spi.Sha256;
-import java.io.IOException;
-import java.net.InetSocketAddress;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.MessageDigest;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -25,57 +23,51 @@ class JetcdFetcherTest {
     private JetcdFetcher fetcher;
 
     @BeforeEach
-    void pinOneJar() throws IOException {
+    void pinOneJar() throws Exception {
         local = Files.writeString(
-                Files.createDirectories(home.resolve("elsewhere/g")).resolve("a.jar"), "right");
+                Files.createDirectories(home.resolve(".m2/repository/g/a/1")).resolve("a-1.jar"), "right");
         fetcher = new JetcdFetcher(
                 Map.of("XDG_CACHE_HOME", home.toString()),
                 home,
-                List.of(new JetcdFetcher.Jar(Sha256.of(local), "g/a.jar")));
+                List.of(new JetcdFetcher.Jar(Sha256.of(local), "g:a:1")));
     }
 
     @Test
-    void prefersTheLocalRepository() throws IOException {
+    void prefersTheLocalRepository() throws Exception {
         fetchFromMirrorOf("wrong");
 
         assertThat(fetcher.classPath().get(0)).hasContent("right");
     }
 
     @Test
-    void usesTheMirrorWhenTheLocalJarIsCorrupt() throws IOException {
+    void namesACorruptJarInTheLocalRepository() throws Exception {
         Files.writeString(local, "wrong");
+
+        assertThatThrownBy(() -> fetchFromMirrorOf("right")).hasMessageContaining(local + " does not have the SHA-256");
+    }
+
+    @Test
+    void downloadsAMissingJar() throws Exception {
+        Files.delete(local);
         fetchFromMirrorOf("right");
 
         assertThat(fetcher.classPath().get(0)).hasContent("right");
     }
 
     @Test
-    void installsNothingWithAWrongChecksum() throws IOException {
+    void installsNothingWithAWrongChecksum() throws Exception {
         Files.delete(local);
 
         assertThatThrownBy(() -> fetchFromMirrorOf("wrong")).hasMessageContaining("SHA-256");
         assertThatThrownBy(fetcher::classPath).hasMessageEndingWith("fetch jetcd 0.8.2");
     }
 
-    private void fetchFromMirrorOf(String content) throws IOException {
-        HttpServer server = HttpServer.create(new InetSocketAddress("127.0.0.1", 0), 0);
-        server.createContext("/maven/g/a.jar", exchange -> {
-            exchange.sendResponseHeaders(200, content.length());
-            exchange.getResponseBody().write(content.getBytes(StandardCharsets.UTF_8));
-            exchange.close();
-        });
-        server.start();
-        try {
-            String settings = """
-                    <settings><localRepository>${user.home}/elsewhere</localRepository><mirrors>
-                      <mirror><mirrorOf>*,!central</mirrorOf><url>http://127.0.0.1:1</url></mirror>
-                      <mirror><mirrorOf>central</mirrorOf><url>http://127.0.0.1:%d/maven</url></mirror>
-                    </mirrors></settings>
-                    """.formatted(server.getAddress().getPort());
-            Files.writeString(Files.createDirectories(home.resolve(".m2")).resolve("settings.xml"), settings);
-            fetcher.fetch("0.8.2", Optional.empty(), line -> {});
-        } finally {
-            server.stop(0);
-        }
+    private void fetchFromMirrorOf(String content) throws Exception {
+        Path mirror = home.resolve("mirror");
+        Path jar = Files.writeString(
+                Files.createDirectories(mirror.resolve("g/a/1")).resolve("a-1.jar"), content);
+        byte[] checksum = MessageDigest.getInstance("SHA-1").digest(Files.readAllBytes(jar));
+        Files.writeString(jar.resolveSibling("a-1.jar.sha1"), HexFormat.of().formatHex(checksum));
+        fetcher.fetch("0.8.2", Optional.of(mirror.toUri()), line -> {});
     }
 }

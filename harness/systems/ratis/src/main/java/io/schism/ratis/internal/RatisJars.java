@@ -1,14 +1,13 @@
 package io.schism.ratis.internal;
 
 import io.schism.api.environment.EnvironmentException;
+import io.schism.maven.spi.MavenRepositories;
 import io.schism.process.spi.SearchPath;
-import io.schism.process.spi.Subprocess;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
-import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -17,7 +16,6 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.ratis.util.FileUtils;
 
@@ -38,7 +36,7 @@ record RatisJars(String version, Map<String, Path> files, boolean downloaded) {
     /** It has a version of its own, and is not built with Ratis. */
     private static final String THIRD_PARTY = "thirdparty-misc";
 
-    private static final Duration DOWNLOAD_TIMEOUT = Duration.ofMinutes(10);
+    private static final String GROUP = "org.apache.ratis";
     private static final int MAX_DEPTH = 8;
 
     /** Returns why a value of {@code --binary} names neither a directory nor a release. */
@@ -68,7 +66,7 @@ record RatisJars(String version, Map<String, Path> files, boolean downloaded) {
                 .resolve(program)
                 .toAbsolutePath();
         if (!Files.isDirectory(directory)) {
-            progress.accept("downloading Ratis " + program + " with Maven");
+            progress.accept("downloading Ratis " + program);
             download(program, directory);
         }
         return new RatisJars(program, below(directory).files(), true);
@@ -130,36 +128,19 @@ record RatisJars(String version, Map<String, Path> files, boolean downloaded) {
         return jar.matches() && files.containsKey(jar.group(1));
     }
 
-    /** Leaves the download to Maven, which knows the user's mirrors and the release's dependencies. */
     private static void download(String version, Path directory) {
-        Path maven = SearchPath.find("mvn")
-                .orElseThrow(() -> new EnvironmentException("downloading Ratis " + version
-                        + " needs mvn on the PATH; install Maven, or give --binary a directory with the jars"));
+        List<String> modules = REQUIRED.stream()
+                .map(module -> GROUP + ":ratis-" + module + ":" + version)
+                .toList();
+        Path home = Path.of(System.getProperty("user.home"));
         try {
             Path staging = Files.createTempDirectory(
                     Files.createDirectories(directory.resolve("..").normalize()), ".new");
-            try {
-                Path pom = Files.writeString(staging.resolve("pom.xml"), pom(version));
-                Path jars = staging.resolve("jars");
-                Subprocess.Result result = Subprocess.run(
-                        DOWNLOAD_TIMEOUT,
-                        maven.toString(),
-                        "--batch-mode",
-                        "--quiet",
-                        "--strict-checksums",
-                        "--file=" + pom,
-                        "dependency:copy-dependencies",
-                        "-DincludeGroupIds=org.apache.ratis",
-                        "-DoutputDirectory=" + jars);
-                if (result.exitCode() != 0) {
-                    throw new IOException(
-                            result.output().contains("Could not find artifact org.apache.ratis")
-                                    ? "Maven does not find its jars"
-                                    : result.output()
-                                            .strip()
-                                            .lines()
-                                            .findFirst()
-                                            .orElse("mvn failed"));
+            try (MavenRepositories maven =
+                    MavenRepositories.open(home, System.getenv(), Optional.empty(), staging.resolve("downloads"))) {
+                Path jars = Files.createDirectory(staging.resolve("jars"));
+                for (Path jar : maven.jarsWithDependencies(modules, GROUP)) {
+                    Files.copy(jar, jars.resolve(jar.getFileName()));
                 }
                 if (!Files.isDirectory(directory)) {
                     Files.move(jars, directory, StandardCopyOption.ATOMIC_MOVE);
@@ -170,19 +151,13 @@ record RatisJars(String version, Map<String, Path> files, boolean downloaded) {
         } catch (IOException e) {
             throw new EnvironmentException(
                     "Ratis " + version + " cannot be downloaded (" + e.getMessage()
-                            + "); check the version, or give --binary a directory with the jars",
+                            + "); check the version and ~/.m2/settings.xml, or give --binary a directory with the jars",
+                    e);
+        } catch (NoClassDefFoundError e) {
+            throw new EnvironmentException(
+                    "downloading Ratis " + version
+                            + " needs io.schism:schism-maven; add that dependency, or name a directory with the jars",
                     e);
         }
-    }
-
-    private static String pom(String version) {
-        return REQUIRED.stream()
-                .map(module -> "<dependency><groupId>org.apache.ratis</groupId><artifactId>ratis-" + module
-                        + "</artifactId><version>" + version + "</version></dependency>")
-                .collect(Collectors.joining(
-                        "\n",
-                        "<project><modelVersion>4.0.0</modelVersion><groupId>io.schism</groupId>"
-                                + "<artifactId>ratis-release</artifactId><version>1</version><dependencies>",
-                        "</dependencies></project>"));
     }
 }
