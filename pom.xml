@@ -46,8 +46,12 @@
     <docker-java.version>3.7.1</docker-java.version>
     <!-- Matches docker-java's version; also used for certificates. -->
     <bouncycastle.version>1.87</bouncycastle.version>
-    <!-- Overrides the version that gRPC brings, which has published advisories. -->
-    <netty.version>4.1.141.Final</netty.version>
+    <!--
+      These override the versions that jetcd brings, but not in projects that depend on Schism. Use no API that the
+      gRPC of jetcd or Netty 4.1 lacks. Protobuf stays at 3.25, which gRPC brings and jetcd's messages are built for.
+    -->
+    <grpc.version>1.85.1</grpc.version>
+    <netty.version>4.2.21.Final</netty.version>
     <jnr-ffi.version>2.3.7</jnr-ffi.version>
     <!-- Lock-step can rewrite only the class-file versions that ASM knows. -->
     <asm.version>9.11.1</asm.version>
@@ -55,23 +59,25 @@
     <!-- Brings Maven Resolver 1.9, that of Maven 3.9. MIMA 3 has no stable release yet. -->
     <mima.version>2.4.48</mima.version>
     <picocli.version>4.7.7</picocli.version>
-    <jackson.version>2.22.4</jackson.version>
+    <jackson.version>2.23.0</jackson.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
     <sat4j.version>2.3.6</sat4j.version>
     <jmustache.version>1.16</jmustache.version>
     <snakeyaml.version>2.5</snakeyaml.version>
     <d3.version>7.9.0</d3.version>
-    <slf4j.version>2.0.17</slf4j.version>
-    <jspecify.version>1.0.0</jspecify.version>
+    <slf4j.version>2.0.20</slf4j.version>
+    <jspecify.version>1.0.1</jspecify.version>
 
     <!-- Test and build tools. -->
     <junit.version>6.1.3</junit.version>
     <assertj.version>3.27.7</assertj.version>
-    <archunit.version>1.5.0</archunit.version>
+    <archunit.version>1.5.1</archunit.version>
     <commons-statistics.version>1.3</commons-statistics.version>
+    <!-- Version 3 needs Jackson 3. -->
     <json-schema-validator.version>2.0.8</json-schema-validator.version>
     <jmh.version>1.37</jmh.version>
     <surefire.version>3.5.4</surefire.version>
+    <!-- The last release that runs on JDK 17. -->
     <errorprone.version>2.42.0</errorprone.version>
     <nullaway.version>0.14.3</nullaway.version>
     <jacoco.version>0.8.14</jacoco.version>
@@ -86,6 +92,13 @@
         <groupId>com.fasterxml.jackson</groupId>
         <artifactId>jackson-bom</artifactId>
         <version>${jackson.version}</version>
+        <type>pom</type>
+        <scope>import</scope>
+      </dependency>
+      <dependency>
+        <groupId>io.grpc</groupId>
+        <artifactId>grpc-bom</artifactId>
+        <version>${grpc.version}</version>
         <type>pom</type>
         <scope>import</scope>
       </dependency>
@@ -342,7 +355,7 @@
         <artifactId>jetcd-grpc</artifactId>
         <version>${jetcd.version}</version>
         <exclusions>
-          <!-- Only the generated Vert.x stubs need it; it brings a second, newer Netty. -->
+          <!-- Only the generated Vert.x stubs need it. -->
           <exclusion>
             <groupId>io.vertx</groupId>
             <artifactId>vertx-grpc</artifactId>

@@ -13,8 +13,8 @@
   <description>The libraries of the newest jetcd release, on which the harness runs the adapter of schism-jetcd.</description>
 
   <properties>
-    <!-- The Vert.x of this release needs Netty 4.2. -->
-    <netty.version>4.2.15.Final</netty.version>
+    <!-- Held back to the minor version that this release declares, so that it is tested as applications run it. -->
+    <grpc.version>1.82.4</grpc.version>
   </properties>
 
   <dependencyManagement>

@@ -14,6 +14,9 @@
   <properties>
     <!-- Do not upgrade: this release retries writes automatically, which is the bug under test. -->
     <buggy-jetcd.version>0.8.2</buggy-jetcd.version>
+    <!-- The versions that it runs with, as pinned in jetcd-0.8.2.sha256. -->
+    <grpc.version>1.64.0</grpc.version>
+    <netty.version>4.1.141.Final</netty.version>
   </properties>
 
   <dependencyManagement>

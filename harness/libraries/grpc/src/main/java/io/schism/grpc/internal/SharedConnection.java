@@ -24,6 +24,7 @@ public final class SharedConnection {
      * The I/O threads of all connections. gRPC's default of two per core would give every node its own thread, whereas
      * one that is shared serves several connections each time that it wakes.
      */
+    @SuppressWarnings("deprecation") // Netty 4.1, which the tests of a user may have, lacks the replacement.
     private static final EventLoopGroup IO_THREADS = new NioEventLoopGroup(
             Math.max(1, Runtime.getRuntime().availableProcessors() / 2), new DefaultThreadFactory("schism-grpc", true));
 
