@@ -10,6 +10,7 @@ import java.util.SplittableRandom;
 final class SimulatedEtcdNode extends SimulatedNode {
     private final int timeout;
     private final long tick;
+    private final Runnable onTick = this::tick; // allocated once, because most events are ticks
     private long nextTick;
     private int elapsed;
     private int randomizedTimeout;
@@ -29,14 +30,14 @@ final class SimulatedEtcdNode extends SimulatedNode {
         super.start();
         nextTick = simulation.now() + simulation.random.nextLong(tick);
         syncs = new SplittableRandom(nextTick);
-        simulation.at(nextTick, this, true, this::tick);
+        simulation.at(nextTick, this, true, onTick);
     }
 
     private void tick() {
         do {
             nextTick += tick; // ticks missed during a pause or a slow disk write are lost
         } while (nextTick <= simulation.now());
-        simulation.at(nextTick, this, true, this::tick);
+        simulation.at(nextTick, this, true, onTick);
         elapsed++;
         if (role == Role.LEADER) {
             checkQuorum();

@@ -6,6 +6,8 @@ import io.schism.simulation.FailoverStatistics;
 import io.schism.simulation.FailoverStatistics.Way;
 import io.schism.simulation.LeaderPauses;
 import java.time.Duration;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 
 /**
  * The simulated behavior of one setting: a heartbeat interval and an election timeout. Immutable.
@@ -20,6 +22,11 @@ public record Forecast(Timeouts timeouts, Duration median, Duration p90, Duratio
     private static final int FAILOVERS = 600;
     private static final int PAUSES = 200;
 
+    /** A forecast is small and takes thousands of trials, so each one is simulated once per process. */
+    private static final Map<Inputs, Forecast> CACHE = new ConcurrentHashMap<>();
+
+    private record Inputs(Conditions conditions, Timeouts timeouts, Way way, Duration disk, long seed) {}
+
     /**
      * Simulates one setting. Equal seeds give equal results.
      *
@@ -28,7 +35,9 @@ public record Forecast(Timeouts timeouts, Duration median, Duration p90, Duratio
      * @throws IllegalArgumentException if the system rejects the timeouts
      */
     public static Forecast of(Conditions conditions, Timeouts timeouts, Way way, Duration disk, long seed) {
-        return of(conditions.model(timeouts, disk), timeouts, way, seed);
+        return CACHE.computeIfAbsent(
+                new Inputs(conditions, timeouts, way, disk, seed),
+                inputs -> of(conditions.model(timeouts, disk), timeouts, way, seed));
     }
 
     static Forecast of(ClusterModel model, Timeouts timeouts, Way way, long seed) {
