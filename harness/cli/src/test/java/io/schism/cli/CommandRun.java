@@ -17,7 +17,7 @@ import picocli.CommandLine;
 /** The result of a command that ran inside this JVM. */
 public record CommandRun(int exit, String out, String err) {
     public static CommandRun of(String... arguments) {
-        return of(Main.commandLine(), arguments);
+        return of(Main.commandLineFor(List.of(arguments)), arguments);
     }
 
     public static CommandRun of(CommandLine line, String... arguments) {

@@ -146,7 +146,7 @@ class FaultContractTest {
             if (System.nanoTime() > deadline) {
                 return false;
             }
-            Thread.onSpinWait();
+            Thread.sleep(1);
         }
         return true;
     }

@@ -59,7 +59,7 @@ class KnownBugsTest {
     void argumentsAreValid(String name, List<String> arguments) {
         List<String> command = new ArrayList<>(List.of("test"));
         command.addAll(arguments);
-        assertThatCode(() -> Main.commandLine().parseArgs(command.toArray(new String[0])))
+        assertThatCode(() -> Main.commandLineFor(command).parseArgs(command.toArray(new String[0])))
                 .as(name)
                 .doesNotThrowAnyException();
         Map<String, String> settings = new HashMap<>();

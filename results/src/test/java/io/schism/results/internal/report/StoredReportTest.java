@@ -82,8 +82,7 @@ class StoredReportTest {
         directory.writeCards(
                 List.of(new Failure.Card("3fa9c2d1", "Replicas <diverged>", List.of("n2 restarted"), "", "", "", "")));
         assertThat(Report.html(run, directory, LogFormat.TEXT))
-                .containsSubsequence(
-                        "First new violation", "Replicas &lt;diverged&gt;", "n2 restarted", "id=\"evidence\"");
+                .containsPattern("(?s)First new violation.*Replicas &lt;diverged&gt;.*n2 restarted.*id=\"evidence\"");
         assertThat(Report.html(SampleRuns.valid(50), directory, LogFormat.TEXT)).doesNotContain("3fa9c2d1");
     }
 

@@ -24,6 +24,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -31,8 +32,10 @@ class StoreWorkloadTest {
     private static final Set<Class<?>> EVERYTHING =
             Set.of(MultiVersionStore.class, FilteredWatchStore.class, LockStore.class);
 
+    private static final Map<Set<Feature>, History> CONTROL_RUNS = new ConcurrentHashMap<>();
+
     private static History run(Set<Feature> extras) {
-        return run(extras, Bug.NONE);
+        return CONTROL_RUNS.computeIfAbsent(extras, features -> run(features, Bug.NONE));
     }
 
     private static History run(Set<Feature> extras, Bug bug) {
@@ -75,7 +78,7 @@ class StoreWorkloadTest {
 
     @Test
     void seedDeterminesTheHistory() {
-        assertThat(run(Set.of()).operations()).isEqualTo(run(Set.of()).operations());
+        assertThat(run(Set.of()).operations()).isEqualTo(run(Set.of(), Bug.NONE).operations());
     }
 
     @Test

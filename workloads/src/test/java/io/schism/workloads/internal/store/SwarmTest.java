@@ -93,6 +93,7 @@ class SwarmTest {
                 .toList();
 
         assertThat(result.verdict()).as(result.reason()).isEqualTo(Verdict.VALID);
+        assertThat(negativeStreams(history)).isNotEmpty();
         for (String part :
                 List.of("cold", "big", "pad", "pause=", "from=0", "physical", "stream", "∞", "=3600", "\\xff")) {
             assertThat(sent.stream().anyMatch(request -> request.contains(part)))
@@ -102,7 +103,7 @@ class SwarmTest {
     }
 
     @Test
-    void sendsBoundaryReadsOnlyFromTheSecondMinuteUnlessTheyAreEnabled() {
+    void sendsBoundaryReadsOnlyFromTheSecondMinuteByDefault() {
         Set<Feature> features = EnumSet.complementOf(EnumSet.of(Feature.BOUNDARY_READS));
         WorkloadOptions longer = options(features, 0, 200, Duration.ofSeconds(80));
         History history = SimulatedRun.run(new StoreWorkload(), longer, MemoryCluster.with(Bug.NONE));
@@ -111,7 +112,6 @@ class SwarmTest {
                 .isNotEmpty()
                 .allMatch(time -> time > Duration.ofMinutes(1).toNanos());
         assertThat(SimulatedRun.check(new StoreWorkload(), history).verdict()).isEqualTo(Verdict.VALID);
-        assertThat(negativeStreams(run(ALL, Bug.NONE))).isNotEmpty();
     }
 
     private static List<Long> negativeStreams(History history) {
