@@ -30,6 +30,7 @@
     <project.build.outputTimestamp>2026-11-20T00:00:00Z</project.build.outputTimestamp>
 
     <!-- The tags of the tests that run only on request. The profiles of the same names set them to "nothing". -->
+    <schism.excluded.slow>slow</schism.excluded.slow>
     <schism.excluded.soak>soak</schism.excluded.soak>
     <schism.excluded.corpus>corpus</schism.excluded.corpus>
     <schism.test.access>--enable-native-access=ALL-UNNAMED -Dsun.misc.unsafe.memory.access=allow</schism.test.access>
@@ -477,7 +478,7 @@
           <configuration>
             <trimStackTrace>false</trimStackTrace>
             <argLine>@{schism.test.agent} ${schism.test.access} ${schism.test.jit} -XX:+UseSerialGC ${schism.test.jvm}</argLine>
-            <excludedGroups>${schism.excluded.soak},${schism.excluded.corpus}</excludedGroups>
+            <excludedGroups>${schism.excluded.slow},${schism.excluded.soak},${schism.excluded.corpus}</excludedGroups>
           </configuration>
         </plugin>
         <plugin>
@@ -635,6 +636,18 @@
           </plugin>
         </plugins>
       </build>
+    </profile>
+    <!-- Statistical and large-input unit tests, which .ci/full runs. A class that -Dtest names also runs in full. -->
+    <profile>
+      <id>slow</id>
+      <activation>
+        <property>
+          <name>test</name>
+        </property>
+      </activation>
+      <properties>
+        <schism.excluded.slow>nothing</schism.excluded.slow>
+      </properties>
     </profile>
     <!-- Bug searches and soak tests, run manually. -->
     <profile>

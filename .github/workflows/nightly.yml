@@ -34,7 +34,7 @@ jobs:
         with: {persist-credentials: false}
       - uses: actions/setup-java@v5
         with: {distribution: temurin, java-version: "${{ matrix.java }}", cache: maven}
-      - run: mvn -B --no-transfer-progress verify -Panalysis -Dschism.trials=all
+      - run: mvn -B --no-transfer-progress verify -Panalysis,slow -Dschism.trials=all
 
   deletable:
     name: Build without the plug-ins

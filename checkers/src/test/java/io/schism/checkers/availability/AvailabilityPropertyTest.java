@@ -20,9 +20,11 @@ import java.util.random.RandomGeneratorFactory;
 import java.util.regex.Matcher;
 import java.util.stream.Collectors;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Compares the reported unavailability with a brute-force count over every millisecond of a random run. */
+@Tag("slow")
 class AvailabilityPropertyTest {
     private static final long MILLI = 1_000_000;
 

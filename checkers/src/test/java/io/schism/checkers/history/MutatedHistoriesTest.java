@@ -15,6 +15,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * Mutates valid files and checks that each is either read or rejected with a one-line error that gives the location.
  */
 @Tag(Trials.TAG)
+@Tag("slow")
 class MutatedHistoriesTest {
     private static final String MUTATION_CHARACTERS = "{}[]()\",:;#_^'\\\n\t @~/<>09aNM-.\u0000\u00ff";
 

@@ -60,6 +60,7 @@ class IncrementalTest {
     @ParameterizedTest
     @ValueSource(
             strings = {"register", "cas-register", "multi-register", "mutex", "fifo-queue", "unordered-queue", "set"})
+    @Tag("slow")
     void agreesWithBaseline(String model) {
         Linearizable checker = Linearizable.of(Models.named(model));
         BaselineVerdicts.assertSame(

@@ -18,6 +18,7 @@ import io.schism.checkers.model.Models;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -97,6 +98,7 @@ class RefutationTest {
     }
 
     @Test
+    @Tag("slow")
     void findsViolationBehindCallsThatNoSearchCanPass() {
         History history = tooConcurrent().tail("stale").history();
 

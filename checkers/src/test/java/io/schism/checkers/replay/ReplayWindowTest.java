@@ -19,6 +19,7 @@ import java.util.EnumSet;
 import java.util.List;
 import java.util.Random;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -64,6 +65,7 @@ class ReplayWindowTest {
     }
 
     @Test
+    @Tag("slow")
     void verdictOfMutatedHistoryDoesNotDependOnWindow() {
         Set<Verdict> seen = EnumSet.noneOf(Verdict.class);
         for (long seed = 0; seed < 100L * SCALE; seed++) {
@@ -74,6 +76,7 @@ class ReplayWindowTest {
     }
 
     @Test
+    @Tag("slow")
     void agreesWithBaseline() {
         BaselineVerdicts.assertSame(
                 "store",

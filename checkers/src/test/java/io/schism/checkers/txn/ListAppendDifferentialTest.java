@@ -110,6 +110,7 @@ class ListAppendDifferentialTest {
 
     @ParameterizedTest
     @ValueSource(ints = {5, 12})
+    @Tag("slow")
     void evidenceAloneReproducesAnomaly(int maxTransactions) {
         for (long seed = 0; seed < HISTORIES / 5; seed++) {
             History history = RandomHistory.lists(seed, maxTransactions, true, seed % 3 == 0);

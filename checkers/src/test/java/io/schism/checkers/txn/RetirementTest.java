@@ -72,6 +72,7 @@ class RetirementTest {
 
     @Test
     @Tag(Trials.TAG)
+    @Tag("slow")
     void monitorProvesExactlyTheValidHistories() {
         int trials = Trials.of(20_000);
         int valid = 0;

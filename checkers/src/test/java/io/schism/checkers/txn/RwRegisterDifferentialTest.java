@@ -28,6 +28,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * about the version order.
  */
 @Tag(Trials.TAG)
+@Tag("slow")
 class RwRegisterDifferentialTest {
     private static final int ALL_HISTORIES = 4_000;
     private static final int HISTORIES = Trials.of(ALL_HISTORIES);

@@ -141,6 +141,7 @@ class VersionOrderTest {
 
     @ParameterizedTest
     @EnumSource(IsolationLevel.class)
+    @Tag("slow")
     void agreesWithBruteForce(IsolationLevel level) {
         int valid = 0;
         int refuted = 0;

@@ -30,7 +30,9 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
@@ -43,7 +45,14 @@ class KnownBugsHideNothingTest {
     private static final int ORIGIN = 1_000;
 
     @ParameterizedTest
+    @CsvSource({"register, WRITES_LOST", "lease, LEASES_END_EARLY", "store, WRITES_LOST"})
+    void aSeededBugRemainsNewInEachWorkloadWithKnownBugs(String workload, Bug seeded) {
+        aSeededBugRemainsNew(workload, seeded);
+    }
+
+    @ParameterizedTest
     @MethodSource("io.schism.workloads.memory.SeededBugs#bugs")
+    @Tag("slow")
     void aSeededBugRemainsNew(String workload, Bug seeded) {
         History history = failingRuns(workload, seeded).findFirst().orElseThrow();
         History duringFaults = shift(history, ORIGIN + 21);

@@ -18,6 +18,7 @@ import io.schism.results.RunRecord;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests the recognition of runs whose record holds only an excerpt of the history. */
@@ -54,6 +55,7 @@ class LongRunRecognitionTest extends RecognitionFixture {
     }
 
     @Test
+    @Tag("slow")
     void doesNotConfirmWhatItCannotReadAgain() {
         pauseAndExpireMoreLeasesThanAReportLists();
         fill(5);

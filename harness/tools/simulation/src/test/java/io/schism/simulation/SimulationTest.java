@@ -6,6 +6,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -50,6 +51,7 @@ class SimulationTest {
 
     @ParameterizedTest
     @EnumSource
+    @Tag("slow")
     void preservesRaftInvariantsUnderFaults(Protocol protocol) {
         int elections = 0;
         for (int seed = 0; seed < RUNS; seed++) {

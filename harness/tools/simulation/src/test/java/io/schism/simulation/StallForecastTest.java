@@ -8,6 +8,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -46,6 +47,7 @@ class StallForecastTest {
     /** Compares the shortcut with the full simulation, in which one cluster suffers all stalls in turn. */
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
+    @Tag("slow")
     void agreesWithSimulatingEveryStall(boolean etcd) {
         ClusterModel model =
                 (etcd ? ETCD : ClusterModel.ratis(3, Duration.ofMillis(500), Duration.ofSeconds(2))).withClients(false);

@@ -12,9 +12,11 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Writes one page of each kind to {@code target/gallery} for manual review. */
+@Tag("slow")
 class GalleryTest {
     private static final Path GALLERY = Path.of("target", "gallery");
     private static final int MAX_PAGE_BYTES = 2_000_000;

@@ -24,6 +24,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Reports on a run of eight hours with 10,000 faults. */
@@ -45,6 +46,7 @@ class LongReportTest {
     }
 
     @Test
+    @Tag("slow")
     void omitsEvidenceThatWouldExceedFiveMegabytes() {
         List<List<Object>> writes = Collections.nCopies(12, List.of("w", 1L, "x".repeat(190)));
         List<Operation> operations = new ArrayList<>();

@@ -27,6 +27,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -95,6 +96,7 @@ class StoredReportTest {
     }
 
     @Test
+    @Tag("slow")
     void staysUnderFiveMegabytesWithLongHostileLogs() throws IOException {
         RunRecord sample = LongReportTest.run();
         // The note stands for whatever else can fill a page, so that the logs must shrink to fit.

@@ -77,6 +77,7 @@ class StoreWorkloadTest {
     }
 
     @Test
+    @Tag("slow")
     void seedDeterminesTheHistory() {
         assertThat(run(Set.of()).operations()).isEqualTo(run(Set.of(), Bug.NONE).operations());
     }

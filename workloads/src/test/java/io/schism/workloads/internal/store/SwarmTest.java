@@ -36,6 +36,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -103,6 +104,7 @@ class SwarmTest {
     }
 
     @Test
+    @Tag("slow")
     void sendsBoundaryReadsOnlyFromTheSecondMinuteByDefault() {
         Set<Feature> features = EnumSet.complementOf(EnumSet.of(Feature.BOUNDARY_READS));
         WorkloadOptions longer = options(features, 0, 200, Duration.ofSeconds(80));
@@ -135,6 +137,7 @@ class SwarmTest {
 
     @ParameterizedTest
     @CsvSource({"LEASE_ID_REUSED, Lease granted twice", "DUPLICATE_KEYS_ACCEPTED, although it puts cold"})
+    @Tag("slow")
     void detectsAnInvalidRequestThatSucceeds(Bug bug, String message) {
         CheckResult result =
                 SimulatedRun.check(new StoreWorkload(), run(Set.of(Feature.COLD_KEYS, Feature.INVALID_REQUESTS), bug));
@@ -144,6 +147,7 @@ class SwarmTest {
     }
 
     @Test
+    @Tag("slow")
     void detectsARevisionThatIsLostInACompactionAtADelete() {
         // A run has one quiet phase, which a simulated timeout may abort.
         Optional<CheckResult> invalid = LongStream.range(0, 4)

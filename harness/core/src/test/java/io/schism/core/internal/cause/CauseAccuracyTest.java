@@ -32,6 +32,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -39,6 +40,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * Verifies every clause of a {@link Cause}'s description against the roles, faults and history of random runs with a
  * stale leader, local reads or a power failure. Processes 0, 1 and 2 use n1, n2 and n3.
  */
+@Tag("slow")
 class CauseAccuracyTest {
     private static final List<String> NODES = List.of("n1", "n2", "n3");
     private static final long TICK = 100_000_000;

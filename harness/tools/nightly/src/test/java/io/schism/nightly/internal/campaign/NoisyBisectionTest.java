@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.within;
 import io.schism.core.spi.run.Replayer.Finding;
 import java.util.Random;
 import java.util.function.IntFunction;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class NoisyBisectionTest {
@@ -19,6 +20,7 @@ class NoisyBisectionTest {
     }
 
     @Test
+    @Tag("slow")
     void isRightAsOftenAsItClaims() {
         Random random = new Random(1);
         int answers = 0;

@@ -31,6 +31,7 @@ import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import java.util.zip.GZIPInputStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -150,6 +151,7 @@ class RecordedClustersTest {
     /** Wraps, duplicates and shuffles the lines, and then merges them into one file or splits them into rotated ones. */
     @ParameterizedTest
     @EnumSource
+    @Tag("slow")
     void theShapeOfTheLogsDoesNotChangeWhatTheDecisionSees(Envelope envelope) throws IOException {
         List<Line> lines = lines("mix");
         Random random = new Random(envelope.ordinal());
@@ -163,6 +165,7 @@ class RecordedClustersTest {
     }
 
     @Test
+    @Tag("slow")
     void duplicatedOrFederatedMetricsGiveTheSameAdvice() throws IOException {
         Path pages = RECORDED.resolve("brief/metrics");
         Path federated = Files.createDirectory(directory.resolve("federated"));
@@ -186,6 +189,7 @@ class RecordedClustersTest {
     }
 
     @Test
+    @Tag("slow")
     void moreStallsNeverShortenTheRecommendedTimeout() throws IOException {
         List<Line> lines = lines("brief");
         Random random = new Random(1);

@@ -16,6 +16,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import javax.tools.ToolProvider;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -115,6 +116,7 @@ class SimulateCommandTest {
 
     @Test
     @Timeout(120)
+    @Tag("slow")
     void libraryExamplePrintsDocumentedOutput() throws Exception {
         String guide = Files.readString(GUIDE);
         Matcher code = Pattern.compile("```java\\n(.*?)```", Pattern.DOTALL).matcher(guide);
