@@ -36,7 +36,13 @@
     <schism.test.access>--enable-native-access=ALL-UNNAMED -Dsun.misc.unsafe.memory.access=allow</schism.test.access>
     <!-- Most test JVMs compute too little for the optimizing compiler to pay off. -->
     <schism.test.jit>-XX:TieredStopAtLevel=1</schism.test.jit>
+    <!-- Selects the serial collector. Unlike UseSerialGC, it does not conflict with one in JAVA_TOOL_OPTIONS. -->
+    <schism.test.gc>-XX:+IgnoreUnrecognizedVMOptions -XX:+NeverActAsServerClassMachine</schism.test.gc>
+    <!-- Avoids full collections while the JVM grows and, on Linux, most page faults. -->
+    <schism.test.memory>-Xms768m -XX:MetaspaceSize=128m -XX:+UseTransparentHugePages -Xlog:pagesize=off</schism.test.memory>
     <schism.test.jvm>-Xmx2g</schism.test.jvm>
+    <!-- How many unit tests of a module run at a time. Threads share loaded and compiled code, unlike forks. -->
+    <schism.test.threads>1</schism.test.threads>
     <!-- The coverage profile sets this. -->
     <schism.test.agent/>
 
@@ -477,7 +483,16 @@
           <version>${surefire.version}</version>
           <configuration>
             <trimStackTrace>false</trimStackTrace>
-            <argLine>@{schism.test.agent} ${schism.test.access} ${schism.test.jit} -XX:+UseSerialGC ${schism.test.jvm}</argLine>
+            <argLine>@{schism.test.agent} ${schism.test.access} ${schism.test.jit} ${schism.test.gc} ${schism.test.memory} ${schism.test.jvm}</argLine>
+            <properties>
+              <configurationParameters>
+                junit.jupiter.execution.parallel.enabled=true
+                junit.jupiter.execution.parallel.mode.classes.default=concurrent
+                junit.jupiter.execution.parallel.config.executor-service=worker_thread_pool
+                junit.jupiter.execution.parallel.config.strategy=fixed
+                junit.jupiter.execution.parallel.config.fixed.parallelism=${schism.test.threads}
+              </configurationParameters>
+            </properties>
             <excludedGroups>${schism.excluded.slow},${schism.excluded.soak},${schism.excluded.corpus}</excludedGroups>
           </configuration>
         </plugin>
@@ -487,7 +502,7 @@
           <version>${surefire.version}</version>
           <configuration>
             <trimStackTrace>false</trimStackTrace>
-            <argLine>${schism.test.access} ${schism.test.jit} -XX:+UseSerialGC ${schism.test.jvm}</argLine>
+            <argLine>${schism.test.access} ${schism.test.jit} ${schism.test.gc} ${schism.test.jvm}</argLine>
             <excludedGroups>${schism.excluded.soak}</excludedGroups>
             <classesDirectory>${project.build.outputDirectory}</classesDirectory>
             <!-- Integration tests mostly wait, so two forked JVMs fit on two cores. -->

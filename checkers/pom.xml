@@ -10,6 +10,10 @@
   <artifactId>schism-checkers</artifactId>
   <description>Consistency checkers for recorded histories. Usable without the rest of Schism.</description>
 
+  <properties>
+    <schism.test.threads>2</schism.test.threads>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>com.fasterxml.jackson.core</groupId>
@@ -32,14 +36,6 @@
 
   <build>
     <plugins>
-      <!-- All other modules wait for this one, so its tests get both cores. -->
-      <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-surefire-plugin</artifactId>
-        <configuration>
-          <forkCount>2</forkCount>
-        </configuration>
-      </plugin>
       <!-- Checkers in other modules are tested with the same fixtures. -->
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>

@@ -10,6 +10,10 @@
   <artifactId>schism-nemesis</artifactId>
   <description>Schedules, injects, verifies and heals faults.</description>
 
+  <properties>
+    <schism.test.threads>8</schism.test.threads>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>com.fasterxml.jackson.core</groupId>

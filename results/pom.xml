@@ -10,6 +10,10 @@
   <artifactId>schism-results</artifactId>
   <description>Run storage, reports and diagrams.</description>
 
+  <properties>
+    <schism.test.threads>2</schism.test.threads>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>io.schism</groupId>

@@ -10,6 +10,10 @@
   <artifactId>schism-workloads</artifactId>
   <description>Workloads, with their generators and client interfaces.</description>
 
+  <properties>
+    <schism.test.threads>3</schism.test.threads>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>io.schism</groupId>
@@ -19,14 +23,6 @@
 
   <build>
     <plugins>
-      <!-- Most other modules wait for this one, whose seeded-bug tests are the slowest unit tests. -->
-      <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-surefire-plugin</artifactId>
-        <configuration>
-          <forkCount>2</forkCount>
-        </configuration>
-      </plugin>
       <!-- The harness tests also run workloads against the in-memory store. -->
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>

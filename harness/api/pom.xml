@@ -10,6 +10,10 @@
   <artifactId>schism-api</artifactId>
   <description>The interfaces that systems and environments implement.</description>
 
+  <properties>
+    <schism.test.threads>4</schism.test.threads>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>io.schism</groupId>

@@ -10,6 +10,10 @@
   <artifactId>schism-cli</artifactId>
   <description>The command line.</description>
 
+  <properties>
+    <schism.test.threads>2</schism.test.threads>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>io.schism</groupId>

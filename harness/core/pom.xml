@@ -10,6 +10,10 @@
   <artifactId>schism-core</artifactId>
   <description>Executes a test run, from starting the cluster to the verdict.</description>
 
+  <properties>
+    <schism.test.threads>4</schism.test.threads>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>io.schism</groupId>
@@ -52,14 +56,6 @@
 
   <build>
     <plugins>
-      <!-- Later modules wait for these tests, which mostly wait themselves. -->
-      <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-surefire-plugin</artifactId>
-        <configuration>
-          <forkCount>2</forkCount>
-        </configuration>
-      </plugin>
       <!-- The version option reads the version from the manifest. -->
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>

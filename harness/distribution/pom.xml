@@ -10,6 +10,10 @@
   <artifactId>schism-distribution</artifactId>
   <description>The command line with all built-in plug-ins.</description>
 
+  <properties>
+    <schism.test.threads>3</schism.test.threads>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>io.schism</groupId>
@@ -81,14 +85,6 @@
 
   <build>
     <plugins>
-      <!-- This module is built last and alone, so its tests get both cores. -->
-      <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-surefire-plugin</artifactId>
-        <configuration>
-          <forkCount>2</forkCount>
-        </configuration>
-      </plugin>
       <!-- ./schism runs from target/lib. -->
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>

@@ -11,6 +11,10 @@
   <artifactId>schism-contract</artifactId>
   <description>Checks that an adapter meets the contract that workloads and checkers rely on.</description>
 
+  <properties>
+    <schism.test.threads>4</schism.test.threads>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>io.schism</groupId>

@@ -11,6 +11,10 @@
   <artifactId>schism-tune</artifactId>
   <description>Heartbeat and election timeout tuning.</description>
 
+  <properties>
+    <schism.test.threads>2</schism.test.threads>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>io.schism</groupId>

@@ -28,6 +28,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -36,6 +38,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Seeded-bug tests for every workload: each bug in the store is detected, and the control run passes. */
 @Timeout(120)
+@Execution(ExecutionMode.CONCURRENT)
 class WorkloadSeededBugTest {
     /** The simulated time in which a workload must detect a bug, unless it waits for leases to expire. */
     private static final Duration DETECTION_TIME = Duration.ofSeconds(8);

@@ -23,11 +23,13 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.parallel.Isolated;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
 @Timeout(value = 5, unit = TimeUnit.MINUTES)
+@Isolated("looks for leaked threads in the whole JVM")
 class LinearizableTest {
     private static CheckResult check(String model, String lines) {
         return Linearizable.of(Models.named(model)).check(Lines.history(lines), Budget.ofDefaults());

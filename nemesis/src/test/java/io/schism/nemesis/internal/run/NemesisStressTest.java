@@ -16,11 +16,14 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Injects all faults at 100 times the usual rate, and checks that every overlapping fault is verified and healed. */
 @Timeout(120)
+@Execution(ExecutionMode.CONCURRENT)
 class NemesisStressTest {
     private final SimulatedCluster cluster = new SimulatedCluster(5);
     private final List<FaultEvent> events = new CopyOnWriteArrayList<>();

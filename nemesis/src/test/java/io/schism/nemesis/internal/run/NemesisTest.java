@@ -539,11 +539,12 @@ class NemesisTest {
 
     @Test
     void healsFaultWhenItsThreadIsInterrupted() {
-        Nemesis nemesis = started(plan(planned(1, "scripted", LONG)));
-        awaitCondition(() -> kinds(1).contains(Evidence.class));
+        int id = 1_000_000; // no concurrent test has a fault thread of this name
+        Nemesis nemesis = started(plan(planned(id, "scripted", LONG)));
+        awaitCondition(() -> kinds(id).contains(Evidence.class));
 
         Thread.getAllStackTraces().keySet().stream()
-                .filter(thread -> thread.getName().equals("nemesis fault 1"))
+                .filter(thread -> thread.getName().equals("nemesis fault " + id))
                 .forEach(Thread::interrupt);
 
         assertThat(nemesis.await(LONG)).isTrue();

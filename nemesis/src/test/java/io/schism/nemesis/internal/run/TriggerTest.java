@@ -28,10 +28,12 @@ import java.util.concurrent.CountDownLatch;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.parallel.Isolated;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 @Timeout(120)
+@Isolated("a trigger holds its event only briefly, so other tests must not delay the injection")
 class TriggerTest {
     private static final Duration LONG = Duration.ofHours(1);
     private static final PlannedFault KILL =

@@ -31,9 +31,12 @@ import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /** Sweeps a simulated node that keeps replacing its state file, and cannot start without it. */
 @Timeout(300)
+@Execution(ExecutionMode.CONCURRENT)
 final class CrashPointSweepTest implements ClusterView {
     private final SimulatedCluster cluster = new SimulatedCluster(1);
     private final Node node = cluster.node(1);

@@ -5,9 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.schism.contract.ContractReport;
 import io.schism.contract.spi.Contract;
 import java.time.Duration;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
+@Execution(ExecutionMode.CONCURRENT)
 class ContractTest {
     private static ContractReport check(FakeCluster.Mistake mistake) {
         FakeCluster cluster = new FakeCluster(mistake);
