@@ -22,14 +22,16 @@ logs=target/ci
 conda=${XDG_CACHE_HOME:-$HOME/.cache}/schism-ci
 export PATH=$PATH:/usr/sbin:/sbin
 
-# The unit tests and the launcher's first run use the newest JDK that is installed; all else uses the default one.
-newest_jdk=$(
+# The supported JDKs that are installed, oldest first. Only step_environments uses the newest.
+mapfile -t jdks < <(
   for jdk in "${JAVA_HOME:-}" "$(dirname "$(dirname "$(readlink -f "$(command -v javac)")")")" /usr/lib/jvm/*; do
     if [ -x "$jdk/bin/javac" ] && [ -f "$jdk/release" ]; then
       echo "$(sed -n 's/^JAVA_VERSION="\(.*\)"/\1/p' "$jdk/release") $jdk"
     fi
-  done | sort -V | tail -n 1 | cut -d' ' -f2-
+  done | sort -V | awk '$1 + 0 >= 17' | cut -d' ' -f2-
 )
+export JAVA_HOME=${jdks[0]:?no JDK 17 or newer is installed}
+PATH=$JAVA_HOME/bin:$PATH
 
 # Builds everything, and runs the static analysis and the unit tests. Later steps reuse the classes.
 step_verify() {
@@ -105,11 +107,12 @@ step_integration() {
 }
 
 step_readme() {
+  unset LANG "${!LC_@}"
   if has go; then .ci/readme; else echo "ci: the README's commands need the releases that only Go can build"; fi
 }
 
-step_first-run() {
-  .ci/first-run "$newest_jdk"
+step_environments() {
+  .ci/environments "${jdks[-1]}"
 }
 
 step_outside() {
@@ -138,22 +141,23 @@ mvn_verify() {
   fi
 }
 
-# on_bare_machine COMMAND…: runs with an empty home and a PATH without the optional tools. Maven keeps its settings and
-# its repository.
+# on_bare_machine COMMAND…: runs with an empty home, a PATH without the optional tools, and no locale or other
+# variables, as under "env -i". Maven keeps its options, its settings and its repository.
 on_bare_machine() (
   mkdir -p "$work"/{bin,home}
-  IFS=: read -ra directories <<<"$newest_jdk/bin:$PATH"
+  IFS=: read -ra directories <<<"$PATH"
   for directory in "${directories[@]}"; do
     ln -s "$directory"/* "$work/bin/" 2>/dev/null || true # the first program with a name wins, as on the PATH
   done
   for tool in "${optional_tools[@]}"; do
     rm -f "$work/bin/${tool%:*}"
   done
-  unset SCHISM_ETCD_DIR XDG_CACHE_HOME
+  # shellcheck disable=SC2046 # variable names have no spaces
+  export -n $(compgen -e | grep -vxE 'JAVA_HOME|MAVEN_OPTS')
   # A running local Docker daemon would be found through its socket; an unreachable one is rejected.
   if [ -S /var/run/docker.sock ]; then export DOCKER_HOST=tcp://127.0.0.1:1; fi
-  echo "ci: using $newest_jdk"
-  JAVA_HOME=$newest_jdk HOME=$work/home PATH=$work/bin "$@"
+  echo "ci: using $JAVA_HOME"
+  HOME=$work/home PATH=$work/bin "$@"
 )
 
 # integration_tests TAG_EXPRESSION
