@@ -11,10 +11,12 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.EnumSet;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Set;
-import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import picocli.CommandLine;
@@ -28,36 +30,40 @@ class ReferencePageTest {
     private static final Path DOCS = Path.of("../../docs");
     private static final Map<String, String> PAGES = pages();
 
-    @BeforeAll
-    static void regenerateIfRequested() throws IOException {
-        if ("write".equals(System.getProperty("pages"))) {
-            for (Map.Entry<String, String> page : PAGES.entrySet()) {
-                Files.writeString(DOCS.resolve(page.getKey()), page.getValue());
-            }
-        }
-    }
-
     @ParameterizedTest
     @MethodSource("files")
     void isUpToDate(String file) throws IOException {
+        assertUpToDate(file, PAGES.get(file));
+    }
+
+    @Test
+    @Tag("slow")
+    void simulatedElectionsAreUpToDate() throws IOException {
+        assertUpToDate("reference/" + ReferencePage.ELECTIONS.file(), ReferencePage.ELECTIONS.text());
+        assertUpToDate("reference/elections.svg", ElectionPlot.svg());
+    }
+
+    private static void assertUpToDate(String file, String text) throws IOException {
+        if ("write".equals(System.getProperty("pages"))) {
+            Files.writeString(DOCS.resolve(file), text);
+        }
         assertThat(DOCS.resolve(file))
                 .as("docs/%s is out of date: run scripts/generate-docs", file)
                 .exists()
                 .content(StandardCharsets.UTF_8)
-                .isEqualTo(PAGES.get(file));
+                .isEqualTo(text);
     }
 
     private static Set<String> files() {
         return PAGES.keySet();
     }
 
-    /** Returns the text of every page, by its path in {@code docs}. */
+    /** Returns the text of every page that needs no simulation, by its path in {@code docs}. */
     private static Map<String, String> pages() {
         Map<String, String> pages = new LinkedHashMap<>();
-        for (ReferencePage page : ReferencePage.values()) {
+        for (ReferencePage page : EnumSet.complementOf(EnumSet.of(ReferencePage.ELECTIONS))) {
             pages.put("reference/" + page.file(), page.text());
         }
-        pages.put("reference/elections.svg", ElectionPlot.svg());
         StringBuilder commands = new StringBuilder(ReferencePage.HEADER
                 + "# Commands\n\nThe help of each command, and `--help-all` for `test`. Every command also takes `--help` and"
                 + " `--version`.\n");
