@@ -4,7 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.schism.process.spi.Subprocess;
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -15,6 +18,21 @@ class NoPluginsTest {
         assertThat(Main.commandLine().getSubcommands().keySet())
                 .contains("test", "check", "doctor", "clean")
                 .doesNotContain("nightly", "maelstrom", "tune", "learn");
+    }
+
+    /** CI runs this on JDK 17 without a locale, where the default charset is ASCII. */
+    @Test
+    void printsUtf8InAnyLocale(@TempDir Path directory) throws IOException {
+        Path history = Files.writeString(directory.resolve("history.jsonl"), """
+                {"process": 0, "type": "invoke", "f": "write", "value": "tea"}
+                {"process": 0, "type": "ok", "f": "write", "value": "tea"}
+                {"process": 0, "type": "invoke", "f": "read", "value": null}
+                {"process": 0, "type": "ok", "f": "read", "value": "café"}
+                """);
+
+        Subprocess.Result result = CommandRun.withoutSystems("check", "--model", "register", history.toString());
+
+        assertThat(result.output()).contains("café");
     }
 
     @ParameterizedTest
