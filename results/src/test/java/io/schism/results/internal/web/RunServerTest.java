@@ -31,6 +31,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Timeout(30)
 class RunServerTest {
     private static final String ID = "register/20261120T153012Z-42";
+    private static final String REPORT = Report.html(SampleRuns.valid(500), ID);
 
     @TempDir
     private Path directory;
@@ -56,7 +57,7 @@ class RunServerTest {
         CheckResult result = run.result();
         assertThat(result).isNotNull();
         stored.writeVerdict(result, run.notes(), Classification.NONE, false);
-        stored.writeReport(Report.html(run, stored.path().toString()));
+        stored.writeReport(REPORT);
         Files.writeString(
                 Files.createDirectories(stored.path().resolve("nodes/n1")).resolve("evil.html"),
                 "<script>alert(1)</script>");
