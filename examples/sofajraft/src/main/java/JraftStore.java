@@ -102,7 +102,7 @@ public class JraftStore extends StateMachineCluster
         return List.of("glob:snapshot/snapshot_*/keys");
     }
 
-    /** Returns the bugs that {@code schism bugs} reproduces. Their plans are in {@code META-INF/schism/plans}. */
+    /** Returns the bugs that {@code schism replay} reproduces. Their plans are in {@code META-INF/schism/plans}. */
     @Override
     public List<KnownBug> knownBugs() {
         return List.of(

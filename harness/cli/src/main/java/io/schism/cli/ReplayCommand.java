@@ -31,7 +31,7 @@ import picocli.CommandLine.Spec;
         name = "replay",
         abbreviateSynopsis = true,
         description = {
-            "Play a run or a reproducer again, on the same or another build.",
+            "Play a run, a reproducer or a known bug again, on the same or another build.",
             "A schedule of explore is played step by step. Otherwise, the same faults hit the same roles, with the same"
                     + " settings and seed. A replay that does not reach the bug's condition is unknown, unless it has a violation.",
             "Any option of schism test overrides the recorded one. Programs and hosts come only from these options."
@@ -42,10 +42,14 @@ final class ReplayCommand extends Subcommand {
     private static final int DEFAULT_COMPARISONS = 10;
 
     @Parameters(
-            index = "0",
+            arity = "0..1",
             paramLabel = "FILE|RUN",
-            description = "A run directory, a test file such as a reproducer, a plan, or a schedule.")
-    private Path path = Path.of("");
+            description =
+                    "A run directory, a test file such as a reproducer, a plan, a schedule, or builtin:NAME for a known bug.")
+    private Optional<Path> source = Optional.empty();
+
+    @Option(names = "--list", description = "List the known bugs; with builtin:NAME, show the details of one.")
+    private boolean list;
 
     @Option(
             names = "--against",
@@ -57,7 +61,7 @@ final class ReplayCommand extends Subcommand {
             names = "--repeat",
             paramLabel = "N",
             description = "Play it until N runs per build were conclusive (default: 1, or " + DEFAULT_COMPARISONS
-                    + " with --against).")
+                    + " with --against; a known bug gets several attempts to fail once).")
     private Optional<Integer> repeat = Optional.empty();
 
     @Option(
@@ -81,6 +85,13 @@ final class ReplayCommand extends Subcommand {
 
     @Override
     public Integer call() {
+        if (list) {
+            out().print(new KnownBugList(plugins(), main.globalOptions()).text(source.map(Path::toString)));
+            out().flush();
+            return ExitCode.VALID.number();
+        }
+        Path path = source.orElseThrow(() ->
+                new UsageException("there is nothing to replay; give a file, a run or builtin:NAME, or use --list"));
         TestSpec given = TestOptions.given(spec);
         Optional<String> binary = given.find(TestKey.BINARY);
         int times = repeat.orElse(against.isPresent() ? DEFAULT_COMPARISONS : 1);
@@ -91,9 +102,13 @@ final class ReplayCommand extends Subcommand {
             throw new UsageException("--against needs another build to compare with; name the fixed one with --binary");
         }
         Replayer.Recording recording = UsageException.ifInvalid(() -> Replayer.open(path, options(given)));
-        Replays replays = new Replays(recording, binary, against, times);
+        boolean once = repeat.isEmpty() && against.isEmpty();
+        Replays replays =
+                once ? Replays.untilFailure(recording, binary) : new Replays(recording, binary, against, times);
         try (Interrupts interrupts = Interrupts.handledBy(replays::stop)) {
-            Consumer<String> progress = json || (times == 1 && against.isEmpty()) ? line -> {} : out()::println;
+            Consumer<String> progress = json || (times == 1 && against.isEmpty() && recording.attempts() == 1)
+                    ? line -> {}
+                    : out()::println;
             Replays.Result result = UsageException.ifInvalid(() -> replays.run(progress));
             (json ? List.of(Json.line(result.json())) : result.lines()).forEach(out()::println);
             out().flush();

@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /**
@@ -28,6 +29,7 @@ final class Replays {
     private final Build tested;
     private final Optional<Build> old;
     private final int times;
+    private final boolean untilFailure;
     private volatile boolean stopped;
 
     /** The outcome of all replays, as lines for the console and as the members of a JSON object. */
@@ -35,10 +37,21 @@ final class Replays {
 
     /** Prepares {@code times} conclusive replays on {@code binary}, and as many on {@code against}. */
     Replays(Recording recording, Optional<String> binary, Optional<String> against, int times) {
+        this(recording, binary, against, times, false);
+    }
+
+    private Replays(
+            Recording recording, Optional<String> binary, Optional<String> against, int times, boolean untilFailure) {
+        this.untilFailure = untilFailure;
         this.recording = recording;
         this.tested = new Build(against.isPresent() ? "new" : "run", binary);
         this.old = against.map(program -> new Build("old", against));
         this.times = times;
+    }
+
+    /** Prepares to replay until the failure shows, within the recording's {@linkplain Recording#attempts attempts}. */
+    static Replays untilFailure(Recording recording, Optional<String> binary) {
+        return new Replays(recording, binary, Optional.empty(), recording.attempts(), true);
     }
 
     /** The trials of one build. */
@@ -55,15 +68,25 @@ final class Replays {
 
         void playIfNeeded(Consumer<String> progress) {
             if (needsTrial()) {
+                long start = System.nanoTime();
                 Trial trial = recording.play(binary);
                 trials.add(trial);
                 inconclusiveInARow = trial.finding() == Finding.INCONCLUSIVE ? inconclusiveInARow + 1 : 0;
-                progress.accept("%s %2d  %s".formatted(label, trials.size(), trial.describe()));
+                progress.accept("%s %2d %4d s  %s"
+                        .formatted(
+                                label,
+                                trials.size(),
+                                TimeUnit.NANOSECONDS.toSeconds(System.nanoTime() - start),
+                                trial.describe()));
             }
         }
 
         boolean needsTrial() {
-            return !stopped && conclusive() < times && inconclusiveInARow < Math.min(times, MAX_INCONCLUSIVE_IN_A_ROW);
+            return !stopped && !complete() && inconclusiveInARow < Math.min(times, MAX_INCONCLUSIVE_IN_A_ROW);
+        }
+
+        private boolean complete() {
+            return conclusive() == times || (untilFailure && failed() > 0);
         }
 
         long failed() {
@@ -80,7 +103,7 @@ final class Replays {
 
         /** Returns why too few trials were conclusive; empty if enough were. */
         Optional<String> shortfall() {
-            if (conclusive() == times) {
+            if (complete()) {
                 return Optional.empty();
             }
             return Optional.of(
@@ -114,7 +137,7 @@ final class Replays {
     }
 
     /**
-     * Plays the trials. One that is inconclusive is repeated.
+     * Plays the trials. One that is inconclusive is repeated, and a failure on a single build is followed by its control.
      *
      * @param progress receives a line per trial
      * @throws IllegalArgumentException if a binary, a setting or an option is rejected
@@ -136,7 +159,15 @@ final class Replays {
                 .or(() -> old.map(this::compare))
                 .orElseGet(() -> new Assessment.Result(
                         shown.orElseThrow().verdict(), shown.orElseThrow().reason()));
-        return new Result(outcome.verdict(), lines(shown, outcome), json(shown, outcome));
+        List<String> lines = lines(shown, outcome);
+        Map<String, Object> json = json(shown, outcome);
+        if (old.isEmpty() && tested.failed() > 0 && !stopped) {
+            recording.playControl(tested.binary).ifPresent(control -> {
+                lines.add("control " + control.describe());
+                json.put("control", control.verdict());
+            });
+        }
+        return new Result(outcome.verdict(), lines, json);
     }
 
     /** Assesses a new build that had no violation, or only accepted ones. */

@@ -50,6 +50,22 @@ class ReplaysTest {
                 .containsEntry("failed", failed);
     }
 
+    @ParameterizedTest
+    @CsvSource({
+        "F, INVALID, control passed",
+        "PIF, INVALID, control passed",
+        "PPP, VALID, 0 of 3 failed",
+        "III, UNKNOWN, 0 of 0 failed"
+    })
+    void attemptsAKnownBugUntilItFailsAndThenPlaysItsControl(String trials, Verdict verdict, String lastLine) {
+        Replays.Result result =
+                Replays.untilFailure(new Scripted(), Optional.of(trials)).run(line -> {});
+
+        assertThat(result.verdict()).isEqualTo(verdict);
+        assertThat(result.lines()).endsWith(lastLine);
+        assertThat(played).hasSize(trials.length());
+    }
+
     private Replays.Result replay(String binary, Optional<String> against, int times) {
         return new Replays(new Scripted(), Optional.of(binary), against, times).run(line -> {});
     }
@@ -76,6 +92,16 @@ class ReplaysTest {
                 case 'P' -> trial(Finding.PASSED, Verdict.VALID);
                 default -> trial(Finding.INCONCLUSIVE, Verdict.UNKNOWN);
             };
+        }
+
+        @Override
+        public int attempts() {
+            return 3;
+        }
+
+        @Override
+        public Optional<Trial> playControl(Optional<String> binary) {
+            return Optional.of(trial(Finding.PASSED, Verdict.VALID));
         }
 
         private static Trial trial(Finding finding, Verdict verdict) {

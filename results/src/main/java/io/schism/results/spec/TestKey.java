@@ -176,7 +176,7 @@ public final class TestKey<T> {
             .withTraits(Trait.COMMON, Trait.EXTERNAL)
             .declare(
                     "Replay a fault plan: a run's faults.jsonl, your own file, or builtin:NAME.",
-                    "docs/reference/faults.md describes the format, and bugs --list NAME shows the built-in plan "
+                    "docs/reference/faults.md describes the format, and replay --list builtin:NAME shows the built-in plan "
                             + "of a known bug.");
 
     public static final TestKey<List<String>> TARGETS = key(Section.FAULTS, "targets", ValueTypes.NAMES)

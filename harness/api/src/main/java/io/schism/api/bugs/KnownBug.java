@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * A known or suspected bug in released software, or documented behavior that fails a run. Immutable.
  *
- * @param name the name for {@code ./schism bugs NAME}
+ * @param name the name for {@code ./schism replay builtin:NAME}
  * @param software the software and its version
  * @param requirement what must be installed to reproduce the bug
  * @param fault a short description of the triggering fault
@@ -94,7 +94,7 @@ public record KnownBug(
     }
 
     /**
-     * A measured reproduction rate. {@code ./schism bugs NAME --repeat N} repeats the measurement.
+     * A measured reproduction rate. {@code ./schism replay builtin:NAME --repeat N} repeats the measurement.
      *
      * @param runs the number of runs, with seeds starting at 1
      * @param reproductions the number of invalid runs

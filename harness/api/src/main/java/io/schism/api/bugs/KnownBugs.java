@@ -14,7 +14,7 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * A {@link DatabaseProvider} whose system has known bugs. {@code schism bugs} lists and reproduces them, a failed run
+ * A {@link DatabaseProvider} whose system has known bugs. {@code schism replay} lists and reproduces them, a failed run
  * is labeled with the bug that it shows, and a campaign can accept them.
  *
  * <p>A reproduction can use {@code --plan builtin:NAME}, which reads the resource

@@ -50,7 +50,7 @@ class MainTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"test", "check", "doctor", "bugs", "serve", "clean"})
+    @ValueSource(strings = {"test", "check", "doctor", "replay", "serve", "clean"})
     void showsTheHelpOfEveryCommand(String command) {
         List<String> arguments = new ArrayList<>(List.of(command.split(" ")));
         arguments.add("--help");
@@ -103,7 +103,7 @@ class MainTest {
         assertThat(loadedFor("check x")).containsExactly("check");
         assertThat(loadedFor("--plugin nightly test --runs tune")).containsExactly("test");
         assertThat(loadedFor("--help test")).contains("nightly");
-        assertThat(loadedFor("bugs test")).contains("bugs");
+        assertThat(loadedFor("shrink test")).contains("shrink");
     }
 
     private static Set<String> loadedFor(String arguments) {

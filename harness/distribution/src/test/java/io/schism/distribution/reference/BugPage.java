@@ -19,13 +19,13 @@ final class BugPage {
         StringBuilder page = new StringBuilder("""
                 # Known bugs
 
-                `./schism bugs NAME` reproduces a known bug in released software. It then performs a control run, which lacks only the cause of the
-                bug and must pass. Without a name, the command reproduces all bugs.
+                `./schism replay builtin:NAME` reproduces a known bug in released software. It then performs a control run, which lacks only the cause of the
+                bug and must pass. `./schism replay --list` lists the bugs. As for any replay, the exit code is 1 if the bug was reproduced.
 
                 The reproduction rates were measured on two busy cores; `--repeat 10` measures them on your machine.
                 An entry links to its upstream report if there is one.
                 [Some known etcd bugs](../measurements/bug-detection.md#etcd-bugs-without-an-entry) are not listed, because they need rare conditions.
-                A plug-in can describe further bugs, as the examples for [SOFAJRaft](../../examples/sofajraft/README.md) and [jgroups-raft](../../examples/jgroups-raft/README.md) do. `./schism --plugin PATH bugs --list NAME` shows them.
+                A plug-in can describe further bugs, as the examples for [SOFAJRaft](../../examples/sofajraft/README.md) and [jgroups-raft](../../examples/jgroups-raft/README.md) do. `./schism --plugin PATH replay --list` shows them.
                 """);
         BUGS.all().stream().filter(bug -> !bug.documented()).forEach(bug -> page.append(section("##", bug)));
         page.append("""
@@ -33,11 +33,11 @@ final class BugPage {
                 ## etcd-renewed-while-running-out
 
                 A leader with a slow disk acknowledges a keep-alive for a lease that expired while the request waited, and then revokes the lease.
-                The race is too rare for `./schism bugs`. See [the report](../found/etcd-renewed-while-running-out.md).
+                The race is too rare for `./schism replay`. See [the report](../found/etcd-renewed-while-running-out.md).
 
                 ## etcd-first-event-lacks-previous-value
 
-                etcd 3.5 to 3.7. The first events of a new watch can lack their `prev_kv`. The race is too rare for `./schism bugs`,
+                etcd 3.5 to 3.7. The first events of a new watch can lack their `prev_kv`. The race is too rare for `./schism replay`,
                 but it occurs in long runs of `store`. [The report](../found/etcd-first-event-lacks-previous-value.md) has a script that reproduces it.
 
                 ## etcd-resurrected-entries
@@ -161,7 +161,7 @@ final class BugPage {
                 ## Documented behavior
 
                 The following are not bugs: a setting or a way of using the system gives up a guarantee that Schism checks.
-                `./schism bugs NAME` reproduces them too. `builtin:known-bugs` does not accept them, but [your baseline can](../how-to/gate-ci-on-a-campaign.md#accept-a-setting-with-a-weaker-guarantee).
+                `./schism replay builtin:NAME` reproduces them too. `builtin:known-bugs` does not accept them, but [your baseline can](../how-to/gate-ci-on-a-campaign.md#accept-a-setting-with-a-weaker-guarantee).
                 """);
         BUGS.all().stream().filter(KnownBug::documented).forEach(entry -> page.append(section("###", entry)));
         page.append("""

@@ -6,7 +6,7 @@ import java.util.function.Supplier;
 public enum ReferencePage {
     /** The workloads and the guarantees that they check. */
     WORKLOADS("workloads.md", WorkloadPage::text),
-    /** The known bugs that {@code ./schism bugs} reproduces. */
+    /** The known bugs that {@code ./schism replay} reproduces. */
     BUGS("bugs.md", BugPage::text),
     /** The built-in systems and their settings. */
     SYSTEMS("systems.md", SystemPage::text),

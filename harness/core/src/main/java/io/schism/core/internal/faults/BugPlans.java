@@ -32,8 +32,8 @@ public final class BugPlans {
         try (InputStream found =
                 plugins.classLoader().getResourceAsStream("META-INF/schism/plans/" + name + ".jsonl")) {
             if (found == null) {
-                throw new IllegalArgumentException("--plan " + plan
-                        + " does not exist; give a faults.jsonl, or a plan that schism bugs NAME --list shows");
+                throw new IllegalArgumentException(
+                        plan + " does not exist; add the --plugin that has it, or see schism replay --list");
             }
             return Optional.of(new String(found.readAllBytes(), StandardCharsets.UTF_8)
                     .lines()

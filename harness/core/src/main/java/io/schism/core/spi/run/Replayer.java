@@ -96,6 +96,11 @@ public interface Replayer {
             this(plugins, schism, overrides, Baseline.EMPTY, List.of(), runs, List.of());
         }
 
+        /** Returns a copy with other overrides. */
+        public Options withOverrides(TestSpec others) {
+            return new Options(plugins, schism, others, baseline, baselineSources, runs, commandLine);
+        }
+
         /** Returns the values of {@code --set}. */
         public Map<String, String> settings() {
             return overrides.get(TestKey.SET);
@@ -122,6 +127,16 @@ public interface Replayer {
          * @throws IllegalArgumentException if the binary, a setting or an option is rejected
          */
         Trial play(Optional<String> binary);
+
+        /** Returns how many trials it may take to fail once, if that has been measured. */
+        default int attempts() {
+            return 1;
+        }
+
+        /** Plays the control, which lacks only the cause of the failure and so should pass; empty if there is none. */
+        default Optional<Trial> playControl(Optional<String> binary) {
+            return Optional.empty();
+        }
 
         /** Ends the current trial early. */
         void stop();

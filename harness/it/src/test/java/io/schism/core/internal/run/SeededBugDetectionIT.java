@@ -31,7 +31,7 @@ class SeededBugDetectionIT {
 
     /**
      * The control run for Ratis. It sends reads through the Raft log, because even Ratis's linearizable read mode can
-     * return stale values (see {@code ./schism bugs ratis-linearizable-reads}).
+     * return stale values (see {@code ./schism replay builtin:ratis-linearizable-reads}).
      */
     @Tag("smoke")
     @Test

@@ -17,7 +17,7 @@ import java.util.Map;
 
 /**
  * The known bugs of etcd and of its clients. Rates and times were measured on two shared cores and
- * will differ elsewhere; {@code ./schism bugs NAME --repeat N} measures them again. The source of each ceiling
+ * will differ elsewhere; {@code ./schism replay builtin:NAME --repeat N} measures them again. The source of each ceiling
  * is in {@code docs/measurements/known-bugs.md}.
  */
 final class EtcdBugs {
@@ -266,7 +266,7 @@ final class EtcdBugs {
                     .reproduced(2, 2, 27));
 
     /**
-     * An etcd race that omits prev_kv from a new watch's first events. It is too rare for {@code schism bugs} to
+     * An etcd race that omits prev_kv from a new watch's first events. It is too rare for {@code schism replay} to
      * reproduce, but occurs in long runs.
      */
     static final Recognizable MISSING_PREV_KV = new Recognizable(

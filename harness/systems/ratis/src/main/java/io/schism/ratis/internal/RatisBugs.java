@@ -17,7 +17,7 @@ import java.util.Map;
 
 /**
  * The known bugs of Apache Ratis. Rates and times were measured on two shared cores and
- * will differ elsewhere; {@code ./schism bugs NAME --repeat N} measures them again. The source of each ceiling
+ * will differ elsewhere; {@code ./schism replay builtin:NAME --repeat N} measures them again. The source of each ceiling
  * is in {@code docs/measurements/known-bugs.md}.
  */
 final class RatisBugs {

@@ -13,6 +13,7 @@ import io.schism.nightly.internal.campaign.RunProcess.Outcome;
 import io.schism.nightly.internal.report.CampaignRun;
 import io.schism.results.Assessment;
 import io.schism.results.Failure;
+import io.schism.results.spec.Expectation;
 import io.schism.results.spec.FaultPlan;
 import io.schism.results.spec.TestKey;
 import io.schism.results.spec.TestSpec;
@@ -216,8 +217,9 @@ final class RunReplay implements Replayer.Recording {
         card.ifPresentOrElse(found -> summary.addAll(found.lines()), () -> summary.add("        " + reason));
         card.ifPresent(found -> summary.add("id      " + found.id()));
         if (verdict == Verdict.INVALID && finding != Finding.FAILED) {
-            summary.add("note    This is not the recorded failure, which violates "
-                    + reproducer.expected().guarantee() + ".");
+            Expectation expected = reproducer.expected();
+            summary.add("note    This is not the recorded failure"
+                    + (expected.guarantee().isEmpty() ? "." : ", which violates " + expected.guarantee() + "."));
         }
         divergence.ifPresent(description -> summary.add("differs " + description));
         run.filter(directory -> card.isEmpty())

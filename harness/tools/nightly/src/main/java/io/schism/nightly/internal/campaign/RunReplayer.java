@@ -1,5 +1,6 @@
 package io.schism.nightly.internal.campaign;
 
+import io.schism.api.bugs.KnownBug;
 import io.schism.core.spi.plugin.Plugins;
 import io.schism.core.spi.run.Replayer;
 import io.schism.results.RunInfo;
@@ -14,10 +15,15 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
 
-/** Replays real-time runs, test files and plans. */
+/** Replays real-time runs, test files, plans and known bugs. */
 public final class RunReplayer implements Replayer {
     @Override
     public Optional<Recording> read(Path path, Options options) throws IOException {
+        for (KnownBug bug : BugCatalog.of(options.plugins()).all()) {
+            if (path.toString().equals(TestSpec.BUILTIN + bug.name())) {
+                return Optional.of(new KnownBugReplay(bug, options));
+            }
+        }
         Optional<RunReproducer> reproducer = Files.isDirectory(path) || RunStore.isFaultLog(path)
                 ? readRun(path, options.plugins())
                 : readTest(path, options.plugins()).map(RunReproducer::untrusted);

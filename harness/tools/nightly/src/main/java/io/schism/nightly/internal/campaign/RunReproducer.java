@@ -53,9 +53,11 @@ record RunReproducer(TestSpec test) {
     boolean isReproducedBy(Failure failure) {
         String guarantee = expected().guarantee();
         String bug = expected().bug();
-        return guarantee.isEmpty()
-                || (Fingerprint.guarantee(failure).equals(guarantee)
-                        && (!bug.isEmpty() || failure.bug().isEmpty()));
+        if (guarantee.isEmpty()) {
+            return bug.isEmpty() || failure.bug().isEmpty() || failure.bug().equals(bug);
+        }
+        return Fingerprint.guarantee(failure).equals(guarantee)
+                && (!bug.isEmpty() || failure.bug().isEmpty());
     }
 
     /** Returns the faults that the test lists. */

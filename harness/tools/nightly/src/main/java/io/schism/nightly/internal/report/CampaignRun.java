@@ -87,7 +87,7 @@ public record CampaignRun(
      * What a run says about its build and its violations.
      *
      * @param cause a description of the cause; empty if unknown
-     * @param bug the id of the matching known bug, as in {@code ./schism bugs}; otherwise empty
+     * @param bug the id of the matching known bug, as in {@code ./schism replay --list}; otherwise empty
      * @param reason the reason that the failure matches this bug
      * @param workaround the workaround for the bug
      * @param build the build that was tested; empty if unknown

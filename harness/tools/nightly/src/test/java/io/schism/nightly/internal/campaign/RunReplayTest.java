@@ -9,12 +9,15 @@ import io.schism.core.spi.run.Replayer;
 import io.schism.core.spi.run.Replayer.Finding;
 import io.schism.core.spi.run.Replayer.Trial;
 import io.schism.nemesis.schedule.PlannedFault;
+import io.schism.results.Failure;
 import io.schism.results.spec.TestFile;
 import io.schism.results.spec.TestSpec;
+import io.schism.results.spi.store.Json;
 import io.schism.results.spi.store.RunStore;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.BeforeEach;
@@ -146,6 +149,34 @@ class RunReplayTest {
         var unused = Replayer.open(file, given).play(Optional.empty());
 
         assertThat(scripted.calls()).singleElement().asString().contains("mine").doesNotContain("theirs");
+    }
+
+    @Test
+    void playsAKnownBugWithRisingSeedsAndItsControlOnTheFixedVersion() throws IOException {
+        Replayer.Recording bug = Replayer.open(
+                Path.of("builtin:etcd-future-watch"), options("[ $call != 2 ] || anomaly=stale-read", Map.of()));
+        Optional<String> binary = Optional.of("/builds/mine");
+
+        assertThat(List.of(
+                        bug.play(binary),
+                        bug.play(binary),
+                        bug.playControl(binary).orElseThrow()))
+                .map(Trial::finding)
+                .containsExactly(Finding.PASSED, Finding.FAILED, Finding.PASSED);
+        assertThat(scripted.calls().get(1)).contains("seed: 2", "binary: /builds/mine");
+        assertThat(scripted.calls().get(2)).contains("binary: 3.5.22+");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"this-bug, true", "'', true", "other-bug, false"})
+    void doesNotTakeAnotherKnownBugForTheExpectedOne(String attributed, boolean reproduced) {
+        Failure failure = Json.read(
+                        Json.line(Map.of("checker", "replay", "anomaly", "stale-read", "bug", attributed)),
+                        Failure.class)
+                .orElseThrow();
+
+        assertThat(new RunReproducer(TestFile.parse("expect: {bug: this-bug}")).isReproducedBy(failure))
+                .isEqualTo(reproduced);
     }
 
     @Test

@@ -7,7 +7,6 @@ import io.schism.cli.spi.console.ExitCode;
 import io.schism.linux.Requires;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -18,15 +17,16 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Runs {@code schism bugs} against real clusters. */
-class BugsCommandIT {
+/** Runs {@code schism replay builtin:NAME} against real clusters. */
+class ReplayKnownBugIT {
     @Test
     @Timeout(600)
-    void discardsCurrentRunWhenStopped(@TempDir Path directory) throws Exception {
+    void startsNoFurtherRunWhenStopped(@TempDir Path directory) throws Exception {
         Requires.etcd();
         Path runs = directory.resolve("runs");
         Path log = directory.resolve("bugs.log");
-        Process bugs = ForkedJvm.start(log, "bugs", "naive-bank", "--repeat", "50", "--runs", runs.toString());
+        Process bugs =
+                ForkedJvm.start(log, "replay", "builtin:naive-bank", "--repeat", "50", "--runs", runs.toString());
         Await.until(
                 "a run has started",
                 Duration.ofMinutes(3),
@@ -35,8 +35,8 @@ class BugsCommandIT {
         bugs.destroy();
 
         assertThat(bugs.waitFor(180, TimeUnit.SECONDS)).isTrue();
-        assertThat(bugs.exitValue()).isEqualTo(ExitCode.UNKNOWN.number());
-        assertThat(log).content(StandardCharsets.UTF_8).contains("stopped; the current run is not counted");
+        assertThat(bugs.exitValue()).isIn(ExitCode.INVALID.number(), ExitCode.UNKNOWN.number());
+        assertThat(Files.readString(log)).doesNotContain("control");
         assertThat(countHistories(runs)).isEqualTo(1);
     }
 
@@ -60,14 +60,9 @@ class BugsCommandIT {
     void reproducesNaiveBankAndPassesControlRun(@TempDir Path runs) {
         Requires.etcd();
 
-        CommandRun run = CommandRun.of("bugs", "naive-bank", "--runs", runs.toString());
+        CommandRun run = CommandRun.of("replay", "builtin:naive-bank", "--runs", runs.toString());
 
-        assertThat(run.exit()).as(run.out() + run.err()).isZero();
-        assertThat(run.out())
-                .contains("reproduction run, seed 1, ")
-                .containsPattern("s: invalid; .*total")
-                .contains("s: valid; ")
-                .contains("as expected: 1 of 1 runs")
-                .contains("1 of 1 as expected");
+        assertThat(run.exit()).as(run.out() + run.err()).isEqualTo(ExitCode.INVALID.number());
+        assertThat(run.out()).containsPattern("failed: .*total").contains("1 of 1 failed", "control passed");
     }
 }

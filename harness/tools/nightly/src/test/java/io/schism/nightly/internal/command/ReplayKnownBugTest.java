@@ -14,12 +14,12 @@ import javax.tools.ToolProvider;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-class BugsCommandTest {
+class ReplayKnownBugTest {
     private static final BugCatalog BUGS = BugCatalog.of(Plugins.installed());
 
     @Test
     void listsOneBugPerLine() {
-        CommandRun run = CommandRun.of("bugs", "--list");
+        CommandRun run = CommandRun.of("replay", "--list");
 
         assertThat(run.exit()).isZero();
         List<String> lines = run.out().lines().toList();
@@ -75,18 +75,20 @@ class BugsCommandTest {
         CommandRun run = CommandRun.of(
                 "--plugin",
                 directory.toString(),
-                "bugs",
-                "my-bug",
+                "replay",
+                "builtin:my-bug",
                 "--runs",
                 directory.resolve("runs").toString());
 
-        assertThat(run.out()).contains("--plugin " + directory + " test --system mine");
+        assertThat(CommandRun.of("--plugin", directory.toString(), "replay", "--list", "builtin:my-bug")
+                        .out())
+                .contains("--plugin " + directory + " test --system mine");
         assertThat(run.out() + run.err()).contains("the run has reached the plug-in");
     }
 
     @Test
     void showsDetailsOfNamedBug() {
-        CommandRun run = CommandRun.of("bugs", "jetcd-wr", "--list");
+        CommandRun run = CommandRun.of("replay", "builtin:jetcd-wr", "--list");
 
         KnownBug bug = BUGS.named("jetcd-wr");
         assertThat(run.exit()).isZero();
@@ -97,28 +99,17 @@ class BugsCommandTest {
     }
 
     @Test
-    void showsEachNamedBug() {
-        CommandRun run = CommandRun.of("bugs", "naive-bank", "jetcd-wr", "--list");
-
-        assertThat(run.exit()).isZero();
-        assertThat(run.out().lines().filter(line -> !line.isBlank() && !line.startsWith(" ")))
-                .satisfiesExactly(
-                        first -> assertThat(first).startsWith("naive-bank: "),
-                        second -> assertThat(second).startsWith("jetcd-wr: "));
-    }
-
-    @Test
     void rejectsUnknownName() {
-        CommandRun run = CommandRun.of("bugs", "heisenbug");
+        CommandRun run = CommandRun.of("replay", "builtin:heisenbug");
 
         assertThat(run.exit()).isEqualTo(64);
-        assertThat(run.err()).contains("heisenbug", "--plugin", "ratis-default-reads");
+        assertThat(run.err()).contains("heisenbug", "--plugin", "replay --list");
     }
 
     @Test
     void rejectsFewerThanOneRun() {
-        assertThat(CommandRun.of("bugs", "naive-bank", "--repeat", "0").exit()).isEqualTo(64);
-        assertThat(CommandRun.of("bugs", "naive-bank", "--attempts", "-1").exit())
+        assertThat(CommandRun.of("replay", "builtin:naive-bank", "--repeat", "0")
+                        .exit())
                 .isEqualTo(64);
     }
 
