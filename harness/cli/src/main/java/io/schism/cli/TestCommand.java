@@ -15,9 +15,7 @@ import io.schism.core.spi.options.RunOptions;
 import io.schism.core.spi.verdict.Baseline;
 import io.schism.results.spec.TestKey;
 import io.schism.results.spec.TestSpec;
-import io.schism.results.spi.report.CommandLine;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.ServiceLoader;
@@ -95,25 +93,11 @@ final class TestCommand extends Subcommand {
         try {
             return series.execute(
                     new RunOptions().plugins(plugins()).with(test),
-                    commandLine(test),
+                    TestOptions.commandLine(spec, test),
                     run -> rejectIgnoredOptions(test, run));
         } finally {
             page.ifPresent(LivePage::close);
         }
-    }
-
-    /** Returns the command that repeats the run. It spells out a file where possible, because that may change. */
-    private List<String> commandLine(TestSpec test) {
-        List<String> command = new ArrayList<>(List.of(CommandLine.launcher()));
-        if (file.isEmpty() || test.inlinePlan().isPresent()) {
-            command.addAll(spec.commandLine().getParent().getParseResult().originalArgs());
-        } else {
-            command.addAll(((Main) spec.root().userObject()).globalOptions());
-            command.add(spec.name());
-            command.addAll(test.arguments());
-            baselines.forEach(source -> command.addAll(List.of("--baseline", source)));
-        }
-        return command;
     }
 
     private static LivePage installedPage() {

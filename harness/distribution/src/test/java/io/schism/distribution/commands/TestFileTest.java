@@ -161,6 +161,15 @@ class TestFileTest {
     }
 
     @Test
+    void exploreRejectsAKeyThatItWouldIgnore() throws IOException {
+        CommandRun run =
+                CommandRun.of("explore", write("here", "{nodes: 3, rate: 5}").toString());
+
+        assertThat(run.exit()).isEqualTo(64);
+        assertThat(run.err()).contains("rate has no effect in lock-step");
+    }
+
+    @Test
     void targetDoesNotDependOnHowTheTestWasWritten() throws IOException {
         String options = "--workload store --set read=stale";
         RunConfiguration run = new RunOptions().with(given(options.split(" "))).build();

@@ -10,8 +10,10 @@ import io.schism.nemesis.schedule.Target;
 import io.schism.results.spec.TestFile;
 import io.schism.results.spec.TestKey;
 import io.schism.results.spec.TestSpec;
+import io.schism.results.spi.report.CommandLine;
 import io.schism.workloads.Workload;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -33,6 +35,11 @@ public final class TestOptions {
                 .filter(TestKey::isOption)
                 .forEach(key ->
                         command.addOption(option(key).hidden(!shown.test(key)).build()));
+    }
+
+    /** Adds the option of one key to a command. {@code help} replaces the key's own, if there is any. */
+    public static void add(CommandSpec command, TestKey<?> key, String... help) {
+        command.addOption((help.length == 0 ? option(key) : option(key).description(help)).build());
     }
 
     private static OptionSpec.Builder option(TestKey<?> key) {
@@ -62,7 +69,7 @@ public final class TestOptions {
         Map<TestKey<?>, List<String>> arguments = new LinkedHashMap<>();
         for (OptionSpec option : command.commandLine().getParseResult().matchedOptions()) {
             Object value = option.getValue();
-            TestKey.named(option.longestName().substring("--".length()))
+            keyOf(option)
                     .ifPresent(key -> arguments.put(
                             key, value instanceof Boolean on ? List.of(on.toString()) : option.originalStringValues()));
         }
@@ -77,6 +84,36 @@ public final class TestOptions {
     public static TestSpec given(CommandSpec command, Optional<Path> file) {
         return UsageException.ifInvalid(() -> file.map(TestFile::read).orElse(TestSpec.EMPTY))
                 .overriddenBy(given(command));
+    }
+
+    /** Returns the command that repeats a test. It spells out a test file where possible, because that may change. */
+    public static List<String> commandLine(CommandSpec command, TestSpec test) {
+        List<String> line = new ArrayList<>(List.of(CommandLine.launcher()));
+        if (command.commandLine().getParseResult().matchedPositionals().isEmpty()
+                || test.inlinePlan().isPresent()) {
+            line.addAll(command.root().commandLine().getParseResult().originalArgs());
+        } else {
+            line.addAll(otherOptions(command.root()));
+            line.add(command.name());
+            line.addAll(test.arguments());
+            line.addAll(otherOptions(command));
+        }
+        return line;
+    }
+
+    /** Returns the parsed options of a command that are not keys, with their arguments. */
+    private static List<String> otherOptions(CommandSpec command) {
+        return command.commandLine().getParseResult().matchedOptionsSet().stream()
+                .filter(option -> keyOf(option).isEmpty())
+                .flatMap(option -> option.arity().max() == 0
+                        ? Stream.of(option.longestName())
+                        : option.originalStringValues().stream()
+                                .flatMap(value -> Stream.of(option.longestName(), value)))
+                .toList();
+    }
+
+    private static Optional<TestKey<?>> keyOf(OptionSpec option) {
+        return TestKey.named(option.longestName().substring("--".length()));
     }
 
     /** Returns what help and completion offer. Only installed plug-ins count, so that neither depends on {@code --plugin}. */

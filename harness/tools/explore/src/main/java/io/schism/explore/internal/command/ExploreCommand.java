@@ -6,6 +6,7 @@ import io.schism.checkers.spi.Formats;
 import io.schism.cli.spi.console.HelpPosition;
 import io.schism.cli.spi.console.Interrupts;
 import io.schism.cli.spi.console.ProgressLine;
+import io.schism.cli.spi.console.TestOptions;
 import io.schism.cli.spi.console.UsageException;
 import io.schism.core.spi.verdict.Baseline.Decision;
 import io.schism.core.spi.verdict.RunOutcome;
@@ -16,10 +17,13 @@ import io.schism.explore.internal.run.LockStepTarget;
 import io.schism.explore.internal.schedule.ClusterShape;
 import io.schism.explore.internal.schedule.StepKind;
 import io.schism.explore.internal.search.SearchTotals;
+import io.schism.results.spec.TestKey;
+import io.schism.results.spec.TestSpec;
 import io.schism.results.spi.store.Json;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.Writer;
+import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -28,9 +32,13 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
 
 /** {@code schism explore}: searches the orders of messages, timeouts and crashes in lock-step. */
 @Command(
@@ -45,23 +53,10 @@ import picocli.CommandLine.Option;
 public final class ExploreCommand extends LockStepCommand {
     private static final int SEED_BOUND = 1_000_000;
 
-    @Option(
-            names = "--system",
-            paramLabel = "NAME",
-            description = "System under test (default: as for test); it must support lock-step.")
-    private @Nullable String system;
+    private static final Duration DEFAULT_TIME_LIMIT = Duration.ofSeconds(60);
 
-    @Option(
-            names = "--nodes",
-            paramLabel = "N",
-            description = "Voters that each episode starts with (default: 1 to 5, sometimes with a learner).")
-    private @Nullable Integer nodes;
-
-    @Option(
-            names = "--time-limit",
-            paramLabel = "TIME",
-            description = "Duration of the search, such as 60 (seconds) or 5m (default: 60s).")
-    private Duration timeLimit = Duration.ofSeconds(60);
+    @Parameters(arity = "0..1", paramLabel = "FILE", description = "A YAML test file. Options override its keys.")
+    private Optional<Path> file = Optional.empty();
 
     @Option(
             names = "--shrink-limit",
@@ -69,21 +64,47 @@ public final class ExploreCommand extends LockStepCommand {
             description = "Further time for shrinking a failure and extending it to harm (default: 60s).")
     private Duration shrinkLimit = Duration.ofSeconds(60);
 
-    @Option(names = "--seed", paramLabel = "N", description = "Random seed (default: a new one).")
-    private @Nullable Long seed;
+    @Spec
+    void addTestOptions(CommandSpec command) {
+        TestOptions.add(
+                command, TestKey.SYSTEM, "System under test (default: as for test); it must support lock-step.");
+        TestOptions.add(
+                command,
+                TestKey.NODES,
+                "Voters that each episode starts with (default: 1 to 5, sometimes with a learner).");
+        TestOptions.add(
+                command, TestKey.TIME_LIMIT, "Duration of the search, such as 60 (seconds) or 5m (default: 60s).");
+        TestOptions.add(command, TestKey.SET, "A setting of the system, for every episode; repeatable.");
+        Stream.of(TestKey.BINARY, TestKey.SEED, TestKey.TARGET_NAME, TestKey.RUNS)
+                .forEach(key -> TestOptions.add(command, key));
+    }
+
+    /** Returns the test, which must have no key that a search would ignore. */
+    private TestSpec test() {
+        TestSpec test = TestOptions.given(spec, file);
+        for (TestKey<?> key : test.keys()) {
+            if (spec.findOption(key.option()) == null) {
+                throw new UsageException(
+                        key + " has no effect in lock-step; remove it from the file, or use schism test");
+            }
+        }
+        return test;
+    }
 
     @Override
     RunOutcome run() throws IOException {
+        TestSpec test = test();
+        Integer nodes = test.find(TestKey.NODES).orElse(null);
+        Duration timeLimit = test.find(TestKey.TIME_LIMIT).orElse(DEFAULT_TIME_LIMIT);
         if (nodes != null && (nodes < 1 || nodes > ClusterShape.MAX_VOTERS)) {
             throw new UsageException("--nodes (" + nodes + ") must be from 1 to " + ClusterShape.MAX_VOTERS);
         }
         if (timeLimit.isNegative() || timeLimit.isZero() || shrinkLimit.isNegative()) {
             throw new UsageException("--time-limit must be positive, and --shrink-limit must not be negative");
         }
-        long drawnSeed = seed == null ? new SecureRandom().nextInt(SEED_BOUND) : seed;
-        LockStepTarget target = target(
-                system == null ? plugins().defaultSystem() : plugins().system(system),
-                seed == null ? List.of("--seed", Long.toString(drawnSeed)) : List.of());
+        long drawnSeed = test.find(TestKey.SEED).orElseGet(() -> (long) new SecureRandom().nextInt(SEED_BOUND));
+        LockStepTarget target =
+                target(test, test.has(TestKey.SEED) ? List.of() : List.of("--seed", Long.toString(drawnSeed)));
         Exploration.Options options = new Exploration.Options(
                 nodes == null ? OptionalInt.empty() : OptionalInt.of(nodes), timeLimit, shrinkLimit, drawnSeed);
         Exploration.Result result;
@@ -97,12 +118,12 @@ public final class ExploreCommand extends LockStepCommand {
         if (json) {
             out().println(Json.line(JsonOutput.of(result)));
         } else {
-            print(result);
+            print(test, result);
         }
         return result.outcome();
     }
 
-    private void print(Exploration.Result result) {
+    private void print(TestSpec test, Exploration.Result result) {
         RunOutcome outcome = result.outcome();
         printHeadline(
                 outcome,
@@ -138,7 +159,7 @@ public final class ExploreCommand extends LockStepCommand {
         command("report", outcome.directory().resolve("report.html").toString());
         result.found()
                 .ifPresent(found ->
-                        command("replay", replayCommand(found.reproducer().file())));
+                        command("replay", replayCommand(test, found.reproducer().file())));
     }
 
     private void printFailure(Found found) {

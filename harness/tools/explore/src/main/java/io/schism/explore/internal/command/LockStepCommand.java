@@ -6,52 +6,31 @@ import io.schism.cli.Main;
 import io.schism.cli.spi.console.BaselineReader;
 import io.schism.cli.spi.console.ExitCode;
 import io.schism.cli.spi.console.Subcommand;
+import io.schism.cli.spi.console.TestOptions;
 import io.schism.cli.spi.console.UsageException;
 import io.schism.core.spi.plugin.Plugins;
 import io.schism.core.spi.verdict.Baseline;
 import io.schism.core.spi.verdict.RunOutcome;
 import io.schism.explore.internal.run.FailureStory;
 import io.schism.explore.internal.run.LockStepTarget;
+import io.schism.results.spec.TestKey;
+import io.schism.results.spec.TestSpec;
 import io.schism.results.spi.report.CommandLine;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
 /** The options and the output that {@code explore} and {@code replay} share. */
 abstract class LockStepCommand extends Subcommand {
 
     @Option(
-            names = "--binary",
-            paramLabel = "PATH",
-            description = "Program that nodes run: a path, or a version of the system (3.7).")
-    private @Nullable String binary;
-
-    @Option(
-            names = "--set",
-            paramLabel = "KEY=VALUE",
-            description = "A setting of the system, for every episode; repeatable.")
-    private Map<String, String> settings = new LinkedHashMap<>();
-
-    @Option(
             names = "--baseline",
             paramLabel = "FILE",
             description = "Failures that do not fail the run, as for test; repeatable.")
     private List<String> baselines = List.of();
-
-    @Option(
-            names = "--target-name",
-            paramLabel = "NAME",
-            description = "Name from which the ids of failures are derived.")
-    private Optional<String> targetName = Optional.empty();
-
-    @Option(names = "--runs", paramLabel = "DIR", description = "Directory for runs (default: ./runs).")
-    private Path runs = Path.of("runs");
 
     @Option(names = "--json", description = "Print the result as one JSON object.")
     boolean json;
@@ -83,27 +62,28 @@ abstract class LockStepCommand extends Subcommand {
         }
     }
 
-    /** Returns the target of the options. {@code drawn} are the arguments that make the command repeatable. */
-    final LockStepTarget target(DatabaseProvider system, List<String> drawn) {
+    /** Returns the target of a test. {@code drawn} are the arguments that make the command repeatable. */
+    final LockStepTarget target(TestSpec test, List<String> drawn) {
+        DatabaseProvider system =
+                test.find(TestKey.SYSTEM).map(plugins()::system).orElseGet(plugins()::defaultSystem);
         requireLockStep(plugins(), system);
-        List<String> command = new ArrayList<>(List.of(CommandLine.launcher()));
-        command.addAll(spec.commandLine().getParent().getParseResult().originalArgs());
+        List<String> command = new ArrayList<>(TestOptions.commandLine(spec, test));
         command.addAll(drawn);
         Baseline baseline = BaselineReader.load(plugins(), baselines, json ? line -> {} : err()::println)
                 .orElse(Baseline.EMPTY);
-        return new LockStepTarget(system, Optional.ofNullable(binary), settings, targetName, baseline, runs, command);
+        return new LockStepTarget(
+                system,
+                test.find(TestKey.BINARY),
+                test.get(TestKey.SET),
+                test.find(TestKey.TARGET_NAME),
+                baseline,
+                Path.of(test.get(TestKey.RUNS)),
+                command);
     }
 
     /** Returns the command that replays a schedule on the same build. */
-    final String replayCommand(Path schedule) {
-        List<String> arguments = new ArrayList<>();
-        if (spec.root().userObject() instanceof Main main) {
-            arguments.addAll(main.globalOptions());
-        }
-        arguments.addAll(List.of("replay", schedule.toString()));
-        Optional.ofNullable(binary).ifPresent(program -> arguments.addAll(List.of("--binary", program)));
-        settings.forEach((name, value) -> arguments.addAll(List.of("--set", name + "=" + value)));
-        return CommandLine.schism(arguments);
+    final String replayCommand(TestSpec test, Path schedule) {
+        return CommandLine.replay(((Main) spec.root().userObject()).globalOptions(), test, schedule.toString());
     }
 
     final void printHeadline(RunOutcome outcome, String suffix, Optional<FailureStory> story) {

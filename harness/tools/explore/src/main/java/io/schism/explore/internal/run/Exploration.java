@@ -145,6 +145,7 @@ public final class Exploration {
                 target.lockStep(), target.program(), Runtime.getRuntime().availableProcessors());
         variants.forEach(pool::servers);
         LockStepRun run = new LockStepRun(target, "explore", options.seed(), pool, variants.get(0));
+        run.storeTest(options);
         Optional<String> problem = Optional.empty();
         // Closing the pool frees the nodes' memory, which concluding may need.
         try (pool) {

@@ -22,6 +22,7 @@ import io.schism.nemesis.control.Node;
 import io.schism.process.spi.Sha256;
 import io.schism.results.RunInfo;
 import io.schism.results.RunRecord;
+import io.schism.results.spec.TestKey;
 import io.schism.results.spi.store.Json;
 import io.schism.results.spi.store.RunDirectory;
 import io.schism.results.spi.store.RunStore;
@@ -78,6 +79,16 @@ final class LockStepRun {
                 configuration,
                 versions);
         directory = RunStore.at(target.runs()).create(info);
+    }
+
+    /** Stores the test that repeats a search. */
+    void storeTest(Exploration.Options search) {
+        directory.writeTest(info.test()
+                .with(TestKey.SYSTEM, info.system())
+                .withOptional(TestKey.NODES, search.voters().stream().boxed().findFirst())
+                .with(TestKey.TIME_LIMIT, search.timeLimit())
+                .with(TestKey.SEED, search.seed())
+                .resolvedAgainst(Path.of("")));
     }
 
     /** Writes or replaces a schedule file, and returns its path. */

@@ -165,13 +165,14 @@ public final class RunProcess {
      * instead. Call {@link #recorded} once the outcome is stored.
      *
      * @param arguments the subcommand, and its arguments that are not part of the test
-     * @param requested the test; {@code schism test} receives it as a file, and other subcommands as options
+     * @param requested the test, which the child receives as a file; a replay has its own file, and receives options
      */
     public Outcome run(List<String> arguments, TestSpec requested) {
         cutShort = false;
         child = null;
-        boolean asFile = arguments.get(0).equals(CampaignRun.TEST);
-        TestSpec test = asFile ? withFailFast(requested).resolvedAgainst(Path.of("")) : requested;
+        boolean asFile = !arguments.get(0).equals(CampaignRun.REPLAY);
+        TestSpec test = (arguments.get(0).equals(CampaignRun.TEST) ? withFailFast(requested) : requested)
+                .resolvedAgainst(Path.of(""));
         List<String> command = new ArrayList<>(schism);
         command.addAll(arguments);
         command.addAll(asFile ? List.of(testFile(test).toString()) : test.arguments());
