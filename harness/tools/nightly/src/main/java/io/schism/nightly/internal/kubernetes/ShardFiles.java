@@ -20,7 +20,7 @@ import java.util.stream.Stream;
 /** Lists the files of a shard that travel between the caller and a pod, by their paths relative to its directory. */
 final class ShardFiles {
     /** The files that describe a run in progress, which mean nothing on another machine. */
-    private static final Set<String> LOCAL = Set.of("running.json", "last-run.json", "last-run.log");
+    private static final Set<String> LOCAL = Set.of("running.json", "last-test.yaml", "last-run.json", "last-run.log");
 
     private ShardFiles() {}
 
