@@ -1,6 +1,7 @@
 package io.schism.nightly.internal.campaign;
 
 import io.schism.api.system.DatabaseProvider;
+import io.schism.checkers.Anomaly;
 import io.schism.checkers.spi.Formats;
 import io.schism.core.spi.plugin.Plugins;
 import io.schism.core.spi.run.Replayer;
@@ -51,7 +52,9 @@ record RunReproducer(TestSpec test) {
 
     /** Returns whether a failure is the expected one. */
     boolean isReproducedBy(Failure failure) {
-        String guarantee = expected().guarantee();
+        // An anomaly stands for its guarantee, because one bug shows as different anomalies from run to run.
+        String guarantee =
+                Anomaly.of(expected().guarantee()).guarantee().orElse(expected().guarantee());
         String bug = expected().bug();
         if (guarantee.isEmpty()) {
             return bug.isEmpty() || failure.bug().isEmpty() || failure.bug().equals(bug);

@@ -179,6 +179,16 @@ class RunReplayTest {
                 .isEqualTo(reproduced);
     }
 
+    @ParameterizedTest
+    @CsvSource({"linearizability, FAILED", "stale-read, FAILED", "lost-write, PASSED"})
+    void expectsAGuaranteeOrThatOfAnAnomaly(String expected, Finding finding) throws IOException {
+        Trial trial = play(
+                Files.writeString(directory.resolve("test.yaml"), "expect: " + expected), "anomaly=nonlinearizable");
+
+        assertThat(trial.finding()).isEqualTo(finding);
+        assertThat(trial.verdict()).isEqualTo(Verdict.INVALID);
+    }
+
     @Test
     void writesNowhereThatAFileNames() throws IOException {
         var unused =
