@@ -11,6 +11,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -69,6 +70,7 @@ class JsonBlocksTest {
     }
 
     @Test
+    @Tag("slow")
     void resultIsIndependentOfBlockSize() throws IOException {
         int comparisons = 0;
         for (int seed = 0; seed < 2000; seed++) {

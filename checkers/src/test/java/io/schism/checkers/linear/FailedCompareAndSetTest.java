@@ -23,6 +23,7 @@ import java.util.Objects;
 import java.util.Random;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -80,6 +81,7 @@ class FailedCompareAndSetTest {
 
     @ParameterizedTest
     @CsvSource({"cas-register, 3", "cas-register, 1000", "kv, 3", "versioned-register, 3", "versioned-register, 1000"})
+    @Tag("slow")
     void agreesWithExhaustiveSearch(String model, int values) {
         Linearizable checker = Linearizable.of(Models.named(model));
         Set<Verdict> seen = EnumSet.noneOf(Verdict.class);

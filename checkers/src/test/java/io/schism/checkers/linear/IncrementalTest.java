@@ -46,6 +46,7 @@ class IncrementalTest {
 
     @ParameterizedTest
     @MethodSource("kinds")
+    @Tag("slow")
     void tinyWindowsAgreeWithReferenceSearch(String kind) {
         compare(kind, Long.getLong("schism.seed", 1), Integer.getInteger("schism.histories", 150));
     }

@@ -31,6 +31,7 @@ class RefutationTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"register", "cas-register", "kv", "versioned-register", "counter", "mutex"})
+    @Tag("slow")
     void shortcutsNeverContradictExactSearch(String kind) {
         Model model = DifferentialTest.model(kind);
         Object initial = model.initial(null);
@@ -69,6 +70,7 @@ class RefutationTest {
 
     @ParameterizedTest
     @CsvSource({"none, VALID, are linearizable", "stale, INVALID, Stale read", "future, INVALID, Future read"})
+    @Tag("slow")
     void decidesManyTimeoutsWithRepeatedValues(String tail, Verdict verdict, String reason) {
         CheckResult result =
                 Linearizable.of(REGISTER).check(manyTimeouts().tail(tail).history(), BUDGET);

@@ -18,6 +18,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** A linearizable history satisfies every weaker guarantee, so no weaker checker may report it as invalid. */
 @Tag(Trials.TAG)
+@Tag("slow")
 class WeakerCheckersTest {
     private static final int HISTORIES = Trials.of(4_000);
 

@@ -12,6 +12,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -35,6 +36,19 @@ class ReplaySeededBugTest {
     @ParameterizedTest
     @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "NONE")
     void detectsAndNamesEverySeededBug(Bug bug) {
+        boolean named = LongStream.range(0, 20)
+                .mapToObj(seed -> check(bug, seed))
+                .anyMatch(result -> result.verdict() == Verdict.INVALID
+                        && result.details().get("anomalies") instanceof Map<?, ?> anomalies
+                        && bug.titles.stream().anyMatch(anomalies::containsKey));
+
+        assertThat(named).isTrue();
+    }
+
+    @ParameterizedTest
+    @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "NONE")
+    @Tag("slow")
+    void detectsEverySeededBugInAtLeastHalfOfTheRuns(Bug bug) {
         Set<String> titles = new TreeSet<>();
         int detected = 0;
         for (long seed = 0; seed < 20; seed++) {

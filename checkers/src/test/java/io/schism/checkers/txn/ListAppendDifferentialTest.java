@@ -52,6 +52,7 @@ class ListAppendDifferentialTest {
 
     @ParameterizedTest
     @EnumSource(Order.class)
+    @Tag("slow")
     void findsSameCycleClassesAsBruteForce(Order order) {
         compare(order, order == Order.PROCESS ? 64 : 0, 0, HISTORIES);
     }

@@ -41,6 +41,7 @@ class LongRunRecognitionTest extends RecognitionFixture {
     }
 
     @Test
+    @Tag("slow")
     void checksTheArchiveAgainForViolationsThatWereOnlyCounted() {
         pauseAndExpireMoreLeasesThanAReportLists();
         fill(5);

@@ -3,9 +3,11 @@ package io.schism.simulation;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Duration;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Compares the simulation with published results. The seed is fixed, so results are the same on every machine. */
+@Tag("slow")
 class PublishedElectionsTest {
     @Test
     void matchesTheMeasuredElectionsOnALan() {

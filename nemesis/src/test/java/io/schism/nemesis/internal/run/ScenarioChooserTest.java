@@ -20,6 +20,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -176,6 +177,7 @@ class ScenarioChooserTest {
 
     /** Each scenario takes as long as its holds and its triggers allow, and each recovery takes 3 s. */
     @Test
+    @Tag("slow")
     void provokesEveryConditionWithinTwoMinutesForAnySeed() {
         Controls controls = cluster.allControls();
         Scenarios scenarios = Scenarios.forCluster(catalog);

@@ -129,6 +129,7 @@ class StoreWorkloadTest {
     }
 
     @Test
+    @Tag("slow")
     void detectsSingleKeyWatchThatDropsEvents() {
         CheckResult result = SimulatedRun.check(new StoreWorkload(), run(Set.of(), Bug.EVENTS_OF_ONE_KEY_LOST));
 
@@ -139,6 +140,7 @@ class StoreWorkloadTest {
     }
 
     @Test
+    @Tag("slow")
     void detectsWrongPrevKvInWatchEvents() {
         CheckResult result = SimulatedRun.check(new StoreWorkload(), run(Set.of(), Bug.PREVIOUS_VALUES_OLD));
 
@@ -165,6 +167,7 @@ class StoreWorkloadTest {
     }
 
     @Test
+    @Tag("slow")
     void detectsLeasesThatNeverExpire() {
         CheckResult result = SimulatedRun.check(new StoreWorkload(), run(Set.of(), Bug.LEASES_NEVER_END));
 

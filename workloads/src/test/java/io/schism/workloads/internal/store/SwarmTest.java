@@ -85,6 +85,7 @@ class SwarmTest {
     }
 
     @Test
+    @Tag("slow")
     void sendsEveryKindOfRequestAndIsValidOnACorrectStore() {
         History history = run(ALL, Bug.NONE);
         CheckResult result = SimulatedRun.check(new StoreWorkload(), history);
@@ -127,6 +128,7 @@ class SwarmTest {
     }
 
     @Test
+    @Tag("slow")
     void detectsTheLossOfAKeyThatStaysUntouched() {
         CheckResult result =
                 SimulatedRun.check(new StoreWorkload(), run(Set.of(Feature.COLD_KEYS), Bug.COLD_KEYS_HIDDEN));

@@ -10,6 +10,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -213,6 +214,7 @@ class ForeignHistoriesTest {
     }
 
     @Test
+    @Tag("slow")
     void matchesExpectedVerdictsOfExternalHistories() {
         for (String[] row : new String[][] {
             {"packet-nemesis.edn", "register", "0"},

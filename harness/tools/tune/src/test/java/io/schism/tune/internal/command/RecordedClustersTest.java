@@ -213,6 +213,7 @@ class RecordedClustersTest {
 
     @ParameterizedTest
     @ValueSource(ints = {0, 1, 2, 3})
+    @Tag("slow")
     void unreadableLinesNeverLeadToKeep(int seed) throws IOException {
         Random random = new Random(seed);
         List<UnaryOperator<String>> damages = List.of(

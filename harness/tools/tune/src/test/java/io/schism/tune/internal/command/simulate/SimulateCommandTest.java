@@ -75,6 +75,7 @@ class SimulateCommandTest {
                 "--election-timeout 1s,2500ms | n3 (heartbeat 100 ms, election timeout 2.50 s)",
                 "--rtt 1ms,70ms | with the leader in zone b"
             })
+    @Tag("slow")
     void explainsWhatItSimulated(String arguments, String expected) {
         assertThat(CommandRun.of(("simulate --trials 100 " + arguments).split(" "))
                         .out())
