@@ -28,6 +28,7 @@ final class IdleLeader {
                 .flatMap(event -> sent(event).stream())
                 .filter(message -> acknowledges(message, last))
                 .map(RaftMessage::from)
+                .filter(member -> !wasIgnored(member, last, trace))
                 .collect(Collectors.toSet());
         return last.logTerm() == last.term()
                 && last.index() > last.commit()
@@ -35,6 +36,14 @@ final class IdleLeader {
                 && appends.stream()
                         .noneMatch(append -> upToDate.contains(append.to())
                                 && !append.entries().isEmpty());
+    }
+
+    /** A leader that ignores an acknowledgement has another bug. */
+    private static boolean wasIgnored(String member, RaftMessage last, List<RaftEvent> trace) {
+        return trace.stream()
+                .anyMatch(event -> event instanceof RaftEvent.Delivered ack
+                        && ack.message().from().equals(member)
+                        && acknowledges(ack.message(), last));
     }
 
     private static Optional<RaftMessage> sent(RaftEvent event) {

@@ -22,7 +22,9 @@ class IdleLeaderTest {
     }
 
     @Test
-    void doesNotMatchALeaderThatIgnoresAnAcknowledgementDuringTheHeal() {
+    void doesNotMatchALeaderThatIgnoresAnAcknowledgement() {
+        assertThat(IdleLeader.in(List.of(SENT_ACK, new RaftEvent.Delivered(2, ACK, 1), HEARTBEAT), 10))
+                .isFalse();
         assertThat(IdleLeader.in(List.of(new RaftEvent.Sent(10, ACK, 0), HEARTBEAT), 10))
                 .isFalse();
     }
