@@ -120,6 +120,11 @@
       <dependencies>
         <dependency>
           <groupId>io.schism</groupId>
+          <artifactId>schism-junit</artifactId>
+          <scope>test</scope>
+        </dependency>
+        <dependency>
+          <groupId>io.schism</groupId>
           <artifactId>schism-workloads</artifactId>
           <version>${project.version}</version>
           <type>test-jar</type>

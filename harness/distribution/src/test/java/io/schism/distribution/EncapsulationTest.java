@@ -28,11 +28,7 @@ class EncapsulationTest {
 
     @Test
     void theApiExposesOnlyApiTypes() {
-        List<JavaClass> api = ArchitectureTest.CLASSES.stream()
-                .filter(type -> isVisible(type) && !isHidden(type))
-                // The launcher and the commands call this class; users do not.
-                .filter(type -> !type.isEquivalentTo(Main.class))
-                .toList();
+        List<JavaClass> api = api();
 
         assertThat(api).isNotEmpty();
         assertThat(api.stream()
@@ -41,6 +37,15 @@ class EncapsulationTest {
                                 .map(hidden -> type.getName() + " exposes " + hidden.getName()))
                         .distinct())
                 .isEmpty();
+    }
+
+    /** Returns the types of the public API, including nested ones. */
+    static List<JavaClass> api() {
+        return ArchitectureTest.CLASSES.stream()
+                .filter(type -> isVisible(type) && !isHidden(type))
+                // The launcher and the commands call this class; users do not.
+                .filter(type -> !type.isEquivalentTo(Main.class))
+                .toList();
     }
 
     /** Returns the types in the supertypes and in the public and protected members, with their type arguments. */
