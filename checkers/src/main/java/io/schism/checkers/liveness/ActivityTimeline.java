@@ -3,7 +3,7 @@ package io.schism.checkers.liveness;
 import io.schism.checkers.history.FaultPeriod;
 import io.schism.checkers.history.FaultTimeline;
 import io.schism.checkers.history.Operation;
-import io.schism.checkers.internal.liveness.Attempt;
+import io.schism.checkers.spi.liveness.Attempt;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

@@ -2,7 +2,7 @@ package io.schism.checkers.liveness;
 
 import io.schism.checkers.history.Operation;
 import io.schism.checkers.history.PendingInvocations;
-import io.schism.checkers.internal.liveness.Attempt;
+import io.schism.checkers.spi.liveness.Attempt;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;

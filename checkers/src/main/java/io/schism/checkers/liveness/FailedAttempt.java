@@ -1,7 +1,7 @@
 package io.schism.checkers.liveness;
 
-import io.schism.checkers.internal.liveness.Attempt;
 import io.schism.checkers.spi.Formats;
+import io.schism.checkers.spi.liveness.Attempt;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.Map;

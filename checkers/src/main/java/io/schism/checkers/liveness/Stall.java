@@ -1,6 +1,6 @@
 package io.schism.checkers.liveness;
 
-import io.schism.checkers.internal.liveness.Attempt;
+import io.schism.checkers.spi.liveness.Attempt;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,12 +1,12 @@
 package io.schism.checkers.replay;
 
-import io.schism.checkers.internal.LongSet;
 import io.schism.checkers.replay.StoreRequest.Acquire;
 import io.schism.checkers.replay.StoreRequest.Append;
 import io.schism.checkers.replay.StoreRequest.Delete;
 import io.schism.checkers.replay.StoreRequest.Put;
 import io.schism.checkers.replay.StoreRequest.Release;
 import io.schism.checkers.replay.StoreRequest.Txn;
+import io.schism.checkers.spi.LongSet;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;

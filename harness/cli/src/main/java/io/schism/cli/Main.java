@@ -2,8 +2,8 @@ package io.schism.cli;
 
 import io.schism.api.environment.EnvironmentException;
 import io.schism.api.system.ReportFormat;
-import io.schism.cli.internal.console.SafeWriter;
 import io.schism.cli.spi.console.ExitCode;
+import io.schism.cli.spi.console.SafeWriter;
 import io.schism.cli.spi.console.Subcommand;
 import io.schism.cli.spi.console.UsageException;
 import io.schism.core.spi.doctor.Doctor;

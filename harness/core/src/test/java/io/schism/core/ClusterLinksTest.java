@@ -3,7 +3,7 @@ package io.schism.core;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.schism.core.internal.plugin.ClusterLinks;
+import io.schism.core.spi.plugin.ClusterLinks;
 import io.schism.nemesis.FaultException;
 import io.schism.nemesis.control.Link;
 import io.schism.nemesis.control.LinkImpairment.Drop;

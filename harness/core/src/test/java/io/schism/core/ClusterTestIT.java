@@ -7,7 +7,7 @@ import io.schism.api.cluster.Cluster;
 import io.schism.api.cluster.ClusterClient;
 import io.schism.checkers.Verdict;
 import io.schism.checkers.history.ErrorKind;
-import io.schism.core.internal.plugin.ClusterEnvironment;
+import io.schism.core.spi.plugin.ClusterEnvironment;
 import io.schism.nemesis.control.Node;
 import io.schism.results.RecordedCall;
 import java.nio.file.Path;

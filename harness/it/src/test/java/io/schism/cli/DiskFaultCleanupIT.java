@@ -7,7 +7,7 @@ import io.schism.cli.spi.console.ExitCode;
 import io.schism.docker.internal.DockerEngine;
 import io.schism.docker.internal.RequiresDocker;
 import io.schism.linux.Requires;
-import io.schism.linux.internal.disk.FuseMounts;
+import io.schism.linux.spi.disk.FuseMounts;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;

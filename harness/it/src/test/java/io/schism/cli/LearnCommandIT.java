@@ -8,7 +8,7 @@ import io.schism.learn.internal.lessons.Experiment.Stepped;
 import io.schism.learn.internal.lessons.LessonCatalog;
 import io.schism.learn.internal.lessons.Recordings;
 import io.schism.linux.Requires;
-import io.schism.linux.spi.SteppedProcess;
+import io.schism.linux.spi.step.SteppedProcess;
 import io.schism.results.spi.store.Json;
 import java.io.IOException;
 import java.nio.file.Path;

@@ -2,7 +2,6 @@ package io.schism.checkers.spi.liveness;
 
 import io.schism.checkers.history.Operation;
 import io.schism.checkers.history.PendingInvocations;
-import io.schism.checkers.internal.liveness.Attempt;
 import io.schism.checkers.liveness.Liveness;
 import java.time.Duration;
 import java.util.EnumMap;

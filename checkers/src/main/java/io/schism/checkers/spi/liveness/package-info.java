@@ -1,4 +1,4 @@
-/** Finds outages while a run is in progress. */
+/** Classifies requests by whether they made progress, and finds outages during a run. */
 @NullMarked
 package io.schism.checkers.spi.liveness;
 

@@ -4,7 +4,6 @@ import io.schism.checkers.Anomaly;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Evidence;
 import io.schism.checkers.Verdict;
-import io.schism.checkers.internal.raft.SequenceDiagram;
 import io.schism.checkers.raft.RaftMessage;
 import io.schism.checkers.raft.RaftRule;
 import io.schism.checkers.spi.Formats;

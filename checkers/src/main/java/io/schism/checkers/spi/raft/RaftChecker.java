@@ -1,8 +1,5 @@
 package io.schism.checkers.spi.raft;
 
-import io.schism.checkers.internal.raft.RaftEpoch;
-import io.schism.checkers.internal.raft.RuleTally;
-import io.schism.checkers.internal.raft.Traced;
 import io.schism.checkers.raft.RaftEvent;
 import io.schism.checkers.raft.RaftEvent.Bootstrapped;
 import io.schism.checkers.raft.RaftEvent.Gap;

@@ -1,7 +1,5 @@
 package io.schism.nemesis.spi.crash;
 
-import io.schism.nemesis.internal.crash.CrashMode;
-import io.schism.nemesis.internal.crash.CrashPoint;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 

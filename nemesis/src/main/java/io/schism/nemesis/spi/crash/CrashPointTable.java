@@ -1,7 +1,5 @@
 package io.schism.nemesis.spi.crash;
 
-import io.schism.nemesis.internal.crash.CrashMode;
-import io.schism.nemesis.internal.crash.CrashPoint;
 import io.schism.nemesis.spi.crash.CrashPointEntry.Attempt;
 import io.schism.nemesis.spi.crash.CrashPointEntry.Outcome;
 import java.util.ArrayList;

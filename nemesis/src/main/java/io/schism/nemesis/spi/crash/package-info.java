@@ -1,4 +1,4 @@
-/** Sweeps the crash points of a system. */
+/** Discovers the crash points of a system and crashes a node at each: {@code --faults crash-point}. */
 @NullMarked
 package io.schism.nemesis.spi.crash;
 

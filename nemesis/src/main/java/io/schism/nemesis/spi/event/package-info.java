@@ -1,4 +1,4 @@
-/** The events of a run that can trigger faults. */
+/** The built-in events that start and end faults: role changes, log lines and file operations. */
 @NullMarked
 package io.schism.nemesis.spi.event;
 

@@ -4,7 +4,6 @@ import io.schism.nemesis.Coverage;
 import io.schism.nemesis.catalog.FaultCatalog;
 import io.schism.nemesis.control.Control;
 import io.schism.nemesis.family.Controls;
-import io.schism.nemesis.internal.run.BackgroundLag;
 import io.schism.nemesis.schedule.QuietPeriods;
 import io.schism.nemesis.schedule.TimeScale;
 import java.nio.file.Path;

@@ -2,12 +2,9 @@ package io.schism.nemesis.spi.run;
 
 import io.schism.nemesis.catalog.FaultCatalog;
 import io.schism.nemesis.control.Control;
-import io.schism.nemesis.internal.run.FaultScenario;
-import io.schism.nemesis.internal.run.FaultScenario.Step;
-import io.schism.nemesis.internal.run.ScenarioParser;
-import io.schism.nemesis.internal.run.ScenarioScheduler;
 import io.schism.nemesis.schedule.Plan;
 import io.schism.nemesis.schedule.PlannedFault;
+import io.schism.nemesis.spi.run.FaultScenario.Step;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;

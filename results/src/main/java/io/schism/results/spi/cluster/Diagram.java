@@ -7,7 +7,6 @@ import io.schism.results.RecordedCall.Ending;
 import io.schism.results.RoleChange.Role;
 import io.schism.results.RunRecord;
 import io.schism.results.Traffic.Message;
-import io.schism.results.internal.cluster.RunDiagram;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;

@@ -6,7 +6,6 @@ import io.schism.checkers.history.Restores;
 import io.schism.results.RoleChange;
 import io.schism.results.RoleChange.Role;
 import io.schism.results.RunRecord;
-import io.schism.results.internal.cluster.FaultStep;
 import io.schism.results.spi.cluster.Diagram.Span;
 import java.util.ArrayList;
 import java.util.Collections;

@@ -1,4 +1,7 @@
-/** What happened in a cluster over time, for explaining and drawing it. */
+/**
+ * Cluster state over time. {@link io.schism.results.spi.cluster.Diagram} is the model that {@code cluster.js} draws, and
+ * {@link io.schism.results.spi.cluster.RunDiagram} builds it from a run.
+ */
 @NullMarked
 package io.schism.results.spi.cluster;
 

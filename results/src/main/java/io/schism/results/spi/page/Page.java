@@ -2,7 +2,6 @@ package io.schism.results.spi.page;
 
 import com.samskivert.mustache.Mustache;
 import io.schism.checkers.Verdict;
-import io.schism.results.internal.page.SvgImage;
 import io.schism.results.spi.file.ResourceText;
 import io.schism.results.spi.store.Json;
 import java.io.StringReader;
@@ -164,7 +163,7 @@ public final class Page {
 
     /** Reads a text resource of this package. */
     private static String readResource(String name) {
-        return read("/io/schism/results/internal/page/" + name);
+        return read("/io/schism/results/spi/page/" + name);
     }
 
     private static String read(String path) {

@@ -11,7 +11,6 @@ import io.schism.checkers.raft.RaftEvent.Started;
 import io.schism.checkers.raft.RaftEvent.Synced;
 import io.schism.checkers.raft.RaftEvent.Written;
 import io.schism.checkers.raft.RaftMessage;
-import io.schism.results.internal.replay.MemberModel;
 import io.schism.results.spi.replay.ViewerRecording.Member;
 import io.schism.results.spi.replay.ViewerRecording.Message;
 import io.schism.results.spi.replay.ViewerRecording.Step;

@@ -1,4 +1,4 @@
-/** Records Raft events so that a page can step through them. */
+/** Records Raft events so that the viewer can step through them, on the live page and in reports. */
 @NullMarked
 package io.schism.results.spi.replay;
 

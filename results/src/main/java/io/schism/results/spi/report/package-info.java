@@ -1,4 +1,8 @@
-/** Renders a run for a browser or a terminal. */
+/**
+ * Reports on one run: {@link io.schism.results.spi.report.Report} as HTML, {@link io.schism.results.spi.report.EvidencePage} as
+ * HTML for a standalone history, {@link io.schism.results.spi.report.ConsoleSummary} for the terminal, and
+ * {@link io.schism.nightly.internal.report.JunitXml} for CI.
+ */
 @NullMarked
 package io.schism.results.spi.report;
 

@@ -6,8 +6,6 @@ import io.schism.nemesis.control.Node;
 import io.schism.nemesis.event.FaultEvent;
 import io.schism.results.Resources;
 import io.schism.results.RoleChange;
-import io.schism.results.internal.store.FaultLog;
-import io.schism.results.internal.store.PolledRoles;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;

@@ -24,7 +24,6 @@ import com.fasterxml.jackson.databind.ser.std.ToStringSerializer;
 import com.fasterxml.jackson.databind.util.StdConverter;
 import io.schism.checkers.Verdict;
 import io.schism.checkers.history.Operation;
-import io.schism.results.internal.store.VerdictFile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

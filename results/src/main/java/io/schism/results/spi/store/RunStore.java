@@ -1,7 +1,6 @@
 package io.schism.results.spi.store;
 
 import io.schism.results.RunInfo;
-import io.schism.results.internal.store.RunSummary;
 import io.schism.results.spi.file.DirectoryTree;
 import java.io.IOException;
 import java.nio.file.DirectoryNotEmptyException;

@@ -8,7 +8,6 @@ import io.schism.checkers.raft.RaftEvent.Sent;
 import io.schism.checkers.raft.RaftMessage;
 import io.schism.checkers.raft.RaftMessage.LogEntry;
 import io.schism.checkers.raft.RaftMessage.MessageType;
-import io.schism.results.internal.replay.TermLog;
 import io.schism.results.spi.replay.ViewerRecording.Member;
 import io.schism.results.spi.replay.ViewerRecording.Step;
 import java.util.List;

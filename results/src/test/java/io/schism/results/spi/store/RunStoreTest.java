@@ -21,7 +21,6 @@ import io.schism.results.Classification;
 import io.schism.results.RunInfo;
 import io.schism.results.RunRecord;
 import io.schism.results.SampleRuns;
-import io.schism.results.internal.store.RunSummary;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -21,7 +21,6 @@ import io.schism.results.Classification;
 import io.schism.results.RoleChange;
 import io.schism.results.RoleChange.Role;
 import io.schism.results.RunInfo;
-import io.schism.results.internal.store.ObservationLog;
 import java.io.IOException;
 import java.net.URISyntaxException;
 import java.nio.charset.StandardCharsets;

@@ -1,7 +1,6 @@
 package io.schism.api.spi.client;
 
 import io.schism.api.cluster.ClusterClient;
-import io.schism.api.internal.client.Specification;
 import io.schism.workloads.SessionWorkload;
 import io.schism.workloads.catalog.Workloads;
 import io.schism.workloads.client.WatchableStore;

@@ -1,4 +1,4 @@
-/** Runs workloads against a user's own client. */
+/** Adapts users' clients and sequential specifications to workloads. */
 @NullMarked
 package io.schism.api.spi.client;
 

@@ -1,7 +1,5 @@
 package io.schism.cli.spi.console;
 
-import io.schism.cli.internal.console.SafeWriter;
-import io.schism.cli.internal.console.Terminal;
 import io.schism.core.spi.engine.OperationCounts;
 import io.schism.core.spi.run.RunProgress;
 import io.schism.core.spi.run.RunProgress.Phase;

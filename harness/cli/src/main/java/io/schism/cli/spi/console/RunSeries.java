@@ -3,8 +3,6 @@ package io.schism.cli.spi.console;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import io.schism.checkers.Verdict;
 import io.schism.checkers.spi.Formats;
-import io.schism.cli.internal.console.SafeWriter;
-import io.schism.cli.internal.console.Terminal;
 import io.schism.core.spi.options.RunConfiguration;
 import io.schism.core.spi.options.RunOptions;
 import io.schism.core.spi.run.TestRun;

@@ -1,7 +1,5 @@
 package io.schism.cli.spi.console;
 
-import io.schism.cli.internal.console.SafeWriter;
-import io.schism.cli.internal.console.Terminal;
 import io.schism.core.spi.plugin.Plugins;
 import java.io.PrintWriter;
 import java.util.concurrent.Callable;

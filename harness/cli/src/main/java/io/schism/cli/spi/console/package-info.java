@@ -1,4 +1,4 @@
-/** What a module needs to add a command. */
+/** What a module needs to add a command and to write to the terminal. */
 @NullMarked
 package io.schism.cli.spi.console;
 

@@ -5,7 +5,7 @@ import io.schism.api.event.EventStream;
 import io.schism.api.event.RunEvent;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.spi.Formats;
-import io.schism.core.internal.engine.Clock;
+import io.schism.core.spi.engine.Clock;
 import io.schism.nemesis.spi.thread.DaemonThread;
 import java.time.Duration;
 import java.util.List;

@@ -1,4 +1,8 @@
-/** The progress of the engine. */
+/**
+ * Runs a workload. The {@link io.schism.core.spi.engine.Engine} takes operations from a generator, invokes them on
+ * worker threads and passes them to a {@link io.schism.core.spi.engine.Recorder}. All share one
+ * {@link io.schism.core.spi.engine.Clock}.
+ */
 @NullMarked
 package io.schism.core.spi.engine;
 

@@ -11,7 +11,6 @@ import io.schism.api.system.DatabaseProvider;
 import io.schism.api.system.SystemOptions;
 import io.schism.api.system.TestDefaults;
 import io.schism.checkers.spi.raft.ProtocolMode;
-import io.schism.core.internal.options.ExternalCluster;
 import io.schism.core.spi.plugin.Plugins;
 import io.schism.core.spi.verdict.Limits;
 import io.schism.nemesis.control.Node;

@@ -7,8 +7,6 @@ import io.schism.api.environment.provider.Placement;
 import io.schism.api.spi.client.ClientProgramProvider;
 import io.schism.api.system.DatabaseProvider;
 import io.schism.api.system.TestDefaults;
-import io.schism.core.internal.options.ExternalCluster;
-import io.schism.core.internal.options.TargetedSettings;
 import io.schism.nemesis.schedule.Intensity;
 import io.schism.nemesis.spi.crash.CrashPointSweep;
 import io.schism.nemesis.spi.run.Scenarios;

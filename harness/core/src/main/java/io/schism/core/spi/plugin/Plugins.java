@@ -9,8 +9,6 @@ import io.schism.api.system.DatabaseProvider;
 import io.schism.api.system.SystemWorkloads;
 import io.schism.api.system.TestDefaults;
 import io.schism.checkers.spi.Spelling;
-import io.schism.core.internal.plugin.PluginClassLoader;
-import io.schism.core.internal.plugin.UserPlugins;
 import io.schism.nemesis.catalog.FaultCatalog;
 import io.schism.nemesis.catalog.FaultProvider;
 import io.schism.workloads.SessionWorkload;

@@ -1,4 +1,4 @@
-/** The registry of plug-ins. */
+/** Finds systems, faults and other plug-ins. See {@link io.schism.core.spi.plugin.Plugins}. */
 @NullMarked
 package io.schism.core.spi.plugin;
 

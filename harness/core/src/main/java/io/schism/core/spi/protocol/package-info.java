@@ -1,4 +1,4 @@
-/** Assembles a Raft trace, and holds and releases the messages between nodes. */
+/** Assembles and checks the Raft trace of a run, and holds and releases the messages between its nodes. */
 @NullMarked
 package io.schism.core.spi.protocol;
 

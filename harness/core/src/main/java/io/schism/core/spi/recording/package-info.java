@@ -1,4 +1,4 @@
-/** What the checkers have found while a run is in progress. */
+/** Records the events of a run, and feeds them to the checkers. */
 @NullMarked
 package io.schism.core.spi.recording;
 

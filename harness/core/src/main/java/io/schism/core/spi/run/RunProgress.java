@@ -4,7 +4,7 @@ import io.schism.api.event.EventStream;
 import io.schism.api.event.RunEvent.FaultChanged;
 import io.schism.api.event.RunEvent.ReplicaObserved;
 import io.schism.checkers.replica.Observation;
-import io.schism.core.internal.engine.Engine;
+import io.schism.core.spi.engine.Engine;
 import io.schism.core.spi.engine.OperationCounts;
 import io.schism.core.spi.recording.InterimVerdict;
 import io.schism.nemesis.event.FaultEvent;

@@ -18,7 +18,6 @@ import io.schism.core.internal.coverage.CoverageChecker;
 import io.schism.core.internal.logs.NodeLogScan;
 import io.schism.core.internal.recognition.Excerpt;
 import io.schism.core.internal.supervisor.IncidentLog;
-import io.schism.core.internal.verdict.Announcement;
 import io.schism.results.Activity;
 import io.schism.results.RunInfo;
 import io.schism.results.RunRecord;

@@ -6,11 +6,11 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Verdict;
 import io.schism.core.internal.event.EventBus;
-import io.schism.core.internal.run.RunProblems;
-import io.schism.core.internal.run.ScriptedRun;
 import io.schism.core.spi.options.RunConfiguration;
 import io.schism.core.spi.options.RunOptions;
 import io.schism.core.spi.plugin.Plugins;
+import io.schism.core.spi.run.RunProblems;
+import io.schism.core.spi.run.ScriptedRun;
 import io.schism.nemesis.control.ClusterView;
 import io.schism.nemesis.control.NetworkControl;
 import io.schism.nemesis.control.Node;

@@ -8,7 +8,7 @@ import java.nio.channels.Selector;
 import java.nio.channels.SocketChannel;
 
 /** A child JVM that connects to the Unix socket in its argument, waits in {@code epoll} and echoes each byte. */
-final class EchoServer {
+public final class EchoServer {
     private EchoServer() {}
 
     public static void main(String[] arguments) throws IOException {

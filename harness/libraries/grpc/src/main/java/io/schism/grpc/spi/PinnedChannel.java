@@ -21,7 +21,6 @@ import io.grpc.stub.MetadataUtils;
 import io.grpc.stub.StreamObserver;
 import io.netty.handler.ssl.SslContext;
 import io.schism.api.spi.admin.OperatorClient;
-import io.schism.grpc.internal.SharedConnection;
 import io.schism.workloads.client.StoreException;
 import io.schism.workloads.client.StoreException.Kind;
 import java.net.InetSocketAddress;

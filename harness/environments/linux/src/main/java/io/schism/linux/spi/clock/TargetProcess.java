@@ -1,6 +1,5 @@
 package io.schism.linux.spi.clock;
 
-import io.schism.linux.internal.clock.LocalProcess;
 import java.io.IOException;
 import java.util.List;
 

@@ -1,7 +1,5 @@
 package io.schism.linux.spi.clock;
 
-import io.schism.linux.internal.clock.SkewedProcess;
-import io.schism.linux.internal.clock.VdsoProbe;
 import io.schism.nemesis.FaultException;
 import io.schism.nemesis.control.ClockControl;
 import io.schism.nemesis.control.Node;

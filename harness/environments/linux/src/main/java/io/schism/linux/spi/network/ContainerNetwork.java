@@ -1,12 +1,5 @@
 package io.schism.linux.spi.network;
 
-import io.schism.linux.internal.network.LinkProbes;
-import io.schism.linux.internal.network.Machines;
-import io.schism.linux.internal.network.Netem;
-import io.schism.linux.internal.network.NetemLinks;
-import io.schism.linux.internal.network.PacketFilter;
-import io.schism.linux.internal.network.PacketImpairment;
-import io.schism.linux.internal.network.ShaperLinks;
 import io.schism.linux.internal.shaper.Shaper;
 import io.schism.linux.spi.machine.Machine;
 import io.schism.nemesis.FaultException;

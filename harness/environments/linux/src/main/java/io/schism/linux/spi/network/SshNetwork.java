@@ -1,12 +1,7 @@
 package io.schism.linux.spi.network;
 
-import io.schism.linux.internal.network.LinkProbes;
-import io.schism.linux.internal.network.Machines;
-import io.schism.linux.internal.network.Machines.LinkEnd;
-import io.schism.linux.internal.network.NetemRedirects;
-import io.schism.linux.internal.network.PacketFilter;
-import io.schism.linux.internal.network.PacketImpairment;
 import io.schism.linux.spi.machine.Machine;
+import io.schism.linux.spi.network.Machines.LinkEnd;
 import io.schism.nemesis.control.Link;
 import io.schism.nemesis.control.LinkImpairment;
 import io.schism.nemesis.control.NetworkControl;

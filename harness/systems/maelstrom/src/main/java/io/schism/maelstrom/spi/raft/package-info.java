@@ -1,4 +1,4 @@
-/** What the {@code maelstrom} command needs from the system. */
+/** Recognizes Raft in the JSON messages between nodes, so that its rules can be checked. */
 @NullMarked
 package io.schism.maelstrom.spi.raft;
 

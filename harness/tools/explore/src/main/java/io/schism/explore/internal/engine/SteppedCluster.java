@@ -15,7 +15,7 @@ import io.schism.explore.internal.process.ControlledProcess;
 import io.schism.explore.internal.process.RewritingLoader;
 import io.schism.explore.internal.process.VirtualProcess;
 import io.schism.explore.internal.schedule.ClusterShape;
-import io.schism.linux.spi.SteppedProcess;
+import io.schism.linux.spi.step.SteppedProcess;
 import io.schism.nemesis.control.DiskControl.FileOperation;
 import io.schism.nemesis.control.DiskControl.Interest;
 import io.schism.nemesis.control.DiskControl.Subscription;

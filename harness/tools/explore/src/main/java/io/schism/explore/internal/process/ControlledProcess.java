@@ -1,6 +1,6 @@
 package io.schism.explore.internal.process;
 
-import io.schism.linux.spi.SteppedProcess;
+import io.schism.linux.spi.step.SteppedProcess;
 import java.io.IOException;
 import java.util.OptionalInt;
 import java.util.function.IntSupplier;

@@ -19,7 +19,7 @@ import io.schism.explore.internal.schedule.Reproducer;
 import io.schism.explore.internal.schedule.Reproducer.Line;
 import io.schism.explore.internal.schedule.ScheduleStep;
 import io.schism.explore.internal.search.EpisodePool;
-import io.schism.linux.spi.SteppedProcess;
+import io.schism.linux.spi.step.SteppedProcess;
 import io.schism.nemesis.control.Node;
 import io.schism.results.RunInfo;
 import io.schism.results.RunRecord;

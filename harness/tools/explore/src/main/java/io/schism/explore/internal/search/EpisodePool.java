@@ -10,7 +10,7 @@ import io.schism.explore.internal.engine.Episode;
 import io.schism.explore.internal.engine.Stepper;
 import io.schism.explore.internal.engine.Workspace;
 import io.schism.explore.internal.schedule.ClusterShape;
-import io.schism.linux.spi.SteppedProcess;
+import io.schism.linux.spi.step.SteppedProcess;
 import io.schism.nemesis.spi.thread.DaemonThread;
 import java.io.IOException;
 import java.util.ArrayList;

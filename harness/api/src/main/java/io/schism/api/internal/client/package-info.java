@@ -1,5 +1,0 @@
-/** Adapts users' clients and sequential specifications to workloads. */
-@NullMarked
-package io.schism.api.internal.client;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,109 @@
+package io.schism.api.spi.client;
+
+import io.schism.api.cluster.ClusterClient;
+import io.schism.checkers.Checker;
+import io.schism.checkers.catalog.CheckerCatalog;
+import io.schism.checkers.catalog.CheckerOptions;
+import io.schism.checkers.history.Operation;
+import io.schism.checkers.spi.Formats;
+import io.schism.workloads.DerivedWorkload;
+import io.schism.workloads.SessionWorkload;
+import io.schism.workloads.client.Client;
+import io.schism.workloads.client.Outcome;
+import io.schism.workloads.client.Session;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/** Runs a built-in workload, with its generator and checkers, through a user-defined client. */
+record NamedWorkload(SessionWorkload original, String prefix) implements DerivedWorkload {
+    private static final String TRANSACTION = "txn";
+    private static final String COMPARE_AND_SET = "cas";
+    private static final Set<String> RETURNS_VALUE = Set.of("read", "generate");
+
+    @Override
+    public String name() {
+        return original.name();
+    }
+
+    @Override
+    public List<Class<?>> requiredCapabilities() {
+        return List.of(ClusterClient.class);
+    }
+
+    @Override
+    public List<Checker> checkers(CheckerOptions options) {
+        // Built-in clients generate increasing IDs, but user-defined systems only have to make them unique.
+        return name().equals("unique-ids")
+                ? List.of(CheckerCatalog.incremental("unique-ids"))
+                : original.checkers(options);
+    }
+
+    @Override
+    public Client client(Session session) {
+        ClusterClient client = session.require(ClusterClient.class);
+        return ClientOutcomes.client(invocation -> ClientOutcomes.of(
+                client, invocation.f(), arguments(invocation), response -> outcome(invocation, response)));
+    }
+
+    private List<Object> arguments(Operation invocation) {
+        List<Object> arguments = new ArrayList<>();
+        if (invocation.f().equals("generate")) {
+            return arguments;
+        }
+        if (invocation.f().equals(TRANSACTION)) {
+            List<Object> microOperations = new ArrayList<>();
+            microOperations(invocation)
+                    .forEach(
+                            step -> microOperations.add(Arrays.asList(step.get(0), prefix + step.get(1), step.get(2))));
+            arguments.add(microOperations);
+            return arguments;
+        }
+        arguments.add(prefix + invocation.key());
+        if (invocation.value() instanceof List<?> values) {
+            arguments.addAll(values);
+        } else if (invocation.value() != null) {
+            arguments.add(invocation.value());
+        }
+        return arguments;
+    }
+
+    private static List<List<?>> microOperations(Operation transaction) {
+        List<List<?>> microOperations = new ArrayList<>();
+        ((List<?>) Objects.requireNonNull(transaction.value(), "transaction"))
+                .forEach(step -> microOperations.add((List<?>) step));
+        return microOperations;
+    }
+
+    private static Outcome outcome(Operation invocation, @Nullable Object response) {
+        if (invocation.f().equals(TRANSACTION)) {
+            return Outcome.ok(withReadResults(microOperations(invocation), response));
+        }
+        if (invocation.f().equals(COMPARE_AND_SET)) {
+            if (!(response instanceof Boolean replaced)) {
+                throw new IllegalArgumentException("cas must return true or false, but returned " + response);
+            }
+            return replaced ? Outcome.ok(invocation.value()) : Outcome.fail("value did not match");
+        }
+        return Outcome.ok(RETURNS_VALUE.contains(invocation.f()) ? response : invocation.value());
+    }
+
+    /** Returns the transaction with the results of its reads filled in. */
+    private static List<Object> withReadResults(List<List<?>> microOperations, @Nullable Object response) {
+        if (!(response instanceof List<?> results) || results.size() != microOperations.size()) {
+            throw new IllegalArgumentException(
+                    "txn must return a list of " + Formats.count(microOperations.size(), "element")
+                            + ", one per micro-operation, but returned " + response);
+        }
+        List<Object> withReadResults = new ArrayList<>();
+        for (int i = 0; i < microOperations.size(); i++) {
+            List<?> step = microOperations.get(i);
+            boolean reads = "r".equals(step.get(0));
+            withReadResults.add(Arrays.asList(step.get(0), step.get(1), reads ? results.get(i) : step.get(2)));
+        }
+        return withReadResults;
+    }
+}

@@ -1,5 +1,0 @@
-/** Runs the contract against a cluster. */
-@NullMarked
-package io.schism.core.internal.doctor;
-
-import org.jspecify.annotations.NullMarked;

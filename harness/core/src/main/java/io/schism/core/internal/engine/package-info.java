@@ -1,9 +1,0 @@
-/**
- * Runs a workload. The {@link io.schism.core.internal.engine.Engine} takes operations from a generator, invokes them on
- * worker threads and passes them to a {@link io.schism.core.internal.engine.Recorder}. All share one
- * {@link io.schism.core.internal.engine.Clock}.
- */
-@NullMarked
-package io.schism.core.internal.engine;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** Records the events of a run, and feeds them to the checkers. */
-@NullMarked
-package io.schism.core.internal.recording;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,226 @@
+package io.schism.core.spi.options;
+
+import io.schism.api.environment.provider.OwnEnvironment;
+import io.schism.api.environment.provider.Placement;
+import io.schism.api.system.Binaries;
+import io.schism.api.system.Database;
+import io.schism.api.system.DatabaseProvider;
+import io.schism.api.system.Packaged;
+import io.schism.api.system.StoreFeatures;
+import io.schism.api.system.SystemWorkloads;
+import io.schism.api.system.TestDefaults;
+import io.schism.checkers.spi.Formats;
+import io.schism.core.internal.load.Preload;
+import io.schism.nemesis.control.Node;
+import io.schism.process.spi.Sha256;
+import io.schism.results.RunInfo;
+import io.schism.results.spec.TestKey;
+import io.schism.results.spec.TestSpec;
+import io.schism.workloads.Workload;
+import io.schism.workloads.WorkloadOptions;
+import io.schism.workloads.client.KeyValue;
+import io.schism.workloads.client.RevisionedStore.Feature;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/** Derives the workload options, the system and the run metadata from a configuration. */
+public final class RunFacts {
+    private RunFacts() {}
+
+    /**
+     * Returns the options of the workload.
+     *
+     * @throws IllegalArgumentException if an option is out of range
+     */
+    public static WorkloadOptions workload(RunConfiguration configuration, Database system) {
+        WorkloadOptions.Builder builder = WorkloadOptions.builder()
+                .concurrency(configuration.concurrency())
+                .nodes(configuration.members().stream().map(Node::name).toList())
+                .rate(configuration.rate())
+                .timeLimit(configuration.timeLimit())
+                .seed(configuration.seed())
+                .capabilities(system.capabilities())
+                .transactions(SystemWorkloads.of(configuration.system()).transactions(configuration.settings()))
+                .extras(features(configuration, system));
+        return configuration.operationsPerKey() > 0
+                ? builder.operationsPerKey(configuration.operationsPerKey()).build()
+                : builder.build();
+    }
+
+    /** Leaves out ranges without an end if they would cover the keys of a {@link Preload}. */
+    private static Set<Feature> features(RunConfiguration configuration, Database system) {
+        return StoreFeatures.of(system).stream()
+                .filter(feature -> feature != Feature.OPEN_RANGES || configuration.get(TestKey.PRELOAD) == 0)
+                .collect(Collectors.toSet());
+    }
+
+    /**
+     * Creates the system under test.
+     *
+     * @param versionsChange whether a fault upgrades or downgrades nodes
+     * @param progress receives progress messages about slow steps
+     * @throws IllegalArgumentException if a setting is invalid or the system lacks a capability that the workload needs
+     * @throws io.schism.api.environment.EnvironmentException if the binary or image is missing
+     */
+    public static Database system(
+            RunConfiguration configuration, Workload workload, boolean versionsChange, Consumer<String> progress) {
+        rejectIgnoredOptions(configuration);
+        configuration
+                .program()
+                .flatMap(Binaries.of(configuration.system())::unsupportedReason)
+                .ifPresent(reason -> {
+                    throw new IllegalArgumentException("--binary: " + reason);
+                });
+        Database system = configuration.createSystem(versionsChange, progress);
+        requireCapabilities(workload, system);
+        if (configuration.get(TestKey.PRELOAD) > 0 && !system.capabilities().contains(KeyValue.class)) {
+            throw new IllegalArgumentException(
+                    "--preload writes keys and values, which " + system.name() + " does not support; omit it");
+        }
+        return system;
+    }
+
+    /** Throws an {@link IllegalArgumentException} if the system lacks a capability that the workload needs. */
+    public static void requireCapabilities(Workload workload, Database system) {
+        List<Class<?>> missing = workload.requiredCapabilities().stream()
+                .filter(capability -> !system.capabilities().contains(capability))
+                .toList();
+        if (!missing.isEmpty()) {
+            String missingCapabilities =
+                    missing.stream().map(Class::getSimpleName).collect(Collectors.joining(" and "));
+            throw new IllegalArgumentException("workload (" + workload.name() + ") requires " + missingCapabilities
+                    + ", which "
+                    + system.capabilitiesLimitedBy(missing)
+                            .map(option -> option + " does not support; change that option or choose another")
+                            .orElse(system.name() + " does not support; choose another --system or")
+                    + " --workload");
+        }
+    }
+
+    /**
+     * Rejects options that have no effect on a system that starts its own nodes, so that a run does not report options
+     * that it ignored.
+     */
+    private static void rejectIgnoredOptions(RunConfiguration configuration) {
+        DatabaseProvider type = configuration.system();
+        if (!(type instanceof OwnEnvironment)) {
+            return;
+        }
+        List<String> ignored = new ArrayList<>();
+        if (configuration.placement() != Placement.PROCESSES) {
+            ignored.add("--env " + configuration.environment());
+        }
+        if (configuration.nodes() != TestDefaults.of(type).defaultNodeCount()) {
+            ignored.add("--nodes " + configuration.nodes());
+        }
+        if (configuration.keepData()) {
+            ignored.add("--keep-data");
+        }
+        if (!ignored.isEmpty()) {
+            throw new IllegalArgumentException(type.name() + " always starts "
+                    + Formats.count(TestDefaults.of(type).defaultNodeCount(), "node")
+                    + " of its own and would ignore " + String.join(" and ", ignored) + "; omit "
+                    + (ignored.size() == 1 ? "that option" : "these options"));
+        }
+    }
+
+    /** Returns the parameters of an interactive run, changed to those of the planned run that repeats its faults. */
+    public static RunInfo asReplay(RunInfo info, TestSpec changes) {
+        Map<String, @Nullable Object> options = new LinkedHashMap<>(info.configuration());
+        TestKey.all().forEach(key -> options.remove(key.name()));
+        options.putAll(
+                TestSpec.fromMap(info.configuration()).overriddenBy(changes).toMap());
+        List<String> command = new ArrayList<>(info.commandLine());
+        if (!command.isEmpty()) {
+            command.addAll(changes.arguments());
+        }
+        return new RunInfo(
+                info.workload(),
+                info.system(),
+                info.environment(),
+                info.nodes(),
+                info.concurrency(),
+                info.seed(),
+                info.started(),
+                null,
+                info.ended(),
+                command,
+                options,
+                info.versions(),
+                info.unpinnedClients());
+    }
+
+    /**
+     * Adds what only running nodes show: what the system has learned from them, such as their timeouts, and the digests of
+     * their images, which a tag does not identify.
+     */
+    public static RunInfo ofStarted(RunInfo info, Database system, List<String> imageIds) {
+        Map<String, String> versions = new LinkedHashMap<>(info.versions());
+        versions.putAll(system.description());
+        if (!imageIds.isEmpty()) {
+            versions.put("image-id", String.join(" ", imageIds));
+        }
+        return new RunInfo(
+                info.workload(),
+                info.system(),
+                info.environment(),
+                info.nodes(),
+                info.concurrency(),
+                info.seed(),
+                info.started(),
+                info.origin(),
+                info.ended(),
+                info.commandLine(),
+                info.configuration(),
+                versions,
+                info.unpinnedClients());
+    }
+
+    /** Returns the initial content of {@code run.json}. */
+    public static RunInfo of(RunConfiguration configuration, Database system, int concurrency) {
+        Map<String, String> versions = new LinkedHashMap<>(system.description());
+        Optional.ofNullable(versions.get("binary"))
+                .or(configuration::program)
+                .flatMap(Sha256::ofProgram)
+                .ifPresent(digest -> versions.putIfAbsent("sha256", digest));
+        versions.put("schism", Version.ofSchism());
+        versions.put("machine", Version.ofMachine());
+        TestSpec implied = TestSpec.EMPTY.with(TestKey.SET, configuration.impliedSettings());
+        if (!configuration.test().has(TestKey.COMPOSE_NODES)) {
+            implied = implied.with(TestKey.COMPOSE_NODES, configuration.get(TestKey.COMPOSE_NODES));
+        }
+        if (configuration.find(TestKey.IMAGE).isEmpty()) {
+            implied = implied.withOptional(
+                    TestKey.IMAGE,
+                    configuration.image().or(() -> Packaged.of(system).flatMap(Packaged::image)));
+        }
+        Map<String, @Nullable Object> settings = RunInfo.configurationOf(configuration.effective(), implied);
+        Map<String, Integer> randomizedOptions =
+                configuration.selectedWorkload().seededParameters(workload(configuration, system));
+        if (!randomizedOptions.isEmpty()) {
+            settings.put("drawn", randomizedOptions);
+        }
+        return new RunInfo(
+                configuration.workload(),
+                system.name(),
+                configuration.environment(),
+                configuration.members().stream().map(Node::name).toList(),
+                concurrency,
+                configuration.seed(),
+                Instant.now(),
+                null,
+                null,
+                configuration.commandLine(),
+                settings,
+                versions,
+                !system.pinsClients() || !configuration.selectedWorkload().pinsClients());
+    }
+}

@@ -1,0 +1,90 @@
+package io.schism.core.spi.options;
+
+import io.schism.api.system.DatabaseProvider;
+import io.schism.api.system.TestDefaults;
+import io.schism.core.internal.supervisor.MachineLoad;
+import io.schism.results.RunInfo;
+import io.schism.results.spi.store.RunStore;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Set;
+import java.util.SplittableRandom;
+import java.util.TreeMap;
+
+/** Chooses the settings that a targeted run, and its replay, add to those of the user. */
+public final class TargetedSettings {
+    /** The election timeout that holds on an idle machine with a core for each node. */
+    private static final Duration SHORTEST = Duration.ofMillis(100);
+
+    /** The election timeout from which on shortening gains nothing. */
+    private static final Duration LONGEST = Duration.ofSeconds(1);
+
+    private TargetedSettings() {}
+
+    /** Returns the shortest timeouts that this machine sustains now, or none if the user has set one of them. */
+    public static Map<String, String> shortTimeouts(TestDefaults defaults, int nodes, Map<String, String> explicit) {
+        Set<String> names = defaults.shortTimeoutSettings(LONGEST).keySet();
+        if (names.isEmpty() || !Collections.disjoint(names, explicit.keySet())) {
+            return Map.of();
+        }
+        return defaults.shortTimeoutSettings(
+                electionTimeout(nodes, Runtime.getRuntime().availableProcessors(), MachineLoad.pressureOfOthers()));
+    }
+
+    /**
+     * Estimates the election timeout, in steps of 10 ms, that waiting for a core rarely exceeds. As in any queue, the
+     * wait grows with the inverse of the idle share.
+     *
+     * @param pressure the share of the time in which other tasks already wait, from 0 to 1
+     */
+    static Duration electionTimeout(int nodes, int cores, double pressure) {
+        double millis = SHORTEST.toMillis() * Math.max(1, (double) nodes / cores) / (1 - pressure);
+        return Duration.ofMillis(10 * Math.round(Math.min(millis, (double) LONGEST.toMillis()) / 10));
+    }
+
+    /** Returns the seed's choice among the {@link TestDefaults#variedSettings}. */
+    public static Map<String, String> varied(TestDefaults defaults, long seed, Map<String, String> explicit) {
+        SplittableRandom random = new SplittableRandom(seed);
+        Map<String, String> chosen = new HashMap<>();
+        new TreeMap<>(defaults.variedSettings(explicit))
+                .forEach((name, values) -> chosen.put(name, values.get(random.nextInt(values.size()))));
+        return chosen;
+    }
+
+    /** Returns the settings that the faults of a stored run were timed for, or none if the plan is not of such a run. */
+    public static Map<String, String> ofReplay(DatabaseProvider system, Path plan, Map<String, String> explicit) {
+        if (!RunStore.isFaultLog(plan)) {
+            return Map.of();
+        }
+        Map<String, String> recorded = new HashMap<>(RunStore.open(
+                        plan.toAbsolutePath().resolveSibling(""))
+                .readInfo()
+                .filter(info -> system.name().equals(info.configuration().get("system")))
+                .map(RunInfo::settings)
+                .orElse(Map.of()));
+        TestDefaults defaults = TestDefaults.of(system);
+        var timeouts = defaults.shortTimeoutSettings(LONGEST).keySet();
+        if (!Collections.disjoint(timeouts, explicit.keySet())) {
+            recorded.keySet().removeAll(timeouts);
+        }
+        recorded.keySet()
+                .removeIf(name -> defaults.variedSettings(Map.of()).containsKey(name)
+                        && !defaults.variedSettings(explicit).containsKey(name));
+        return among(system, recorded);
+    }
+
+    /** Returns those of the settings that a targeted run may have chosen. None names a program or a host. */
+    private static Map<String, String> among(DatabaseProvider system, Map<String, String> settings) {
+        TestDefaults defaults = TestDefaults.of(system);
+        Map<String, String> chosen = new HashMap<>(settings);
+        chosen.keySet()
+                .removeIf(name -> !defaults.frequentSnapshotSettings().containsKey(name)
+                        && !defaults.crashPointSettings().containsKey(name)
+                        && !defaults.variedSettings(Map.of()).containsKey(name)
+                        && !defaults.shortTimeoutSettings(LONGEST).containsKey(name));
+        return chosen;
+    }
+}

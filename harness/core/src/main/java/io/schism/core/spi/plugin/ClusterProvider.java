@@ -1,0 +1,220 @@
+package io.schism.core.spi.plugin;
+
+import io.schism.api.cluster.Cluster;
+import io.schism.api.cluster.Killable;
+import io.schism.api.cluster.Partitionable;
+import io.schism.api.cluster.Pausable;
+import io.schism.api.environment.Environment;
+import io.schism.api.environment.EnvironmentException;
+import io.schism.api.environment.LaunchSpec;
+import io.schism.api.environment.NodeConfig;
+import io.schism.api.environment.provider.EnvironmentRequest;
+import io.schism.api.environment.provider.OwnEnvironment;
+import io.schism.api.spi.client.ClientWorkloads;
+import io.schism.api.spi.client.UserCalls;
+import io.schism.api.system.ClientContext;
+import io.schism.api.system.Database;
+import io.schism.api.system.DatabaseProvider;
+import io.schism.api.system.ElectionTimeout;
+import io.schism.api.system.Leadership;
+import io.schism.api.system.Settings;
+import io.schism.api.system.SystemOptions;
+import io.schism.api.system.SystemWorkloads;
+import io.schism.api.system.TestDefaults;
+import io.schism.nemesis.catalog.FaultCatalog;
+import io.schism.nemesis.control.Node;
+import io.schism.nemesis.schedule.FaultLabel;
+import io.schism.workloads.SessionWorkload;
+import io.schism.workloads.client.Session;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/**
+ * Provides a {@link Cluster}: its nodes are the environment, and its client is all that remains of the database.
+ *
+ * @param alreadyRunning whether the cluster is already running and must be neither started nor stopped
+ */
+public record ClusterProvider(String name, Cluster cluster, boolean alreadyRunning)
+        implements DatabaseProvider, OwnEnvironment, TestDefaults, SystemWorkloads {
+    private static final Duration LEADER_TIMEOUT = Duration.ofSeconds(1);
+
+    /** The interface that each fault requires. */
+    private static final Map<String, Class<?>> FAULTS =
+            Map.of("kill", Killable.class, "pause", Pausable.class, "partition", Partitionable.class);
+
+    /** Returns a provider that has the simple name of the cluster's class. */
+    public static ClusterProvider of(Cluster cluster, boolean alreadyRunning) {
+        String name = cluster.getClass().getSimpleName();
+        return new ClusterProvider(name.isEmpty() ? "your cluster" : name, cluster, alreadyRunning);
+    }
+
+    /** Describes a missing optional interface, as in {@code requires MyStore to implement Killable}. */
+    static String requires(Object system, Class<?> capability) {
+        return "requires " + system.getClass().getSimpleName() + " to implement " + capability.getSimpleName();
+    }
+
+    @Override
+    public Environment createEnvironment(EnvironmentRequest request) {
+        return cluster instanceof OwnEnvironment own
+                ? own.createEnvironment(request)
+                : new ClusterEnvironment(cluster, alreadyRunning);
+    }
+
+    @Override
+    public Database create(SystemOptions options) {
+        cluster.unsupportedReason().ifPresent(reason -> {
+            throw new EnvironmentException(name + " cannot run here: " + reason);
+        });
+        var unused = Settings.of(parameters(), options.settings()); // rejects every --set
+        return cluster instanceof ElectionTimeout stated ? new TimedClients(stated) : new Clients();
+    }
+
+    @Override
+    public List<SessionWorkload> workloads() {
+        return ClientWorkloads.of(cluster.capabilities());
+    }
+
+    @Override
+    public List<SessionWorkload> nightlyWorkloads() {
+        return ClientWorkloads.nightly(cluster.capabilities());
+    }
+
+    @Override
+    public int defaultNodeCount() {
+        return cluster.nodes();
+    }
+
+    @Override
+    public String defaultFaults() {
+        return faults(FAULTS.keySet().stream().filter(this::supports).sorted().toList());
+    }
+
+    /**
+     * Validates fault names and returns them in the syntax of {@code --faults}.
+     *
+     * @throws IllegalArgumentException if the cluster does not support one of the faults
+     */
+    public String faults(List<String> names) {
+        if (cluster instanceof OwnEnvironment && !names.isEmpty()) {
+            return String.join(",", names); // its environment rejects what it cannot inject
+        }
+        List<String> labels = new ArrayList<>();
+        for (String fault : names) {
+            Class<?> required = FAULTS.get(fault);
+            if (required == null) {
+                throw new IllegalArgumentException("fault (" + fault + ") is not supported by the Cluster interface;"
+                        + " use kill, pause or partition, or extend ProcessCluster");
+            }
+            if (!supports(fault)) {
+                throw new IllegalArgumentException("fault " + fault + " " + requires(cluster, required));
+            }
+            labels.addAll(fault.equals("partition") ? nodePartitions() : List.of(fault));
+        }
+        return labels.isEmpty() ? "none" : String.join(",", labels);
+    }
+
+    private boolean supports(String fault) {
+        return cluster instanceof OwnEnvironment
+                || Objects.requireNonNull(FAULTS.get(fault)).isInstance(cluster);
+    }
+
+    /** Returns the partitions that cut only links between nodes, because the harness cannot cut a client's links. */
+    private static List<String> nodePartitions() {
+        return FaultCatalog.standard().family("partition").variants().stream()
+                .map(variant -> variant.name())
+                .filter(shape -> !shape.contains("client"))
+                .map(shape -> FaultLabel.of("partition", shape))
+                .toList();
+    }
+
+    /** The database of a cluster that states its election timeout. */
+    private final class TimedClients extends Clients implements ElectionTimeout {
+        private final ElectionTimeout stated;
+
+        TimedClients(ElectionTimeout stated) {
+            this.stated = stated;
+        }
+
+        @Override
+        public Duration electionTimeout() {
+            return stated.electionTimeout();
+        }
+    }
+
+    private class Clients implements Database, Leadership {
+        private volatile boolean asked;
+        private volatile boolean reported;
+
+        @Override
+        public String name() {
+            return name;
+        }
+
+        @Override
+        public Map<String, String> description() {
+            Map<String, String> description = new LinkedHashMap<>(Database.super.description());
+            description.put("version", cluster.softwareVersion());
+            return description;
+        }
+
+        /** Returns an empty command, because {@link ClusterEnvironment} starts the nodes without one. */
+        @Override
+        public LaunchSpec launch(NodeConfig node, List<NodeConfig> all) {
+            return new LaunchSpec(List.of(), Map.of());
+        }
+
+        @Override
+        public boolean ready(ClientContext context) {
+            return UserCalls.tryCall(() -> cluster.ready(context.node().name()), context.timeout())
+                    .orElse(false);
+        }
+
+        @Override
+        public Session connect(ClientContext context) {
+            return UserCalls.session(cluster.client(), context, List.of());
+        }
+
+        @Override
+        public Set<Class<?>> capabilities() {
+            return cluster.capabilities();
+        }
+
+        @Override
+        public Optional<Node> leader(Environment environment, Duration timeout) {
+            Optional<Node> leader = reportedLeader(timeout).filter(environment.nodes()::contains);
+            if (leader.isPresent()) {
+                reported = true;
+            }
+            asked = true;
+            return reported ? leader : Leadership.firstReadyNode(this).leader(environment, timeout);
+        }
+
+        /** Until the nodes run, only its class shows whether a cluster can name its leader. */
+        @Override
+        public boolean findsLeader() {
+            return asked
+                    ? reported
+                    : Stream.of(cluster.getClass().getMethods())
+                            .anyMatch(method ->
+                                    method.getName().equals("leader") && method.getDeclaringClass() != Cluster.class);
+        }
+
+        @Override
+        public boolean knowsLeader() {
+            return reportedLeader(LEADER_TIMEOUT).isPresent();
+        }
+
+        private Optional<Node> reportedLeader(Duration timeout) {
+            return UserCalls.tryCall(cluster::leader, timeout)
+                    .flatMap(leader -> leader)
+                    .map(Node::new);
+        }
+    }
+}

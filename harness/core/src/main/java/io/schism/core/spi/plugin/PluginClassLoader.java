@@ -1,0 +1,227 @@
+package io.schism.core.spi.plugin;
+
+import io.schism.results.spi.file.DirectoryTree;
+import java.io.File;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.lang.reflect.Modifier;
+import java.net.MalformedURLException;
+import java.net.URL;
+import java.net.URLClassLoader;
+import java.nio.file.FileSystem;
+import java.nio.file.FileSystems;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.ProviderNotFoundException;
+import java.util.ArrayList;
+import java.util.Enumeration;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A child-first class loader for plug-ins, which may need other library versions than Schism. Schism's own classes are
+ * always loaded from the parent.
+ */
+public final class PluginClassLoader extends URLClassLoader {
+    private static final String CLASS = ".class";
+    private static final String SCHISM_PACKAGE = "io.schism.";
+    private static final String SERVICES = "META-INF/services/";
+
+    /** The class path entries that hold the plug-in's own code, without its libraries. */
+    private final List<Path> pluginEntries;
+
+    private PluginClassLoader(List<Path> pluginEntries, List<Path> libraries) {
+        super(
+                "your-classes",
+                Stream.concat(pluginEntries.stream(), libraries.stream())
+                        .map(PluginClassLoader::url)
+                        .toArray(URL[]::new),
+                PluginClassLoader.class.getClassLoader());
+        this.pluginEntries = pluginEntries;
+    }
+
+    /**
+     * Creates a loader from a class path; see {@link #resolve}.
+     *
+     * @throws IllegalArgumentException if an entry does not exist or is the root of a Maven project
+     */
+    static PluginClassLoader of(String paths) {
+        Plugins.ClassPath classPath = resolve(paths);
+        return new PluginClassLoader(classPath.code(), classPath.libraries());
+    }
+
+    /**
+     * Resolves a class path. Each entry is a jar (with its libraries in a sibling {@code lib} directory), a directory
+     * of classes, or the {@code target} directory of a Maven project.
+     */
+    public static Plugins.ClassPath resolve(String paths) {
+        Set<Path> pluginEntries = new LinkedHashSet<>();
+        Set<Path> libraries = new LinkedHashSet<>();
+        for (String entry : paths.split(File.pathSeparator)) {
+            Path path = Path.of(entry).toAbsolutePath().normalize();
+            if (!Files.exists(path)) {
+                throw new IllegalArgumentException(
+                        "--plugin (" + entry + ") does not exist; specify a jar or a directory of classes");
+            }
+            if (Files.isRegularFile(path)) {
+                pluginEntries.add(path);
+                libraries.addAll(jars(path.resolveSibling("lib")));
+                continue;
+            }
+            if (Files.isRegularFile(path.resolve("pom.xml"))) {
+                throw new IllegalArgumentException("--plugin (" + entry + ") is a Maven project; build it and specify "
+                        + Path.of(entry, "target"));
+            }
+            List<Path> classDirectories = Stream.of("classes", "test-classes")
+                    .map(path::resolve)
+                    .filter(Files::isDirectory)
+                    .toList();
+            pluginEntries.addAll(classDirectories.isEmpty() ? List.of(path) : classDirectories);
+            libraries.addAll(jars(path));
+            libraries.addAll(jars(path.resolve("lib")));
+            libraries.addAll(jars(path.resolve("dependency")));
+        }
+        return new Plugins.ClassPath(List.copyOf(pluginEntries), List.copyOf(libraries));
+    }
+
+    private static List<Path> jars(Path directory) {
+        try {
+            return DirectoryTree.entries(directory).stream()
+                    .filter(file -> file.toString().endsWith(".jar"))
+                    .sorted()
+                    .toList();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    private static URL url(Path path) {
+        try {
+            return path.toUri().toURL();
+        } catch (MalformedURLException e) {
+            throw new IllegalArgumentException("--plugin (" + path + ") is not a valid class path entry", e);
+        }
+    }
+
+    /**
+     * Returns the plug-in's concrete classes that match the filter and have a no-argument constructor.
+     *
+     * @throws IllegalArgumentException if there are none and some class failed to load
+     */
+    List<Class<?>> instantiable(Predicate<Class<?>> filter) {
+        List<Class<?>> found = new ArrayList<>();
+        List<String> loadErrors = new ArrayList<>();
+        for (Path entry : pluginEntries) {
+            for (String name : read(entry, PluginClassLoader::classNamesUnder)) {
+                try {
+                    Class<?> type = Class.forName(name, false, this);
+                    if (filter.test(type)
+                            && !Modifier.isAbstract(type.getModifiers())
+                            && Stream.of(type.getDeclaredConstructors())
+                                    .anyMatch(constructor -> constructor.getParameterCount() == 0)) {
+                        found.add(type);
+                    }
+                } catch (ClassNotFoundException | LinkageError | SecurityException e) {
+                    loadErrors.add(name + " cannot be loaded (" + e + ")");
+                }
+            }
+        }
+        if (found.isEmpty() && !loadErrors.isEmpty()) {
+            throw new IllegalArgumentException("--plugin contains no usable system: " + loadErrors.get(0)
+                    + "; put its dependencies in a lib directory next to it, or run mvn dependency:copy-dependencies");
+        }
+        return found;
+    }
+
+    /** Returns whether the plug-in's own code has a {@code META-INF/services} directory. */
+    boolean listsServices() {
+        return pluginEntries.stream().anyMatch(entry -> read(entry, root -> Files.isDirectory(root.resolve(SERVICES))));
+    }
+
+    private interface RootReader<T> {
+        T read(Path root) throws IOException;
+    }
+
+    /** Reads the root directory of a class directory or jar. */
+    private static <T> T read(Path entry, RootReader<T> reader) {
+        try {
+            if (Files.isDirectory(entry)) {
+                return reader.read(entry);
+            }
+            try (FileSystem jar = FileSystems.newFileSystem(entry)) {
+                return reader.read(jar.getPath("/"));
+            }
+        } catch (IOException | ProviderNotFoundException e) {
+            throw new IllegalArgumentException(
+                    "--plugin (" + entry + ") is neither a jar nor a directory of classes", e);
+        }
+    }
+
+    private static List<String> classNamesUnder(Path root) throws IOException {
+        try (Stream<Path> files = Files.walk(root)) {
+            return files.map(file -> root.relativize(file).toString())
+                    .filter(file -> file.endsWith(CLASS)
+                            && !file.startsWith("META-INF")
+                            && !file.endsWith("module-info" + CLASS))
+                    .map(file -> file.substring(0, file.length() - CLASS.length())
+                            .replace('/', '.')
+                            .replace('\\', '.'))
+                    .sorted()
+                    .toList();
+        }
+    }
+
+    @Override
+    protected Class<?> loadClass(String name, boolean resolve) throws ClassNotFoundException {
+        if (name.startsWith(SCHISM_PACKAGE)) {
+            return super.loadClass(name, resolve);
+        }
+        synchronized (getClassLoadingLock(name)) {
+            Class<?> loaded = findLoadedClass(name);
+            if (loaded == null) {
+                try {
+                    loaded = getPlatformClassLoader().loadClass(name);
+                } catch (ClassNotFoundException notInPlatform) {
+                    loaded = loadChildFirst(name);
+                }
+            }
+            if (resolve) {
+                resolveClass(loaded);
+            }
+            return loaded;
+        }
+    }
+
+    /** Searches in the order of {@link #loadClass}, because lock-step reads the plug-in's classes as resources. */
+    @Override
+    public @Nullable URL getResource(String name) {
+        boolean parentFirst = name.startsWith(SCHISM_PACKAGE.replace('.', '/'))
+                || getPlatformClassLoader().getResource(name) != null;
+        URL own = parentFirst ? null : findResource(name);
+        return own == null ? super.getResource(name) : own;
+    }
+
+    /**
+     * Hides Schism's service providers from a library that the plug-in bundles. Those providers implement Schism's copy
+     * of the service interface rather than the plug-in's, which makes SLF4J print warnings.
+     */
+    @Override
+    public Enumeration<URL> getResources(String name) throws IOException {
+        String service = name.startsWith(SERVICES) ? name.substring(SERVICES.length()) : SCHISM_PACKAGE;
+        boolean bundled =
+                !service.startsWith(SCHISM_PACKAGE) && findResource(service.replace('.', '/') + CLASS) != null;
+        return bundled ? findResources(name) : super.getResources(name);
+    }
+
+    private Class<?> loadChildFirst(String name) throws ClassNotFoundException {
+        try {
+            return findClass(name);
+        } catch (ClassNotFoundException notInPlugin) {
+            return super.loadClass(name, false);
+        }
+    }
+}

@@ -1,0 +1,164 @@
+package io.schism.core.spi.run;
+
+import io.schism.api.environment.Environment;
+import io.schism.api.event.RunEvent.OperationRecorded;
+import io.schism.api.system.CapabilityProbe;
+import io.schism.api.system.ClientContext;
+import io.schism.api.system.SystemWorkloads;
+import io.schism.checkers.Budget;
+import io.schism.checkers.spi.Formats;
+import io.schism.core.internal.load.FinalPhaseFeed;
+import io.schism.core.internal.load.Preload;
+import io.schism.core.spi.engine.Engine;
+import io.schism.core.spi.engine.EngineOptions;
+import io.schism.core.spi.engine.PhaseEnd;
+import io.schism.core.spi.engine.Recorder;
+import io.schism.core.spi.options.RunConfiguration;
+import io.schism.core.spi.options.RunFacts;
+import io.schism.core.spi.recording.OnlineChecking;
+import io.schism.core.spi.recording.RunRecording;
+import io.schism.core.spi.run.RunProgress.Phase;
+import io.schism.results.spec.TestKey;
+import io.schism.workloads.FinalPhase;
+import io.schism.workloads.Workload;
+import io.schism.workloads.WorkloadOptions;
+import io.schism.workloads.client.SessionFactory;
+import io.schism.workloads.generate.Context;
+import io.schism.workloads.generate.Generator;
+import io.schism.workloads.generate.Generators;
+import java.time.Duration;
+import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
+
+/** Drives the workload of a run through its phases. Only {@link #stop} is thread-safe. */
+public final class ClientLoad {
+    /**
+     * The margin by which the engine's call timeout exceeds the client's. The client should time out first, because its
+     * error is more informative.
+     */
+    private static final Duration CALL_GRACE = Duration.ofSeconds(2);
+
+    private static final Duration PROBE_TIMEOUT = Duration.ofSeconds(10);
+
+    private final RunContext run;
+    private final RunConfiguration configuration;
+    private final Workload workload;
+    private WorkloadOptions options;
+    private FinalPhaseFeed finalPhase;
+    private Preload preload = Preload.NONE;
+    private volatile @Nullable Engine engine;
+    private volatile boolean stopped;
+
+    public ClientLoad(RunContext run) {
+        this.run = run;
+        this.configuration = run.configuration();
+        this.workload = configuration.selectedWorkload();
+        this.options = RunFacts.workload(configuration, run.system());
+        this.finalPhase = new FinalPhaseFeed(workload.finalPhase(options));
+        // Fail early if the workload rejects these options.
+        var unused = workload.generator(options).next(Context.of(options.concurrency(), options.seed()));
+    }
+
+    public int concurrency() {
+        return options.concurrency();
+    }
+
+    /** Preloads a cluster that is ready, and narrows the workload to what its server implements. */
+    public void prepare(Environment environment) {
+        long bytes = configuration.get(TestKey.PRELOAD);
+        if (bytes > 0) {
+            run.progress().enter(Phase.PRELOADING);
+            run.progressLog().accept("preloading " + Formats.bytes(bytes));
+            preload = Preload.write(sessions(environment, Preload.CALL_TIMEOUT), bytes);
+        }
+        if (run.system() instanceof CapabilityProbe probe) {
+            ClientContext context =
+                    ClientContext.of(environment, environment.nodes().get(0), PROBE_TIMEOUT);
+            run.problems().notTested(probe.probe(context.forWorkload(workload.name())));
+            RunFacts.requireCapabilities(workload, run.system());
+            options = RunFacts.workload(configuration, run.system());
+            finalPhase = new FinalPhaseFeed(workload.finalPhase(options));
+        }
+        workload.untested(options).ifPresent(run.events()::note);
+        run.events().subscribeRequired(OperationRecorded.class, event -> finalPhase.onOperation(event.operation()));
+    }
+
+    /** Returns how the prepared workload is checked. */
+    public OnlineChecking.Options checking() {
+        return new OnlineChecking.Options(
+                workload.runCheckers(
+                        options, SystemWorkloads.of(configuration.system()).guarantees(configuration.settings())),
+                Budget.ofDefaults().withTime(configuration.checkBudget()),
+                configuration.timeLimit(),
+                configuration.get(TestKey.DISK_BUDGET));
+    }
+
+    /** Creates the engine for the main phase and the final reads. The caller closes it. */
+    public Engine connect(Environment environment, RunRecording recording) {
+        Engine created = newEngine(environment, recording.recorder);
+        engine = created;
+        if (stopped) {
+            created.stop();
+        }
+        run.progress().follow(created);
+        created.steerBy(() -> run.planning().withAwaited(recording.coverage.lackingLoad()));
+        environment.onLoss(() -> {
+            environment
+                    .lossReason()
+                    .ifPresent(reason -> run.progressLog().accept("lost contact with the cluster: " + reason));
+            created.stop();
+        });
+        return created;
+    }
+
+    /** Runs the main phase until the workload ends or {@code done} holds. */
+    public void runMainPhase(Engine clients, BooleanSupplier done) {
+        ended(clients.run(workload.pacedGenerator(options), run.events()::behind, done));
+    }
+
+    /** Runs the final phase or, after a violation, only its {@linkplain FinalPhase#finalReads reads}. */
+    public void runFinalReads(Engine clients, boolean failedFast) {
+        run.progress().enter(Phase.FINAL_READS);
+        run.events().catchUp();
+        FinalPhase phase = finalPhase.end();
+        Generator finalReads = failedFast ? phase.finalReads() : phase.generator();
+        Duration timeout = workload.finalPhaseTimeout();
+        long startNanos = System.nanoTime();
+        ended(clients.run(Generators.timeLimit(timeout, finalReads)));
+        if (System.nanoTime() - startNanos > timeout.toNanos()) {
+            run.events().note("the final reads did not finish within " + timeout.toSeconds() + " s");
+        }
+    }
+
+    public RunRecovery.Probe probe(Environment environment) {
+        return (recorder, done) -> {
+            try (Engine probe = newEngine(environment, recorder)) {
+                return probe.run(workload.pacedGenerator(options), () -> false, done);
+            }
+        };
+    }
+
+    /** Ends the current phase, or the first one as soon as it starts. Returns whether the clients exist yet. */
+    public boolean stop() {
+        stopped = true;
+        Engine current = engine;
+        if (current != null) {
+            current.stop();
+        }
+        return current != null;
+    }
+
+    private void ended(PhaseEnd end) {
+        run.problems().phaseEnded(end, run.progress(), configuration.timeLimit());
+    }
+
+    private Engine newEngine(Environment environment, Recorder recorder) {
+        EngineOptions limits = EngineOptions.of(options.concurrency(), configuration.seed())
+                .withCallLimit(configuration.callTimeout().plus(CALL_GRACE));
+        return new Engine(workload, preload.hide(sessions(environment, configuration.callTimeout())), limits, recorder);
+    }
+
+    private SessionFactory sessions(Environment environment, Duration timeout) {
+        return ClientContext.sessions(run.system(), environment, workload.name(), timeout);
+    }
+}

@@ -1,0 +1,252 @@
+package io.schism.core.spi.run;
+
+import io.schism.api.environment.Environment;
+import io.schism.api.environment.EnvironmentException;
+import io.schism.api.environment.provider.OwnEnvironment;
+import io.schism.api.environment.provider.Placement;
+import io.schism.api.event.EventStream;
+import io.schism.api.event.RunEvent.ProcessExited;
+import io.schism.api.event.RunEvent.ProcessStarting;
+import io.schism.api.event.RunExtension;
+import io.schism.api.spi.admin.Readiness;
+import io.schism.api.system.Database;
+import io.schism.api.system.ElectionTimeout;
+import io.schism.api.system.Leadership;
+import io.schism.api.system.Lifecycle;
+import io.schism.checkers.Checker;
+import io.schism.checkers.raft.RaftEvent;
+import io.schism.checkers.spi.Formats;
+import io.schism.core.internal.event.EventBus;
+import io.schism.core.internal.faults.FaultPlanning;
+import io.schism.core.internal.replica.ReplicaWatch;
+import io.schism.core.internal.replica.RoleWatch;
+import io.schism.core.internal.supervisor.IncidentLog;
+import io.schism.core.internal.supervisor.ResourceWatch;
+import io.schism.core.internal.supervisor.Supervisor;
+import io.schism.core.spi.options.Environments;
+import io.schism.core.spi.options.RunConfiguration;
+import io.schism.core.spi.protocol.MessageGate;
+import io.schism.core.spi.protocol.ProtocolExtension;
+import io.schism.core.spi.recording.HarnessFailed;
+import io.schism.core.spi.run.RunProgress.Phase;
+import io.schism.nemesis.control.Control;
+import io.schism.nemesis.control.Node;
+import io.schism.nemesis.family.Controls;
+import io.schism.nemesis.schedule.Durations;
+import io.schism.results.spec.TestKey;
+import io.schism.results.spi.store.RunDirectory;
+import io.schism.results.spi.store.RunStore;
+import io.schism.workloads.client.Replica;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** The nodes of a run and the sources that observe them, from setup to teardown. Not thread-safe. */
+public final class Deployment implements AutoCloseable {
+    private final RunContext run;
+    private final RunConfiguration configuration;
+    private final Database system;
+    private final EventStream events;
+    private final RunDirectory directory;
+    /** What to stop after the nodes, latest first. */
+    private final Deque<Runnable> sources = new ArrayDeque<>();
+
+    private @Nullable Environment environment;
+    private @Nullable Controls controls;
+    private @Nullable MessageGate messages;
+    private List<Checker> systemCheckers = List.of();
+    private boolean prepared;
+    private String faults = "";
+
+    public Deployment(RunContext run, RunDirectory directory) {
+        this.run = run;
+        this.configuration = run.configuration();
+        this.system = run.system();
+        this.events = run.events();
+        this.directory = directory;
+    }
+
+    /**
+     * Creates the environment, attaches the extensions, and prepares the faults.
+     *
+     * @param raftObserver see {@link TestRun#observeRaft}
+     */
+    public void prepare(Consumer<RaftEvent> raftObserver) {
+        FaultPlanning planning = run.planning();
+        boolean disks = planning.needs().contains(Control.DISKS)
+                || (configuration.placement() == Placement.PROCESSES
+                        && ProtocolExtension.needsDisks(configuration.protocol(), system));
+        // Proxied containers get disks. Their data then counts toward no node's memory, and limits rarely kill one.
+        boolean proxied = ProtocolExtension.decodes(configuration.protocol(), system)
+                && !planning.needs().contains(Control.SINGLE_PACKETS)
+                && !planning.needs().contains(Control.MEMORY);
+        environment = Environments.create(configuration, system, directory.path(), disks, proxied, run.progressLog());
+        messages = ProtocolExtension.gate(configuration.protocol(), environment, system);
+        controls = planning.controls(environment, system, messages);
+        controls.processes()
+                .observe(this::starting, node -> events.publish(new ProcessExited(events.nanos(), node, true)));
+        faults = planning.prepare(controls, directory.path(), run.progressLog());
+        Stream.of(environment, system)
+                .filter(RunExtension.class::isInstance)
+                .map(RunExtension.class::cast)
+                .forEach(this::attach);
+        ProtocolExtension protocol = new ProtocolExtension(
+                configuration.protocol(), configuration.get(TestKey.DISK_BUDGET), messages, raftObserver);
+        attach(protocol);
+        run.events().addBacklog(protocol::behind);
+        configuration.plugins().services(RunExtension.class).forEach(this::attach);
+        environment.prepare(planning.needs());
+        Lifecycle.of(system).prepare(environment, directory.path());
+        prepared = true;
+    }
+
+    /** Returns a phrase that describes the faults, such as {@code with 5 faults}. */
+    public String describeFaults() {
+        return faults;
+    }
+
+    private void attach(RunExtension extension) {
+        extension.attach(new RunExtension.Run(events, environment(), system, directory.path()));
+        sources.push(extension::detach);
+    }
+
+    private void starting(Node node) {
+        events.publish(new ProcessStarting(events.nanos(), node));
+    }
+
+    /** Starts the nodes and waits until they are ready. Fits the faults again if the nodes turn out to have another
+     * election timeout, or to report no leader. */
+    public void start() {
+        Environment environment = environment();
+        Consumer<String> progressLog = run.progressLog();
+        String verb = configuration.endpoints().isEmpty() ? "starting " : "connecting to ";
+        progressLog.accept(verb + system.name() + " on " + Formats.count(configuration.nodes(), "node") + " ("
+                + environment.name() + ")");
+        if (configuration.endpoints().isEmpty()) {
+            environment.nodes().forEach(this::starting);
+        }
+        Optional<Duration> assumedTimeout = ElectionTimeout.of(system);
+        boolean assumedLeader = Leadership.of(system).findsLeader();
+        environment.start(system);
+        Node leader = Readiness.await(environment, system, configuration.readyTimeout());
+        progressLog.accept(Leadership.of(system).knowsLeader() ? "ready, leader is " + leader : "ready");
+        Lifecycle.of(system).warmUp(environment);
+        Optional<Duration> timeout = ElectionTimeout.of(system);
+        boolean otherTimeout = !timeout.equals(assumedTimeout);
+        if (otherTimeout) {
+            timeout.ifPresent(actual -> progressLog.accept("the election timeout is " + Durations.format(actual)));
+        }
+        // A cluster that starts itself may name its leader only later.
+        boolean noLeader = assumedLeader
+                && !Leadership.of(system).findsLeader()
+                && !(configuration.system() instanceof OwnEnvironment);
+        if (otherTimeout || noLeader) {
+            faults = run.planning().prepare(controls(), directory.path(), progressLog);
+        }
+    }
+
+    /** Lets the system examine its recovered cluster. */
+    public void inspect() {
+        Lifecycle.of(system).inspect(environment());
+    }
+
+    public Environment environment() {
+        return Objects.requireNonNull(environment);
+    }
+
+    public Controls controls() {
+        return Objects.requireNonNull(controls);
+    }
+
+    public MessageGate messages() {
+        return Objects.requireNonNull(messages);
+    }
+
+    /** Publishes log lines and role changes until the nodes have stopped. */
+    public void watchLogs() {
+        sources.push(RoleWatch.start(system, environment(), events)::close);
+    }
+
+    public ResourceWatch watchResources() {
+        return ResourceWatch.start(environment(), events, configuration.get(TestKey.TRACK_HEAP));
+    }
+
+    /** Starts polling the status of the nodes. Returns null if the system does not support {@link Replica}. */
+    @Nullable
+    public ReplicaWatch watchReplicas() {
+        return system.capabilities().contains(Replica.class)
+                ? ReplicaWatch.start(
+                        system, environment(), events, configuration.get(TestKey.PRELOAD), configuration.sweeps())
+                : null;
+    }
+
+    public Supervisor supervise(IncidentLog incidents) {
+        return Supervisor.start(environment(), system, controls(), incidents, events);
+    }
+
+    /** Returns the checkers that the system added when this was closed. */
+    public List<Checker> systemCheckers() {
+        return systemCheckers;
+    }
+
+    /**
+     * Cleans up after a failure during setup. Removes the run directory after a stop request, and if {@link #prepare}
+     * rejected an option. After any other failure, it may hold the evidence.
+     *
+     * @throws EnvironmentException after a stop request, whose interrupt most likely caused the failure
+     */
+    public void abandon(Throwable failure) {
+        try (EventBus stream = run.events()) {
+            close();
+        }
+        boolean stopped = run.progress().stopped();
+        if (stopped || (failure instanceof IllegalArgumentException && !prepared)) {
+            RunStore.at(configuration.runs()).discard(directory);
+        }
+        if (stopped) {
+            throw new EnvironmentException("stopped before the cluster was ready; there is nothing to check", failure);
+        }
+    }
+
+    /** Removes the nodes, even after an interrupt, and then stops the sources. */
+    @Override
+    public void close() {
+        boolean interrupted = Thread.interrupted();
+        try {
+            if (environment != null) {
+                tearDown(environment);
+            }
+            for (Runnable stop : sources) {
+                try {
+                    stop.run();
+                } catch (RuntimeException | Error failure) {
+                    run.abort(failure);
+                }
+            }
+        } finally {
+            if (interrupted) {
+                Thread.currentThread().interrupt();
+            }
+            // Removes what the run left in a running cluster, and closes recordings that may explain a failure.
+            systemCheckers = Lifecycle.of(system).finish();
+        }
+    }
+
+    private void tearDown(Environment environment) {
+        environment.lossReason().ifPresent(run.problems()::environmentLost);
+        environment.internalFailure().ifPresent(failure -> HarnessFailed.publish(events, failure));
+        run.progress().enter(Phase.STOPPING);
+        try {
+            environment.close();
+        } catch (RuntimeException e) {
+            // Report a teardown failure without losing the verdict.
+            run.progressLog().andThen(events::note).accept("teardown failed: " + e.getMessage());
+        }
+    }
+}

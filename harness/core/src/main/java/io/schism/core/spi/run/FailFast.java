@@ -1,0 +1,182 @@
+package io.schism.core.spi.run;
+
+import io.schism.api.environment.Environment;
+import io.schism.api.event.EventStream;
+import io.schism.checkers.CheckResult;
+import io.schism.checkers.Verdict;
+import io.schism.checkers.spi.Formats;
+import io.schism.core.spi.recording.InterimVerdict;
+import io.schism.core.spi.run.RunProgress.Phase;
+import io.schism.core.spi.verdict.Baseline.Decision;
+import io.schism.nemesis.Polling;
+import io.schism.nemesis.spi.thread.DaemonThread;
+import io.schism.results.spec.TestKey;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Announces the first violation of a run and, with {@code --fail-fast}, ends the workload. The run then heals its faults
+ * and does the final reads as usual, which shows whether the damage is permanent. With a baseline, only a violation
+ * that it does not accept ends the workload. Thread-safe.
+ */
+public final class FailFast {
+    /** The shortest time between the starts of two reviews. A new failure ends the workload after two of them. */
+    private static final Duration REVIEW_INTERVAL = Duration.ofSeconds(2);
+
+    /** The pause after a review that accepts everything, relative to its duration. Leaves the CPU to the run. */
+    private static final int PAUSE_FACTOR = 4;
+
+    /** Compares the violations so far with a baseline. */
+    public interface Review {
+        /** Returns the decisions on the failures of the named checkers. May be slow, and ends on an interrupt. */
+        List<Decision> decide(List<String> violated);
+    }
+
+    private final boolean enabled;
+    private final boolean keepsData;
+    private final Duration timeLimit;
+    private final RunProgress progress;
+    private final Consumer<String> progressLog;
+    private final boolean interactive;
+    private boolean announced;
+    private volatile @Nullable Duration stoppedAfter;
+    private volatile List<String> violated = List.of();
+    private volatile @Nullable Thread reviewer;
+
+    /** The latest decisions. Only the reviewing thread uses them. */
+    private List<Decision> reviewed = List.of();
+
+    public FailFast(RunContext run) {
+        this.interactive = run.planning().interactive();
+        this.enabled = run.configuration().get(TestKey.FAIL_FAST);
+        this.keepsData = run.configuration().test().find(TestKey.KEEP_DATA).orElse(true);
+        this.timeLimit = run.configuration().timeLimit();
+        this.progress = run.progress();
+        this.progressLog = run.progressLog();
+        run.events().subscribeDirect(InterimVerdict.Changed.class, event -> onVerdict(event.verdict()));
+    }
+
+    /** Acts on a violation that preceded the workload, such as one in the first election. Call this once it runs. */
+    public void workloadStarted() {
+        progress.verdictSoFar().ifPresent(this::onVerdict);
+    }
+
+    private synchronized void onVerdict(InterimVerdict verdict) {
+        violated = verdict.violated();
+        if (announced || verdict.violated().isEmpty() || progress.phase() != Phase.RUNNING) {
+            return;
+        }
+        announced = true;
+        Duration elapsed = progress.inPhase();
+        String found = String.join(" and ", verdict.violated()) + " found a violation after "
+                + Formats.duration(elapsed.toNanos());
+        Thread thread = reviewer;
+        if (!enabled) {
+            progressLog.accept(found + (interactive ? "" : "; continuing (Ctrl-C or --fail-fast stops here)"));
+        } else if (thread == null) {
+            stoppedAfter = elapsed;
+            progressLog.accept(found + "; stopping");
+        } else {
+            progressLog.accept(found + "; comparing it with the baseline");
+            thread.start();
+        }
+    }
+
+    /** Lets the run continue past the violations that a review accepts. Call this before the workload starts. */
+    public void reviewWith(Review review) {
+        reviewer = DaemonThread.of("schism-baseline", () -> reviewWhileRunning(review));
+    }
+
+    private void reviewWhileRunning(Review review) {
+        try {
+            while (running()) {
+                long start = System.nanoTime();
+                List<String> checkers = violated;
+                onReview(checkers.isEmpty() ? List.of() : review.decide(checkers));
+                long took = System.nanoTime() - start;
+                boolean suspect = !reviewed.stream().allMatch(Decision::accepted);
+                long pause = Math.max(REVIEW_INTERVAL.toNanos() - took, suspect ? 0 : PAUSE_FACTOR * took);
+                if (!Polling.sleep(Duration.ofNanos(pause))) {
+                    return;
+                }
+            }
+        } catch (RuntimeException | OutOfMemoryError e) {
+            if (running()) {
+                progressLog.accept(
+                        "continuing to the end, because violations can no longer be compared with the baseline during the run: "
+                                + e.getMessage());
+            }
+        }
+    }
+
+    /**
+     * Ends the workload if two reviews in a row reject the same failure. One is not enough, because the evidence of a
+     * known bug, such as an election, may be recorded after the violation.
+     */
+    private void onReview(List<Decision> decisions) {
+        for (Decision decision : decisions) {
+            if (!running()) {
+                return;
+            }
+            boolean repeated = reviewed.stream()
+                    .anyMatch(before -> before.id().equals(decision.id()) && before.accepted() == decision.accepted());
+            if (decision.accepted() && !repeated) {
+                progressLog.accept("the baseline accepts " + decision.id() + "; continuing");
+            } else if (!decision.accepted() && repeated) {
+                stoppedAfter = progress.inPhase();
+                progressLog.accept(
+                        decision.id() + " (" + decision.failure().name() + "): " + decision.reason() + "; stopping");
+            }
+        }
+        reviewed = decisions;
+    }
+
+    private boolean running() {
+        return progress.phase() == Phase.RUNNING && !triggered();
+    }
+
+    /** Returns whether the workload must end, or has ended, because of a violation. */
+    public boolean triggered() {
+        return stoppedAfter != null;
+    }
+
+    /** Returns a clause that says when the run was stopped, if it was. */
+    private Optional<String> describe() {
+        return Optional.ofNullable(stoppedAfter)
+                .map(elapsed -> "--fail-fast stopped the run after " + Formats.duration(elapsed.toNanos()) + " of "
+                        + Formats.duration(timeLimit.toNanos()));
+    }
+
+    /** Ends the reviews. If the run was stopped, keeps the nodes' data beyond the teardown and adds a note. */
+    public void conclude(Environment environment, EventStream events) {
+        Optional.ofNullable(reviewer).ifPresent(Thread::interrupt);
+        describe().ifPresent(stopped -> {
+            String data = "";
+            if (keepsData) {
+                data = environment
+                        .keepData()
+                        .map(path -> "; the nodes' data is in " + path)
+                        .orElse("; --env " + environment.name() + " cannot keep the nodes' data");
+            }
+            events.note(stopped + data);
+        });
+    }
+
+    /**
+     * Returns the result of the run. If the run was stopped for a violation that the final check retracted, a valid
+     * result becomes unknown, because the run did not last as long as requested.
+     */
+    public CheckResult confirm(CheckResult result) {
+        Optional<String> stopped = describe();
+        if (stopped.isEmpty() || result.verdict() != Verdict.VALID) {
+            return result;
+        }
+        List<CheckResult> parts = new ArrayList<>(result.parts());
+        parts.add(0, CheckResult.unknown("stopped", stopped.get() + ", but the final check found no violation"));
+        return CheckResult.compose(result.checker(), parts);
+    }
+}

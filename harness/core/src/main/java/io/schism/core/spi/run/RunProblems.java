@@ -1,0 +1,160 @@
+package io.schism.core.spi.run;
+
+import io.schism.api.environment.EnvironmentException;
+import io.schism.api.event.EventStream;
+import io.schism.api.event.RunEvent.Noted;
+import io.schism.checkers.CheckResult;
+import io.schism.checkers.Guarantee;
+import io.schism.checkers.Verdict;
+import io.schism.checkers.spi.Formats;
+import io.schism.core.internal.event.ResultSource;
+import io.schism.core.spi.engine.PhaseEnd;
+import io.schism.core.spi.jvm.Heap;
+import io.schism.core.spi.recording.HarnessFailed;
+import io.schism.core.spi.run.RunProgress.Phase;
+import io.schism.nemesis.event.Problem;
+import io.schism.nemesis.spi.run.NemesisSummary;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
+
+/**
+ * Collects the problems of a run that the history does not show, such as a failed recovery. Not thread-safe.
+ */
+public final class RunProblems implements ResultSource {
+    private final List<CheckResult> findings = new ArrayList<>();
+    private final Queue<String> notes = new ConcurrentLinkedQueue<>();
+
+    public RunProblems(EventStream events) {
+        events.subscribeDirect(Noted.class, note -> notes.add(note.message()));
+        events.subscribeDirect(
+                HarnessFailed.class,
+                failure -> harnessFailed(failure.message() + "; later operations were not checked"));
+    }
+
+    /** Returns the notes so far, which any thread may publish. */
+    List<String> notes() {
+        return List.copyOf(notes);
+    }
+
+    /** Records a problem that prevents a valid verdict. */
+    void addUnknown(String what, String reason) {
+        findings.add(CheckResult.unknown(what, reason));
+    }
+
+    /**
+     * Records that the cluster did not recover. This finding is listed first, because any problems that the nemesis
+     * reported are its symptoms.
+     */
+    void notRecovered(String reason) {
+        findings.add(0, CheckResult.unknown("recovery", reason));
+    }
+
+    /** Records a result that the history alone does not show. */
+    public void add(CheckResult result) {
+        findings.add(result);
+    }
+
+    /**
+     * Records that contact with the environment was lost. This finding is listed first, because it explains any other
+     * problem.
+     */
+    void environmentLost(String message) {
+        findings.add(0, CheckResult.unknown("environment", message));
+    }
+
+    /**
+     * Records that the harness could not finish the run. This finding is listed first, because it explains other
+     * unknown results.
+     */
+    public void harnessFailed(String reason) {
+        findings.add(0, CheckResult.unknown("harness", reason));
+    }
+
+    /** Records the end of a workload phase. A phase that ended early makes the verdict unknown. */
+    void phaseEnded(PhaseEnd end, RunProgress progress, Duration timeLimit) {
+        if (end.reason() == PhaseEnd.Reason.BROKEN) {
+            addUnknown("engine", end.problem().orElse("the workload was aborted"));
+        }
+        if (end.reason() == PhaseEnd.Reason.STOPPED && progress.stopped()) {
+            addUnknown(
+                    "stopped",
+                    progress.phase() == Phase.RUNNING
+                            ? "the run was stopped after "
+                                    + Formats.duration(progress.stoppedAfter().toNanos()) + " of "
+                                    + Formats.duration(timeLimit.toNanos())
+                            : "the run was stopped before the final reads completed");
+        }
+    }
+
+    /** Records that an exception aborted the run, which prevents a valid verdict, and returns the reason. */
+    String aborted(Throwable failure) {
+        StackTraceElement[] trace = failure.getStackTrace();
+        // An EnvironmentException carries its own hint. Anything else is a harness bug, so include its location.
+        String what = failure instanceof EnvironmentException
+                ? String.valueOf(failure.getMessage())
+                : failure + (trace.length == 0 ? "" : ", at " + trace[0]);
+        String message = "the run was aborted: " + Heap.exhaustion(failure).orElse(what);
+        harnessFailed(message);
+        return message;
+    }
+
+    /**
+     * Records the nemesis result. An unhealed fault makes the verdict unknown, because it may affect later operations.
+     *
+     * @param missing describes a requested fault that was not injected, which also makes the verdict unknown
+     */
+    public void faults(NemesisSummary summary, Optional<String> missing) {
+        Map<String, Double> medians = new LinkedHashMap<>();
+        Map<String, Double> maxima = new LinkedHashMap<>();
+        for (String family : summary.latencies().keySet()) {
+            medians.put(family, summary.medianMillis(family));
+            maxima.put(family, summary.slowestMillis(family));
+        }
+        NemesisDetails details = new NemesisDetails(
+                summary.planned(),
+                summary.injected(),
+                summary.verified(),
+                summary.healed(),
+                summary.skipped(),
+                summary.unverified(),
+                medians,
+                maxima,
+                summary.problems().stream().map(Problem::message).toList());
+        boolean complete = summary.hasNoProblems() && missing.isEmpty();
+        String reason =
+                (summary.hasNoProblems() ? missing.map(what -> what + "; ").orElse("") : "") + summary.describe();
+        findings.add(CheckResult.of("nemesis", complete ? Verdict.VALID : Verdict.UNKNOWN, reason, details));
+    }
+
+    /** The details of the result {@code nemesis}. Latencies are by fault family. */
+    private record NemesisDetails(
+            int planned,
+            int begun,
+            int verified,
+            int healed,
+            long skipped,
+            long unverified,
+            Map<String, Double> medianInjectionMs,
+            Map<String, Double> maxInjectionMs,
+            List<String> problems) {}
+
+    /** Records the guarantees that the workload leaves out on this server. They do not affect the verdict. */
+    void notTested(List<Guarantee> guarantees) {
+        if (!guarantees.isEmpty()) {
+            findings.add(
+                    CheckResult.valid("scope", "the workload left out " + Formats.count(guarantees.size(), "guarantee"))
+                            .withGuarantees(guarantees));
+        }
+    }
+
+    @Override
+    public List<CheckResult> results() {
+        return List.copyOf(findings);
+    }
+}

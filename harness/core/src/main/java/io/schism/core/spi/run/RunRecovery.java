@@ -1,0 +1,193 @@
+package io.schism.core.spi.run;
+
+import io.schism.api.system.ElectionTimeout;
+import io.schism.checkers.history.FaultTimeline;
+import io.schism.checkers.spi.Formats;
+import io.schism.checkers.spi.liveness.Outages;
+import io.schism.checkers.spi.liveness.Outages.Requests;
+import io.schism.core.internal.event.EventBus;
+import io.schism.core.internal.replica.ReplicaWatch;
+import io.schism.core.internal.supervisor.RecoveryCheck;
+import io.schism.core.internal.supervisor.Supervisor;
+import io.schism.core.spi.engine.PhaseEnd;
+import io.schism.core.spi.engine.Recorder;
+import io.schism.core.spi.options.RunConfiguration;
+import io.schism.core.spi.recording.RunRecording;
+import io.schism.core.spi.recording.UnsavedWrites;
+import io.schism.nemesis.control.Node;
+import io.schism.nemesis.event.Problem;
+import io.schism.nemesis.spi.run.NemesisSummary;
+import io.schism.results.spec.TestKey;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.BooleanSupplier;
+import java.util.stream.Stream;
+
+/**
+ * Applies the {@link RecoveryCheck} to a run: after healing, all nodes must become ready, every replica must catch up,
+ * and both reads and writes must be served. Not thread-safe.
+ */
+public final class RunRecovery implements RecoveryCheck.Run {
+    private static final Duration MIN_STALL = Duration.ofSeconds(30);
+    private static final int MIN_STALL_ELECTIONS = 10;
+
+    /** The slowest transfer of a snapshot that is allowed for. A node shows no progress while it receives one. */
+    private static final long SNAPSHOT_BYTES_PER_SECOND = 5_000_000;
+
+    /** The shortest outage at the end of the history that is probed. */
+    private static final Duration MIN_OUTAGE = Duration.ofSeconds(3);
+
+    private final RunConfiguration configuration;
+    private final EventBus events;
+    private final RunProblems problems;
+    private final RunRecording recording;
+    private final RunProgress progress;
+    private final Duration stallLimit;
+    private final RecoveryCheck check;
+    private final boolean nemesisFinished;
+    private final boolean healedAsPlanned;
+    private boolean ready;
+
+    /** Runs the workload again with new clients. */
+    interface Probe {
+        /** Blocks until {@code done} or the end of the workload. */
+        PhaseEnd run(Recorder recorder, BooleanSupplier done);
+    }
+
+    public RunRecovery(RunContext run, RunRecording recording, Supervisor supervisor, NemesisSummary nemesis) {
+        this.configuration = run.configuration();
+        this.events = run.events();
+        this.problems = run.problems();
+        this.progress = run.progress();
+        this.recording = recording;
+        this.nemesisFinished = nemesis.problems().stream()
+                .map(Problem::kind)
+                .noneMatch(kind -> kind == Problem.Kind.DIED || kind == Problem.Kind.PARTIALLY_INJECTED);
+        Duration elections =
+                ElectionTimeout.of(run.system()).orElse(Duration.ZERO).multipliedBy(MIN_STALL_ELECTIONS);
+        this.stallLimit = Collections.max(List.of(MIN_STALL, elections))
+                .plusSeconds(configuration.get(TestKey.PRELOAD) / SNAPSHOT_BYTES_PER_SECOND);
+        this.check = new RecoveryCheck(supervisor, stallLimit, this);
+        this.healedAsPlanned = obstacle().isEmpty();
+    }
+
+    /** Waits for all nodes to become ready, and records it in the verdict if they do not. */
+    public void awaitReady() {
+        Optional<String> problem = check.awaitReady(configuration.readyTimeout());
+        ready = problem.isEmpty();
+        problem.ifPresent(reason -> {
+            problems.notRecovered(reason);
+            List<Node> nodes = recording.info.nodes().stream().map(Node::new).toList();
+            UnsavedWrites unsaved = recording.unsaved;
+            unsaved.findViolation(unsaved.relevant(recording.recorder), nodes).ifPresent(problems::add);
+        });
+    }
+
+    /** Waits for the replicas to catch up, and has their final states recorded. */
+    public void awaitReplicas(ReplicaWatch replicas) {
+        List<Node> stuck = replicas.conclude(demandsProgress() ? stallLimit : Duration.ZERO);
+        if (!stuck.isEmpty() && demandsProgress()) {
+            var unused = check.stalled(
+                    stuck,
+                    "replica does not catch up",
+                    Node.names(stuck) + " lagged behind and applied nothing",
+                    stallLimit);
+        }
+    }
+
+    /**
+     * If the history ends in an outage, sends more requests to find out whether it has ended. They are not part of the
+     * history, so call this only after the final reads and {@link #awaitReplicas}.
+     */
+    public void probeOutages(Probe probe) {
+        events.catchUp();
+        Outages recorded = recording.outages;
+        List<Requests> suspects = Stream.of(Requests.values())
+                .filter(recorded::everServed)
+                .filter(requests -> recorded.current(requests)
+                        .filter(outage -> outage.duration().compareTo(MIN_OUTAGE) >= 0)
+                        .isPresent())
+                .toList();
+        if (suspects.isEmpty() || !demandsProgress()) {
+            return;
+        }
+        Outages probed = new Outages(recording.info::nodeOf);
+        long start = events.nanos();
+        BooleanSupplier done = () -> progress.stopped()
+                || suspects.stream().allMatch(probed::everServed)
+                || events.nanos() - start > stallLimit.toNanos();
+        boolean usable = true;
+        while (usable && !done.getAsBoolean()) {
+            try (Recorder recorder = Recorder.open(
+                    recording.directory.path().resolve("probe.jsonl"),
+                    events::nanos,
+                    recording.info::nodeOf,
+                    null,
+                    probed::accept)) {
+                usable = probe.run(recorder, done).reason() != PhaseEnd.Reason.BROKEN && recorder.size() > 0;
+            } catch (IOException e) {
+                throw new UncheckedIOException(e);
+            }
+        }
+        Duration waited = Duration.ofNanos(events.nanos() - start);
+        suspects.stream()
+                .filter(requests -> !probed.everServed(requests))
+                .findFirst()
+                .ifPresent(requests -> report(requests, probed, waited));
+    }
+
+    private void report(Requests requests, Outages probed, Duration waited) {
+        List<String> nodes = recording.info.nodes();
+        // Followers need not forward requests, so an outage is established only if every node was asked.
+        Optional<Outages.Outage> outage =
+                probed.current(requests).filter(found -> found.nodes().containsAll(nodes));
+        String symptom = "no " + requests.noun() + " was served";
+        if (outage.isEmpty()) {
+            check.undecided(symptom, obstacle().orElse("too few were sent, or not to every node"));
+            return;
+        }
+        String attempts = " (the last of " + Formats.count(outage.get().failures(), "attempt") + " "
+                + outage.get().lastError() + ")";
+        var unused = check.stalled(nodes.stream().map(Node::new).toList(), symptom, symptom + attempts, waited);
+    }
+
+    /** A stop request during the recovery does not lift the demand: it makes a stall inconclusive. */
+    private boolean demandsProgress() {
+        return ready && configuration.readyTimeout().compareTo(stallLimit) >= 0 && healedAsPlanned;
+    }
+
+    @Override
+    public Optional<String> obstacle() {
+        if (progress.stopped()) {
+            return Optional.of("the run was stopped");
+        }
+        if (!configuration.endpoints().isEmpty()) {
+            return Optional.of("Schism cannot see what else affects a running cluster");
+        }
+        if (!nemesisFinished) {
+            return Optional.of("the nemesis failed");
+        }
+        events.catchUp();
+        if (events.failure().isPresent()) {
+            return events.failure();
+        }
+        return FaultTimeline.of(recording.activity.nemesisHistory()).periods().stream()
+                .filter(fault -> fault.healed() == null)
+                .findFirst()
+                .map(fault -> "\"" + fault.name() + "\" was not healed");
+    }
+
+    @Override
+    public Optional<Long> appliedIndex(Node node) {
+        return recording.cluster.highestApplied(node);
+    }
+
+    @Override
+    public void repair(String family, String name, Node node, Runnable work) {
+        recording.faults.repair(family, name, node, work);
+    }
+}

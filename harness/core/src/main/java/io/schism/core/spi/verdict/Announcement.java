@@ -1,0 +1,37 @@
+package io.schism.core.spi.verdict;
+
+import io.schism.checkers.spi.Formats;
+import io.schism.results.spi.store.AtomicFile;
+import io.schism.results.spi.store.Json;
+import io.schism.results.spi.store.RunDirectory;
+import java.util.List;
+
+/**
+ * A violation that a checker reported while the run was going. It is not a verdict, because the final check can retract
+ * it, for example if the harness turns out to have failed earlier.
+ *
+ * @param checker the name of the checker
+ * @param time when it was reported, in nanoseconds since the start of the run
+ * @param index the number of operations that had been checked by then
+ */
+public record Announcement(String checker, long time, long index) {
+    /** Returns a clause that says which checker reported the violation, and when. */
+    public String describe() {
+        return checker + " reported a violation after " + Formats.duration(time) + ", before operation " + index;
+    }
+
+    /** Writes or replaces {@code interim.json}, which lasts until the verdict is written. */
+    public static void write(RunDirectory directory, List<Announcement> violations) {
+        AtomicFile.write(directory.interimFile(), Json.indented(new InterimFile(violations)) + "\n");
+    }
+
+    /** Returns the violations that were reported during a run that has no verdict; empty if there were none. */
+    public static List<Announcement> read(RunDirectory directory) {
+        return Json.readFile(directory.interimFile(), InterimFile.class)
+                .map(InterimFile::violations)
+                .orElse(List.of());
+    }
+
+    /** The content of {@code interim.json}. */
+    private record InterimFile(List<Announcement> violations) {}
+}

@@ -1,0 +1,161 @@
+package io.schism.core.spi.run;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.schism.checkers.history.FaultPeriod;
+import io.schism.checkers.history.FaultTimeline;
+import io.schism.checkers.history.History;
+import io.schism.checkers.history.Operation;
+import io.schism.nemesis.Impact;
+import io.schism.nemesis.Verification;
+import io.schism.nemesis.control.Node;
+import io.schism.nemesis.control.ProbeResults;
+import io.schism.nemesis.event.FaultEvent;
+import io.schism.nemesis.event.FaultEvent.Before;
+import io.schism.nemesis.event.FaultEvent.Begun;
+import io.schism.nemesis.event.FaultEvent.Healed;
+import io.schism.nemesis.event.FaultEvent.Planned;
+import io.schism.nemesis.event.FaultEvent.Skipped;
+import io.schism.nemesis.event.Problem;
+import io.schism.nemesis.schedule.Plan;
+import io.schism.nemesis.schedule.PlannedFault;
+import io.schism.results.RunRecord;
+import io.schism.results.spi.store.Json;
+import io.schism.results.spi.store.RunDirectory;
+import io.schism.results.spi.store.RunStore;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class FaultRecorderTest {
+    private static final PlannedFault KILL = new PlannedFault(
+            1, Duration.ofSeconds(4), Duration.ofSeconds(6), "kill", "leader", -7, Map.of("keepQuorum", "true"));
+    private static final PlannedFault PAUSE =
+            new PlannedFault(2, Duration.ofSeconds(5), Duration.ZERO, "pause", "one", 9, Map.of());
+    private static final List<Node> N2 = List.of(new Node("n2"));
+
+    @TempDir
+    Path runs;
+
+    /** Checkers excuse from the start of the injection, while the record claims a fault only once it has taken effect. */
+    @Test
+    void beginsAFaultInTheHistoryWithItsInjection() {
+        RunDirectory directory = RunStore.at(runs).create(ScriptedRun.INFO);
+        RunRecord record;
+        try (ScriptedRun run = new ScriptedRun(directory, () -> 5_000_000)) {
+            Before before = new Before(Map.of("n2", "running"), null, null);
+            Begun begun = new Begun(Duration.ofMillis(3), Duration.ZERO, before, Impact.down(N2));
+            run.fault(new FaultEvent(KILL, 5_000_000, "kill n2", N2, begun));
+            record = run.conclude().record();
+        }
+        FaultPeriod checked = FaultTimeline.of(record.history()).periods().get(0);
+        FaultPeriod recorded = record.faults().get(0);
+
+        assertThat(checked.from()).isEqualTo(recorded.from()).isEqualTo(2_000_000);
+        assertThat(checked.overlaps(0, 2_000_000)).isTrue();
+        assertThat(recorded.overlaps(0, 4_999_999)).isFalse();
+        assertThat(record.faults()).isEqualTo(directory.readFaults());
+    }
+
+    @Test
+    void recordsFaultsForReadingAndReplay() {
+        RunDirectory directory = RunStore.at(runs).create(ScriptedRun.INFO);
+        History history;
+        try (ScriptedRun run = new ScriptedRun(directory, () -> 0)) {
+            run.fault(new FaultEvent(KILL, 0, "kill@leader", List.of(), new Planned(KILL)));
+            run.fault(new FaultEvent(PAUSE, 0, "pause@one", List.of(), new Planned(PAUSE)));
+            run.fault(new FaultEvent(
+                    KILL,
+                    20,
+                    "kill n2",
+                    N2,
+                    new Begun(
+                            Duration.ofMillis(3),
+                            Duration.ZERO,
+                            new Before(Map.of("n2", "running"), null, null),
+                            Impact.down(N2))));
+            run.fault(new FaultEvent(
+                    KILL,
+                    30,
+                    "kill n2",
+                    N2,
+                    new FaultEvent.Evidence(new Verification(true, "pid 7 is gone", Map.of()))));
+            run.fault(new FaultEvent(KILL, 40, "kill n2", N2, new Healed(Duration.ofMillis(8), 2)));
+            run.fault(new FaultEvent(PAUSE, 50, "pause@one", List.of(), new Skipped("the run ended first")));
+            run.fault(new FaultEvent(
+                    PAUSE, 60, "pause@one", List.of(), new Problem(2, Problem.Kind.NOT_INJECTED, "no such process")));
+            history = run.recorder().history();
+        }
+
+        assertThat(directory.readPlan()).isEqualTo(new Plan(List.of(KILL, PAUSE)));
+        assertThat(directory.readFaults())
+                .containsExactly(
+                        new FaultPeriod(
+                                1,
+                                "kill",
+                                "leader",
+                                "kill n2",
+                                List.of("n2"),
+                                4_000_000_000L,
+                                20L,
+                                40L,
+                                true,
+                                "pid 7 is gone",
+                                "",
+                                3.0,
+                                List.of("n2"),
+                                List.of(),
+                                Map.of(),
+                                40),
+                        new FaultPeriod(
+                                2,
+                                "pause",
+                                "one",
+                                "pause@one",
+                                List.of(),
+                                5_000_000_000L,
+                                null,
+                                null,
+                                null,
+                                "",
+                                "no such process",
+                                null,
+                                List.of(),
+                                List.of(),
+                                Map.of(),
+                                60));
+        assertThat(history.operations())
+                .extracting(Operation::value)
+                .containsExactly(
+                        Map.of(
+                                "id",
+                                1L,
+                                "phase",
+                                "begun",
+                                "name",
+                                "kill n2",
+                                "targets",
+                                List.of("n2"),
+                                "variant",
+                                "leader",
+                                "since",
+                                0L,
+                                "down",
+                                List.of("n2"),
+                                "cut",
+                                List.of()),
+                        Map.of("id", 1L, "phase", "healed", "name", "kill n2", "targets", List.of("n2")));
+    }
+
+    @Test
+    void storesTheStateBeforeAFaultAsOneObject() {
+        ProbeResults probes = new ProbeResults(Map.of("n1–n2", Optional.of(Duration.ofMillis(4))));
+
+        assertThat(Json.line(new Before(Map.of("n2", "running"), probes, null)))
+                .isEqualTo("{\"n2\":\"running\",\"probes\":{\"n1–n2\":4.0}}");
+    }
+}

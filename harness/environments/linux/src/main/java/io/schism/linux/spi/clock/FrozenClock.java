@@ -1,0 +1,87 @@
+package io.schism.linux.spi.clock;
+
+import io.schism.linux.spi.clock.ClockParameters.LinearSkew;
+import io.schism.linux.spi.clock.TargetProcess.AddressRange;
+import java.io.IOException;
+import java.io.RandomAccessFile;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
+import java.util.HexFormat;
+import java.util.OptionalInt;
+
+/**
+ * The clocks of a process, which stand still until they are set. It is the {@link Stub} of clock faults with a drift of
+ * -1. Not thread-safe.
+ *
+ * <p>Randomized timeouts would still differ between runs. Where the vDSO has {@code getrandom} (Linux 6.11, x86-64),
+ * draws of a single byte therefore return a constant. Longer draws, as for keys and IDs, stay random.
+ */
+public final class FrozenClock implements AutoCloseable {
+    private static final long STANDSTILL = -(1L << 32);
+    private static final String GETRANDOM = "__vdso_getrandom";
+
+    /** {@code cmp rsi, 1; jne ORIGINAL; mov byte ptr [rdi], 2; mov eax, 1; ret}, without the jump's displacement. */
+    private static final byte[] PINNED_GETRANDOM = HexFormat.of().parseHex("4883fe010f8500000000c60702b801000000c3");
+
+    private static final int END_OF_JUMP = 10;
+
+    private final RandomAccessFile memory;
+    private final long parameters;
+
+    /**
+     * Patches the vDSO of a process that is stopped at its {@code exec}, before its first instruction.
+     *
+     * @param nanos the first reading of both the wall clock and the monotonic clock
+     * @throws IOException if the vDSO is inaccessible, has an unsupported format, or has no room
+     */
+    public FrozenClock(long pid, long nanos) throws IOException {
+        AddressRange range = LocalProcess.vdsoOf(pid);
+        memory = new RandomAccessFile("/proc/" + pid + "/mem", "rw");
+        try {
+            byte[] mapped = new byte[Math.toIntExact(range.end() - range.start())];
+            memory.seek(range.start());
+            memory.readFully(mapped);
+            parameters = range.start() + patch(mapped);
+            memory.seek(range.start());
+            memory.write(mapped);
+            set(nanos);
+        } catch (IOException | IllegalArgumentException e) {
+            memory.close();
+            throw new IOException("cannot freeze the clock of process " + pid + ": " + e.getMessage(), e);
+        }
+    }
+
+    /** Adds the replacement functions to the padding of the image, and returns the offset of their parameters. */
+    private static int patch(byte[] mapped) throws IOException {
+        VdsoImage image = VdsoImage.parse(mapped);
+        Stub stub = image.stub();
+        byte[] code = stub.code();
+        int pinned = image.end() + code.length;
+        if (pinned + PINNED_GETRANDOM.length > mapped.length) {
+            throw new IOException("there is no room for the stub after the vDSO");
+        }
+        System.arraycopy(code, 0, mapped, image.end(), code.length);
+        stub.entries().forEach((name, entry) -> image.redirect(mapped, name, image.end() + entry));
+        OptionalInt original = image.function(GETRANDOM);
+        if (stub == Stub.X86_64 && original.isPresent()) {
+            ByteBuffer.wrap(mapped)
+                    .order(ByteOrder.LITTLE_ENDIAN)
+                    .put(pinned, PINNED_GETRANDOM)
+                    .putInt(pinned + END_OF_JUMP - Integer.BYTES, original.getAsInt() - pinned - END_OF_JUMP);
+            image.redirect(mapped, GETRANDOM, pinned);
+        }
+        return image.end() + stub.parametersOffset();
+    }
+
+    /** Sets both clocks. Timers that the kernel has armed are not affected. */
+    public void set(long nanos) throws IOException {
+        LinearSkew constant = new LinearSkew(nanos, 0, STANDSTILL);
+        memory.seek(parameters);
+        memory.write(new ClockParameters(constant, constant).encode());
+    }
+
+    @Override
+    public void close() throws IOException {
+        memory.close();
+    }
+}

@@ -1,0 +1,69 @@
+package io.schism.linux.spi.clock;
+
+import io.schism.nemesis.Polling;
+import io.schism.nemesis.control.ClockControl.Skew;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.Locale;
+import java.util.Optional;
+
+/** Uses a short-lived child process to check whether this machine allows patching the vDSO. Stateless. */
+public final class VdsoProbe {
+    private static final Skew HOUR_AHEAD = new Skew(Duration.ofHours(1), 0);
+    private static final Duration EXEC_TIMEOUT = Duration.ofSeconds(2);
+
+    private VdsoProbe() {}
+
+    /**
+     * Returns why the clock of a local process cannot be skewed, with a hint, or empty if it can. Takes about 50 ms.
+     */
+    public static Optional<String> unsupportedReason() {
+        String system = System.getProperty("os.name", "");
+        if (!system.toLowerCase(Locale.ROOT).startsWith("linux")) {
+            return Optional.of("clock faults patch the vDSO, which requires Linux, but this machine runs " + system
+                    + "; use --env docker or a Linux machine");
+        }
+        Process child;
+        try {
+            child = new ProcessBuilder("sleep", "10").start();
+        } catch (IOException e) {
+            return Optional.of("could not start a probe process for clock faults: " + e.getMessage());
+        }
+        try {
+            return unsupportedReason(new LocalProcess(child.pid()));
+        } finally {
+            child.destroyForcibly();
+        }
+    }
+
+    /**
+     * Returns why the clock of the given process cannot be skewed, with a hint, or empty if it can. Restores the true
+     * time afterwards.
+     */
+    public static Optional<String> unsupportedReason(TargetProcess process) {
+        // exec renames a process and releases its parent before it maps the new vDSO.
+        Polling.until(mapped -> mapped, () -> hasVdso(process), Duration.ofMillis(10), EXEC_TIMEOUT);
+        try {
+            SkewedProcess skewed = SkewedProcess.of(process);
+            skewed.skew(HOUR_AHEAD, Skew.NONE);
+            boolean readBack = skewed.offset().compareTo(Duration.ofMinutes(59)) > 0;
+            skewed.restore();
+            return readBack
+                    ? Optional.empty()
+                    : Optional.of("a write to the vDSO of " + process + " could not be read back");
+        } catch (IOException e) {
+            return Optional.of("could not patch the vDSO of " + process + " (" + e.getMessage()
+                    + "); hardened kernels reject writes to /proc/PID/mem: allow them (proc_mem.force_override=always)"
+                    + " or run without clock faults");
+        }
+    }
+
+    private static boolean hasVdso(TargetProcess process) {
+        try {
+            process.vdso();
+            return true;
+        } catch (IOException e) {
+            return false;
+        }
+    }
+}

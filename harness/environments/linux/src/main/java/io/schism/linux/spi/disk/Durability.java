@@ -1,0 +1,186 @@
+package io.schism.linux.spi.disk;
+
+import java.io.IOException;
+import java.io.RandomAccessFile;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.file.Path;
+import java.util.BitSet;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.concurrent.atomic.AtomicLong;
+
+/**
+ * Tracks the state of one file that would survive a power failure: its durable size, and the durable content of every
+ * dirty page. The backing file holds the latest writes. Thread-safe.
+ */
+final class Durability {
+    static final int PAGE = 4096;
+    private static final byte[] HOLE = new byte[0];
+    private static final AtomicLong IDS = new AtomicLong();
+
+    private final long id;
+
+    /** The pages that have been written. All other pages are holes. */
+    private final BitSet blocks = new BitSet();
+
+    private final Map<Integer, byte[]> durablePages = new HashMap<>();
+    private long durableSize;
+    private long size;
+    private long unsynced;
+    /** Whether the file had unsynced changes at the last call of {@link #writeBack}. */
+    private boolean dirtyAtLastWriteBack;
+
+    /** Whether the file is new, or has changed its size or got new blocks, since it was last durable. */
+    private boolean metadataDirty;
+
+    /** Tracks an existing file whose content is entirely durable. */
+    Durability(long size) {
+        this(IDS.incrementAndGet(), size);
+    }
+
+    private Durability(long id, long size) {
+        this.id = id;
+        this.size = size;
+        durableSize = size;
+        blocks.set(0, pages(size));
+    }
+
+    /** Tracks a file that has just been created. */
+    static Durability ofNewFile() {
+        Durability file = new Durability(0);
+        file.metadataDirty = true;
+        return file;
+    }
+
+    /** Returns the state for a copy of the backing file that takes its place. */
+    synchronized Durability copy() {
+        Durability copy = new Durability(id, size);
+        copy.blocks.and(blocks);
+        copy.durablePages.putAll(durablePages);
+        copy.durableSize = durableSize;
+        copy.unsynced = unsynced;
+        return copy;
+    }
+
+    /** Returns whether {@code fdatasync} has to commit the journal, which it skips after a mere overwrite. */
+    synchronized boolean metadataDirty() {
+        return metadataDirty;
+    }
+
+    /** Makes a truncation durable, but not the writes since. */
+    synchronized void commitTruncation(long truncatedSize) {
+        durableSize = Math.min(durableSize, truncatedSize);
+        durablePages.keySet().removeIf(page -> page >= pages(durableSize));
+    }
+
+    /** Returns a number that identifies the file and, unlike an inode number, is never reused. */
+    long id() {
+        return id;
+    }
+
+    synchronized long size() {
+        return size;
+    }
+
+    synchronized int write(FileChannel file, ByteBuffer bytes, long offset) throws IOException {
+        int length = bytes.remaining();
+        int end = pages(offset + length);
+        for (int page = page(offset); page < end; page++) {
+            saveDurablePage(file, page);
+        }
+        long at = offset;
+        while (bytes.hasRemaining()) {
+            at += file.write(bytes, at);
+        }
+        metadataDirty |= at > size || blocks.nextClearBit(page(offset)) < end;
+        blocks.set(page(offset), end);
+        size = Math.max(size, at);
+        unsynced += length;
+        return length;
+    }
+
+    /** Changes the length of the file. Added space is a hole. */
+    synchronized void resize(FileChannel file, long newSize) throws IOException {
+        metadataDirty = true;
+        if (newSize > size) {
+            file.write(ByteBuffer.wrap(new byte[1]), newSize - 1);
+            size = newSize;
+            return;
+        }
+        int end = Math.min(pages(size), pages(durableSize));
+        // A hole stays one until it is written, so the sparse tail of a preallocated log needs no undoing.
+        for (int page = blocks.nextSetBit(page(newSize)); page >= 0 && page < end; page = blocks.nextSetBit(page + 1)) {
+            saveDurablePage(file, page);
+        }
+        file.truncate(newSize);
+        size = newSize;
+        blocks.clear(pages(newSize), Math.max(pages(newSize), blocks.length()));
+    }
+
+    /** Makes everything written so far durable. */
+    synchronized void markDurable() {
+        metadataDirty = false;
+        durablePages.clear();
+        durableSize = size;
+        unsynced = 0;
+        dirtyAtLastWriteBack = false;
+    }
+
+    /** Simulates periodic write-back: makes the file durable if it has been dirty since the previous call. */
+    synchronized void writeBack() {
+        if (dirtyAtLastWriteBack) {
+            markDurable();
+        } else {
+            dirtyAtLastWriteBack = unsynced > 0 || size != durableSize;
+        }
+    }
+
+    /** Rolls the file back to its durable state and returns the number of unsynced bytes lost. */
+    synchronized long restore(Path path) throws IOException {
+        if (unsynced == 0 && size == durableSize && durablePages.isEmpty()) {
+            return 0;
+        }
+        try (RandomAccessFile file = new RandomAccessFile(path.toFile(), "rw")) {
+            for (Map.Entry<Integer, byte[]> entry : durablePages.entrySet()) {
+                int page = entry.getKey();
+                long start = (long) page * PAGE;
+                byte[] content = entry.getValue();
+                file.seek(start);
+                file.write(content == HOLE ? new byte[(int) Math.min(PAGE, durableSize - start)] : content);
+                blocks.set(page, content != HOLE);
+            }
+            file.setLength(durableSize);
+        }
+        blocks.clear(pages(durableSize), Math.max(pages(durableSize), blocks.length()));
+        long lost = unsynced;
+        size = durableSize;
+        durablePages.clear();
+        unsynced = 0;
+        dirtyAtLastWriteBack = false;
+        return lost;
+    }
+
+    private void saveDurablePage(FileChannel file, int page) throws IOException {
+        long start = (long) page * PAGE;
+        if (start >= durableSize || durablePages.containsKey(page)) {
+            return;
+        }
+        if (!blocks.get(page)) {
+            durablePages.put(page, HOLE);
+            return;
+        }
+        ByteBuffer content = ByteBuffer.allocate((int) Math.min(PAGE, durableSize - start));
+        while (content.hasRemaining() && file.read(content, start + content.position()) > 0) {}
+        durablePages.put(page, content.array());
+    }
+
+    private static int page(long offset) {
+        return Math.toIntExact(offset / PAGE);
+    }
+
+    /** Returns the number of pages needed for the given number of bytes. */
+    private static int pages(long bytes) {
+        return Math.toIntExact((bytes + PAGE - 1) / PAGE);
+    }
+}

@@ -1,0 +1,213 @@
+package io.schism.linux.spi.step;
+
+import io.schism.api.environment.LaunchSpec;
+import io.schism.linux.spi.clock.FrozenClock;
+import io.schism.linux.spi.step.Tracer.Event;
+import io.schism.process.spi.JvmOptions;
+import io.schism.process.spi.Shell;
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.Set;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.IntSupplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * An unmodified program whose clocks stand still from its first instruction on, so that it acts only on input or when
+ * its clocks are advanced. It must read the time through the vDSO, and wait for its timers in {@code epoll}, as Go does.
+ *
+ * <p>All calls must come from the thread that started the process. The kernel kills the process when that thread ends,
+ * also after a {@code kill -9} of the harness. The thread can no longer start set-user-ID programs afterwards.
+ */
+public final class SteppedProcess implements AutoCloseable {
+    /**
+     * The program runs in a subshell, because the JVM would take a ptrace stop of its own child for an exit. It waits
+     * for a line, so that it runs only if it is traced.
+     */
+    private static final String SCRIPT = """
+            log=$1; shift
+            (read -r pid rest </proc/self/stat && echo "$pid" && read -r go && exec "$@" </dev/null >>"$log" 2>&1)
+            exit $?""";
+
+    /** Runtimes poll with sleeps of microseconds, which cost CPU time and reorder their threads. */
+    private static final Duration TIMER_SLACK = Duration.ofSeconds(1);
+
+    private static final Duration IDLE_TIMEOUT = Duration.ofSeconds(30);
+    private static final long FIRST_POLL_NANOS = 50_000;
+    private static final long MAX_POLL_NANOS = 1_000_000;
+    private static final Shell SHELL = Shell.ofThisMachine();
+    private static final ThreadLocal<Boolean> PREPARED = ThreadLocal.withInitial(() -> false);
+
+    private final Tracer tracer;
+    private final ThreadStates threads;
+    private @Nullable FrozenClock clock;
+    private long nanos;
+    private boolean clockMoved;
+    private OptionalInt exitStatus = OptionalInt.empty();
+
+    private SteppedProcess(Tracer tracer, long nanos) {
+        this.tracer = tracer;
+        this.nanos = nanos;
+        threads = new ThreadStates(tracer);
+    }
+
+    /** Returns why this machine cannot run such processes, or empty. Starting one can still fail. */
+    public static Optional<String> unsupportedReason() {
+        String system = System.getProperty("os.name");
+        String architecture = System.getProperty("os.arch");
+        return system.equals("Linux") && Set.of("amd64", "aarch64").contains(architecture)
+                ? Optional.empty()
+                : Optional.of("lock-step needs Linux on x86-64 or AArch64, not " + system + " on " + architecture);
+    }
+
+    /**
+     * Confines the calling thread, and all that it starts, to a core of its own. A thread and its processes take turns,
+     * and waking one on another core costs about as much as a step. Does nothing unless there is exactly one such thread
+     * for each core that this process may use, since idle cores would then stay unused.
+     *
+     * @param index the number of this thread, from 0
+     * @param threads the number of threads that step processes
+     */
+    public static void pinThread(int index, int threads) {
+        if (unsupportedReason().isEmpty()) {
+            int[] cores = Tracer.affinity().stream().toArray();
+            if (cores.length == threads) {
+                Tracer.setAffinity(cores[index]);
+            }
+        }
+    }
+
+    /**
+     * Makes the preallocation of files fail as unsupported in the calling thread and all that it starts, because it would
+     * take longer than many steps, and fill the memory on a tmpfs. Irreversible. Does nothing on an unsupported machine.
+     */
+    public static void rejectPreallocation() {
+        if (!PREPARED.get() && unsupportedReason().isEmpty()) {
+            Tracer.rejectPreallocation();
+            PREPARED.set(true);
+        }
+    }
+
+    /**
+     * Starts a program, which {@linkplain #rejectPreallocation cannot preallocate files}.
+     *
+     * @param directory the working directory
+     * @param log the file to which its output is appended
+     * @param nanos the first reading of its clocks, in nanoseconds since the epoch
+     * @throws IOException if it cannot be started or traced; nothing is left behind
+     */
+    public static SteppedProcess start(LaunchSpec launch, Path directory, Path log, long nanos) throws IOException {
+        rejectPreallocation();
+        List<String> arguments = new ArrayList<>(List.of("schism-step", log.toString()));
+        arguments.addAll(launch.command());
+        ProcessBuilder builder = SHELL.prepare(SCRIPT, arguments)
+                .directory(directory.toFile())
+                .redirectError(ProcessBuilder.Redirect.DISCARD);
+        Shell.withoutProxies(builder.environment());
+        JvmOptions.withoutInherited(builder);
+        builder.environment().putAll(launch.environment());
+        Process shell;
+        Tracer.setTimerSlack(TIMER_SLACK);
+        try {
+            shell = builder.start();
+        } finally {
+            Tracer.setTimerSlack(Duration.ZERO);
+        }
+        try (BufferedReader output = shell.inputReader(StandardCharsets.US_ASCII);
+                OutputStream input = shell.getOutputStream()) {
+            String pid = output.readLine();
+            if (pid == null) {
+                throw new IOException("cannot start a shell that reads /proc/self/stat; mount /proc");
+            }
+            SteppedProcess process = new SteppedProcess(new Tracer(Integer.parseInt(pid)), nanos);
+            input.write('\n');
+            return process;
+        }
+    }
+
+    /**
+     * Waits until the process has reacted to all input, or has ended.
+     *
+     * @param heldSyncs returns how many of its syncs are being held, and so do not count as work
+     * @throws IOException if it is still busy after 30 s, or its clocks cannot be frozen
+     */
+    public void awaitIdle(IntSupplier heldSyncs) throws IOException {
+        long start = System.nanoTime();
+        long pause = FIRST_POLL_NANOS;
+        while (exitStatus.isEmpty()) {
+            boolean idle = clock != null && threads.idle(heldSyncs.getAsInt());
+            // Look for a stop last, because a stopped thread seems to be in its last system call.
+            if (!handle(tracer.poll(false))) {
+                if (idle && !clockMoved) {
+                    return;
+                } else if (idle) {
+                    // Only now is it certain which threads poll, and that none is about to with the old reading.
+                    threads.interruptPolls();
+                    clockMoved = false;
+                }
+                if (System.nanoTime() - start > IDLE_TIMEOUT.toNanos()) {
+                    throw new IOException("it was not idle after " + IDLE_TIMEOUT.toSeconds()
+                            + " s; lock-step needs a server that waits instead of polling, and a script that execs it");
+                }
+                LockSupport.parkNanos(pause);
+                pause = Math.min(pause + pause / 2, MAX_POLL_NANOS);
+            }
+        }
+    }
+
+    /** Returns whether anything happened. */
+    private boolean handle(Event event) throws IOException {
+        if (event instanceof Event.Exit exit) {
+            exitStatus = OptionalInt.of(exit.status());
+        } else if (event instanceof Event.Exec) {
+            closeFiles();
+            clock = new FrozenClock(tracer.pid(), nanos);
+            tracer.resume();
+        }
+        return !(event instanceof Event.None);
+    }
+
+    /** Sets the clocks to a later time, in nanoseconds since the epoch. The next {@link #awaitIdle} wakes its timers. */
+    public void advanceTo(long newNanos) throws IOException {
+        nanos = newNanos;
+        if (clock != null && exitStatus.isEmpty()) {
+            clock.set(nanos);
+            clockMoved = true;
+        }
+    }
+
+    /** Returns the exit status once {@link #awaitIdle} has seen the process end; 128 plus the number of a signal. */
+    public OptionalInt exitStatus() {
+        return exitStatus;
+    }
+
+    /** Kills the process and waits for its end. Idempotent. */
+    @Override
+    public void close() throws IOException {
+        if (exitStatus.isEmpty()) {
+            tracer.kill();
+        }
+        while (exitStatus.isEmpty()) {
+            if (tracer.poll(true) instanceof Event.Exit exit) {
+                exitStatus = OptionalInt.of(exit.status());
+            }
+        }
+        closeFiles();
+    }
+
+    private void closeFiles() throws IOException {
+        threads.close();
+        if (clock != null) {
+            clock.close();
+            clock = null;
+        }
+    }
+}

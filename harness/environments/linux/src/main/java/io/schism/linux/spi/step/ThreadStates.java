@@ -1,0 +1,172 @@
+package io.schism.linux.spi.step;
+
+import java.io.File;
+import java.io.IOException;
+import java.io.RandomAccessFile;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Set;
+
+/**
+ * Tells from {@code /proc/PID/task} whether a process is idle. It is if every thread waits for input, for a lock or for
+ * time to pass, none is runnable, and none ran during the scan. Not thread-safe.
+ *
+ * <p>That takes two files per thread. {@code stat} shows a thread that waits for a disk as asleep. {@code syscall} shows
+ * a thread that has been woken as still blocked, until its core has handled the wake-up ({@code TASK_WAKING}).
+ */
+public final class ThreadStates implements AutoCloseable {
+    private static final Set<SystemCall> POLLS =
+            EnumSet.of(SystemCall.EPOLL_WAIT, SystemCall.EPOLL_PWAIT, SystemCall.EPOLL_PWAIT2);
+    private static final Set<SystemCall> SLEEPS = EnumSet.of(SystemCall.NANOSLEEP, SystemCall.CLOCK_NANOSLEEP);
+    private static final Set<SystemCall> LOCKS = EnumSet.of(SystemCall.FUTEX, SystemCall.RESTART_SYSCALL);
+    private static final Set<SystemCall> SYNCS = EnumSet.of(SystemCall.FSYNC, SystemCall.FDATASYNC);
+    private static final int NO_CALL = -2;
+
+    private final Tracer tracer;
+    private final File tasks;
+    private final List<Task> threads = new ArrayList<>();
+
+    /** Holds the start of a file, which in {@code stat} is the thread's ID, a name of up to 15 bytes, and the state. */
+    private final byte[] buffer = new byte[32];
+
+    private static final class Task implements AutoCloseable {
+        final int id;
+        final RandomAccessFile syscall;
+        final RandomAccessFile stat;
+        int call = NO_CALL;
+
+        Task(File directory) throws IOException {
+            id = Integer.parseInt(directory.getName());
+            syscall = new RandomAccessFile(new File(directory, "syscall"), "r");
+            try {
+                stat = new RandomAccessFile(new File(directory, "stat"), "r");
+            } catch (IOException e) {
+                syscall.close();
+                throw e;
+            }
+        }
+
+        @Override
+        public void close() throws IOException {
+            try (syscall) {
+                stat.close();
+            }
+        }
+
+        boolean isIn(Set<SystemCall> calls) {
+            for (SystemCall candidate : calls) {
+                if (candidate.number() == call) {
+                    return true;
+                }
+            }
+            return false;
+        }
+    }
+
+    /** Observes the traced process. */
+    public ThreadStates(Tracer tracer) {
+        this.tracer = tracer;
+        tasks = new File("/proc/" + tracer.pid() + "/task");
+    }
+
+    /**
+     * Returns whether the process is idle.
+     *
+     * @param heldSyncs how many threads are known to wait for a sync that will not complete yet
+     */
+    public boolean idle(int heldSyncs) throws IOException {
+        long before = tracer.cpuNanos();
+        int syncs = 0;
+        for (Task thread : threads) {
+            thread.call = currentCall(thread);
+            if (thread.isIn(SYNCS)) {
+                syncs++;
+            } else if (!thread.isIn(LOCKS) && !thread.isIn(POLLS) && !thread.isIn(SLEEPS)) {
+                return false;
+            }
+        }
+        if (syncs > heldSyncs
+                || threads.stream().anyMatch(this::isRunnable)
+                || findThreads()
+                || tracer.cpuNanos() != before) {
+            return false;
+        }
+        // A runtime with green threads notices a blocked system call only when its monitor thread wakes up.
+        return syncs == 0 || !interrupt(SLEEPS);
+    }
+
+    /** Makes the threads of an idle process that wait for input look at the clock again. */
+    public void interruptPolls() {
+        var unused = interrupt(POLLS);
+    }
+
+    private boolean interrupt(Set<SystemCall> calls) {
+        List<Task> waiting =
+                threads.stream().filter(thread -> thread.isIn(calls)).toList();
+        waiting.forEach(thread -> tracer.interrupt(thread.id));
+        return !waiting.isEmpty();
+    }
+
+    /** The file starts with the number of the call, with -1 outside a call, or with "running". */
+    private int currentCall(Task thread) {
+        try {
+            int length = readStart(thread.syscall);
+            int number = 0;
+            int digits = 0;
+            while (digits < length && Character.isDigit(buffer[digits])) {
+                number = 10 * number + buffer[digits++] - '0';
+            }
+            return digits == 0 ? NO_CALL : number;
+        } catch (IOException exited) {
+            return SystemCall.FUTEX.number(); // findThreads() notices that it is gone
+        }
+    }
+
+    /** Parses {@code TID (NAME) STATE} from {@code stat}. The name may itself contain parentheses. */
+    private boolean isRunnable(Task thread) {
+        try {
+            String start = new String(buffer, 0, Math.max(0, readStart(thread.stat)), StandardCharsets.ISO_8859_1);
+            return start.startsWith(") R", start.lastIndexOf(')'));
+        } catch (IOException exited) {
+            return false; // findThreads() notices that it is gone
+        }
+    }
+
+    private int readStart(RandomAccessFile file) throws IOException {
+        file.seek(0);
+        return file.read(buffer);
+    }
+
+    /** Updates the list of threads, and returns whether it has changed. */
+    private boolean findThreads() throws IOException {
+        String[] ids = tasks.list();
+        if (ids == null) {
+            return true;
+        }
+        boolean same = ids.length == threads.size();
+        for (int i = 0; same && i < ids.length; i++) {
+            same = Integer.parseInt(ids[i]) == threads.get(i).id;
+        }
+        if (!same) {
+            close();
+            for (String id : ids) {
+                try {
+                    threads.add(new Task(new File(tasks, id)));
+                } catch (IOException e) {
+                    return true; // the thread has just exited
+                }
+            }
+        }
+        return !same;
+    }
+
+    @Override
+    public void close() throws IOException {
+        for (Task thread : threads) {
+            thread.close();
+        }
+        threads.clear();
+    }
+}

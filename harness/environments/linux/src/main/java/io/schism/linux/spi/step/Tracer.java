@@ -1,0 +1,185 @@
+package io.schism.linux.spi.step;
+
+import java.io.IOException;
+import java.lang.ref.Reference;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
+import java.time.Duration;
+import java.util.BitSet;
+import jnr.ffi.LibraryLoader;
+import jnr.ffi.Memory;
+import jnr.ffi.Pointer;
+import jnr.ffi.Runtime;
+import jnr.ffi.annotations.In;
+import jnr.ffi.annotations.Out;
+
+/**
+ * Traces the main thread of one process with ptrace(2). The kernel kills the process when the tracing thread ends, so
+ * it never outlives the harness. All calls must come from the thread that created the instance.
+ */
+public final class Tracer {
+    private static final int SIGKILL = 9;
+    private static final int SIGURG = 23;
+    private static final int PTRACE_CONT = 7;
+    private static final int PTRACE_SEIZE = 0x4206;
+    private static final int PTRACE_O_TRACEEXEC = 0x10;
+    private static final int PTRACE_O_EXITKILL = 0x100000;
+    private static final int PTRACE_EVENT_EXEC = 4;
+    private static final int WNOHANG = 1;
+    private static final int WALL = 0x40000000;
+    private static final int PR_SET_SECCOMP = 22;
+    private static final int PR_SET_TIMERSLACK = 29;
+    private static final int PR_SET_NO_NEW_PRIVS = 38;
+    private static final int SECCOMP_MODE_FILTER = 2;
+    private static final int EOPNOTSUPP = 95;
+    private static final int EINTR = 4;
+    private static final int AFFINITY_BYTES = 128;
+
+    private static final Libc LIBC = LibraryLoader.create(Libc.class).load("c");
+    private static final Runtime NATIVE = Runtime.getRuntime(LIBC);
+
+    private final int pid;
+
+    /** The functions of the C library. Public only because jnr-ffi implements it. */
+    @SuppressWarnings({"IdentifierName", "MemberName"})
+    public interface Libc {
+        long ptrace(long request, long pid, long address, long data);
+
+        int prctl(int option, long second, long third, long fourth, long fifth);
+
+        long syscall(long number, long first, long second, long third);
+
+        int waitpid(int pid, @Out int[] status, int options);
+
+        int kill(int pid, int signal);
+
+        int sched_getaffinity(int pid, long size, @Out byte[] mask);
+
+        int sched_setaffinity(int pid, long size, @In byte[] mask);
+
+        int clock_gettime(int clock, @Out long[] time);
+    }
+
+    /** What a traced process has done since the last {@link #poll}. */
+    public sealed interface Event {
+        /** Nothing that needs the tracer. */
+        record None() implements Event {}
+
+        /** It has received a signal, and continues. */
+        record Signaled() implements Event {}
+
+        /** It has loaded a program, and is stopped before the first instruction until {@link #resume}. */
+        record Exec() implements Event {}
+
+        /** It has ended. After a signal, the status is 128 plus the signal's number. */
+        record Exit(int status) implements Event {}
+    }
+
+    /**
+     * Attaches to a descendant of this process, without stopping it.
+     *
+     * @throws IOException if ptrace is not permitted
+     */
+    public Tracer(int pid) throws IOException {
+        this.pid = pid;
+        if (LIBC.ptrace(PTRACE_SEIZE, pid, 0, PTRACE_O_TRACEEXEC | PTRACE_O_EXITKILL) != 0) {
+            throw new IOException("cannot trace a child process (errno " + NATIVE.getLastError()
+                    + "); set kernel.yama.ptrace_scope to 0 or 1, or start the container with --cap-add SYS_PTRACE");
+        }
+    }
+
+    /** Sets how late the kernel may end the sleeps of this thread and of its future children; zero is the default. */
+    public static void setTimerSlack(Duration slack) {
+        var unused = LIBC.prctl(PR_SET_TIMERSLACK, slack.toNanos(), 0, 0, 0);
+    }
+
+    /** Returns the cores on which this thread may run; empty if that is not known. */
+    public static BitSet affinity() {
+        byte[] mask = new byte[AFFINITY_BYTES];
+        return LIBC.sched_getaffinity(0, mask.length, mask) == 0 ? BitSet.valueOf(mask) : new BitSet();
+    }
+
+    /** Confines this thread and its future children to one core, if the kernel permits that. */
+    public static void setAffinity(int core) {
+        byte[] mask = new byte[AFFINITY_BYTES];
+        mask[core / Byte.SIZE] = (byte) (1 << core % Byte.SIZE);
+        var unused = LIBC.sched_setaffinity(0, mask.length, mask);
+    }
+
+    /**
+     * Makes fallocate(2) fail as unsupported in this thread and its future children, for good. Programs then create
+     * sparse files. Does nothing on a kernel without seccomp filters.
+     */
+    public static void rejectPreallocation() {
+        ByteBuffer filter = ByteBuffer.allocate(4 * Long.BYTES).order(ByteOrder.nativeOrder());
+        addInstruction(filter, 0x20, 0, 0); // load the number of the system call
+        addInstruction(filter, 0x15, 1, SystemCall.FALLOCATE.number()); // if it differs, skip one instruction
+        addInstruction(filter, 0x06, 0, 0x50000 | EOPNOTSUPP); // return SECCOMP_RET_ERRNO
+        addInstruction(filter, 0x06, 0, 0x7fff0000); // return SECCOMP_RET_ALLOW
+        int header = 2 * Long.BYTES;
+        Pointer program = Memory.allocateDirect(NATIVE, header + filter.capacity());
+        program.putLong(0, filter.capacity() / Long.BYTES);
+        program.putLong(Long.BYTES, program.address() + header);
+        program.put(header, filter.array(), 0, filter.capacity());
+        try {
+            if (LIBC.prctl(PR_SET_NO_NEW_PRIVS, 1, 0, 0, 0) == 0) {
+                var unused = LIBC.prctl(PR_SET_SECCOMP, SECCOMP_MODE_FILTER, program.address(), 0, 0);
+            }
+        } finally {
+            Reference.reachabilityFence(program);
+        }
+    }
+
+    private static void addInstruction(ByteBuffer filter, int code, int skipIfFalse, int operand) {
+        filter.putShort((short) code).put((byte) 0).put((byte) skipIfFalse).putInt(operand);
+    }
+
+    /** Returns the next event, optionally waiting for one. Must not be called after an exit. */
+    public Event poll(boolean wait) throws IOException {
+        int[] result = new int[1];
+        int changed = LIBC.waitpid(pid, result, wait ? WALL : WALL | WNOHANG);
+        if (changed < 0 && NATIVE.getLastError() != EINTR) {
+            throw new IOException("cannot wait for process " + pid + " (errno " + NATIVE.getLastError() + ")");
+        }
+        int status = result[0];
+        int fatalSignal = status & 0x7f;
+        int codeOrSignal = (status >> 8) & 0xff;
+        int ptraceEvent = status >> 16;
+        if (changed <= 0) {
+            return new Event.None();
+        } else if (fatalSignal != 0x7f) {
+            return new Event.Exit(fatalSignal == 0 ? codeOrSignal : 128 + fatalSignal);
+        } else if (ptraceEvent == PTRACE_EVENT_EXEC) {
+            return new Event.Exec();
+        }
+        var unused = LIBC.ptrace(PTRACE_CONT, pid, 0, ptraceEvent == 0 ? codeOrSignal : 0);
+        return new Event.Signaled();
+    }
+
+    /** Continues after {@link Event.Exec}. */
+    public void resume() {
+        var unused = LIBC.ptrace(PTRACE_CONT, pid, 0, 0);
+    }
+
+    /** Sends {@code SIGKILL}. */
+    public void kill() {
+        var unused = LIBC.kill(pid, SIGKILL);
+    }
+
+    /** Ends a thread's blocking system call with {@code SIGURG}, which programs ignore or use for that purpose. */
+    void interrupt(int thread) {
+        var unused = LIBC.syscall(SystemCall.TGKILL.number(), pid, thread, SIGURG);
+    }
+
+    /** Returns the CPU time of all threads in nanoseconds, or -1 if the process is gone. */
+    long cpuNanos() {
+        long[] time = new long[2];
+        int clock = (~pid << 3) | 2; // as clock_getcpuclockid(3) computes it
+        return LIBC.clock_gettime(clock, time) == 0 ? time[0] * 1_000_000_000L + time[1] : -1;
+    }
+
+    /** Returns the ID of the process. */
+    public int pid() {
+        return pid;
+    }
+}

@@ -1,0 +1,71 @@
+package io.schism.linux.spi.step;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.schism.api.environment.LaunchSpec;
+import io.schism.linux.spi.EchoServer;
+import java.io.IOException;
+import java.net.StandardProtocolFamily;
+import java.net.UnixDomainSocketAddress;
+import java.nio.ByteBuffer;
+import java.nio.channels.ServerSocketChannel;
+import java.nio.channels.SocketChannel;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Assumptions;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.Timeout.ThreadMode;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Steps a real child JVM. Each test has a thread of its own, because stepping restricts the thread for good. */
+@Tag("smoke")
+@Timeout(value = 120, threadMode = ThreadMode.SEPARATE_THREAD)
+class SteppedProcessIT {
+    private static final int REQUESTS = 5_000;
+
+    /** Later than the kernel's monotonic clock, so that no timed wait of the JVM ends. */
+    private static final long CLOCK_NANOS = Duration.ofDays(20_000).toNanos();
+
+    /** The idle check after each request races with the wake-up of the process on another core. */
+    @Test
+    void isIdleOnlyOnceItHasResponded(@TempDir Path directory) throws IOException {
+        SteppedProcess.unsupportedReason().ifPresent(Assumptions::abort);
+        Path socket = directory.resolve("echo");
+        try (ServerSocketChannel listener =
+                        ServerSocketChannel.open(StandardProtocolFamily.UNIX).bind(UnixDomainSocketAddress.of(socket));
+                SteppedProcess process =
+                        SteppedProcess.start(echoServer(socket), directory, directory.resolve("log"), CLOCK_NANOS)) {
+            process.awaitIdle(() -> 0);
+            assertThat(process.exitStatus()).isEmpty();
+            try (SocketChannel channel = listener.accept()) {
+                channel.configureBlocking(false);
+                for (int request = 1; request <= REQUESTS; request++) {
+                    channel.write(ByteBuffer.allocate(1));
+                    process.awaitIdle(() -> 0);
+
+                    assertThat(channel.read(ByteBuffer.allocate(1)))
+                            .as("bytes in response to request %d", request)
+                            .isOne();
+                }
+            }
+        }
+    }
+
+    private static LaunchSpec echoServer(Path socket) {
+        String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
+        String classPath = System.getProperty("java.class.path");
+        return new LaunchSpec(
+                List.of(
+                        java,
+                        "-Xint",
+                        "-XX:+UseSerialGC",
+                        "-XX:-UsePerfData",
+                        EchoServer.class.getName(),
+                        socket.toString()),
+                Map.of("CLASSPATH", classPath));
+    }
+}

@@ -1,0 +1,119 @@
+package io.schism.core.spi.run;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.schism.checkers.Verdict;
+import io.schism.checkers.history.FaultPeriod;
+import io.schism.core.spi.options.RunConfiguration;
+import io.schism.core.spi.options.RunOptions;
+import io.schism.core.spi.verdict.RunOutcome;
+import io.schism.etcd.internal.NeedsEtcd;
+import io.schism.results.Failure;
+import io.schism.results.spi.store.RunStore;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Runs the faults that operators cause against releases of etcd, whose known bugs serve as the seeded ones. */
+@Timeout(600)
+class OperatorFaultsIT {
+    private static final int MAX_RUNS = 3;
+    private static final String INVALID_REQUESTS = fault(1, "operator", "invalid-requests", "\"target\":\"all\"");
+
+    @TempDir
+    Path directory;
+
+    @Test
+    void detectsTheRejectedUpdate() throws IOException {
+        assertDetected("etcd-rejected-update-applied", run("3.7", "register", 3, INVALID_REQUESTS));
+    }
+
+    @Test
+    void passesAReleaseOnWhichRejectedRequestsHaveNoEffect() throws IOException {
+        RunOutcome outcome = WholeRun.of(run("3.6", "register", 3, INVALID_REQUESTS));
+
+        assertThat(outcome.result().verdict()).as(outcome.result().reason()).isNotEqualTo(Verdict.INVALID);
+        assertThat(outcome.record().faults()).singleElement().matches(FaultPeriod::verified);
+    }
+
+    @Test
+    void detectsTheLeaseThatEndsEarlyDuringARetune() throws IOException {
+        String retune = fault(1, "retune", "revert", "\"target\":\"follower\"").replace("100ms", "6s");
+
+        assertDetected("etcd-lease-ends-early-in-retune", run("3.7", "store", 9, retune));
+    }
+
+    @Test
+    void detectsTheFalseAlarm() throws IOException {
+        assertDetected(
+                "etcd-false-corruption-alarm", run("3.7", "register", 3, fault(1, "recover", "empty-store", "")));
+    }
+
+    @Test
+    void reportsWhatARecoveryLosesWithoutFailing() throws IOException {
+        for (String source : List.of("force-new-cluster", "snapshot")) {
+            RunOutcome outcome =
+                    WholeRun.of(run("3.7", "register", 3, fault(1, "recover", source, "\"target\":\"follower\"")));
+
+            assertThat(outcome.result().verdict()).as(outcome.result().reason()).isNotEqualTo(Verdict.INVALID);
+            assertThat(outcome.record().faults())
+                    .singleElement()
+                    .extracting(FaultPeriod::evidence)
+                    .asString()
+                    .containsPattern("so it lost \\d+ writes?, up to revision \\d+, and used revision \\d+ again");
+        }
+    }
+
+    @Test
+    void passesAReleaseThatRefusesUnsafeChanges() throws IOException {
+        RunOutcome outcome = WholeRun.of(run("3.7", "register", 4, fault(1, "operator", "unsafe-changes", "")));
+
+        assertThat(outcome.result().verdict()).as(outcome.result().reason()).isNotEqualTo(Verdict.INVALID);
+        assertThat(outcome.record().faults())
+                .singleElement()
+                .extracting(FaultPeriod::evidence)
+                .asString()
+                .contains("MemberRemove", "MemberAdd")
+                .doesNotContain("accepted");
+    }
+
+    private static void assertDetected(String bug, RunOptions options) {
+        RunOutcome outcome =
+                WholeRun.until(options, MAX_RUNS, each -> bugs(each).contains(bug));
+
+        assertThat(bugs(outcome)).as(outcome.result().reason()).contains(bug).doesNotContain("");
+    }
+
+    private static List<String> bugs(RunOutcome outcome) {
+        return RunStore.open(outcome.directory()).readFailures().stream()
+                .map(Failure::bug)
+                .toList();
+    }
+
+    private static String fault(int second, String family, String variant, String parameters) {
+        return """
+                {"id":1,"event":"planned","at":"%ds","hold":"100ms","fault":"%s","variant":"%s","seed":1,"parameters":{%s}}
+                """.formatted(second, family, variant, parameters);
+    }
+
+    private RunOptions run(String version, String workload, int seconds, String plan) throws IOException {
+        NeedsEtcd.version(version);
+        return RunConfiguration.builder()
+                .system("etcd")
+                .program(version)
+                .nodes(3)
+                .workload(workload)
+                .settings(Map.of("auth", "on", "corrupt-check", "1s"))
+                .rate(150)
+                .plan(Files.writeString(directory.resolve("plan.jsonl"), plan))
+                .timeLimit(Duration.ofSeconds(seconds))
+                .seed(1)
+                .runs(directory.resolve("runs"));
+    }
+}

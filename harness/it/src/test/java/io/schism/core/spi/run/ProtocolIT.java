@@ -1,0 +1,83 @@
+package io.schism.core.spi.run;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.schism.checkers.CheckResult;
+import io.schism.checkers.Verdict;
+import io.schism.checkers.spi.raft.ProtocolMode;
+import io.schism.checkers.spi.raft.ProtocolReport;
+import io.schism.core.spi.options.RunConfiguration;
+import io.schism.core.spi.options.RunOptions;
+import io.schism.core.spi.verdict.RunOutcome;
+import io.schism.linux.Requires;
+import io.schism.process.spi.SearchPath;
+import io.schism.process.spi.Sha256;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The check of the Raft protocol on real clusters. */
+@Timeout(600)
+final class ProtocolIT {
+    @TempDir
+    Path directory;
+
+    @Test
+    void strictModeDetectsMissingSyncsWithoutAnyDiskFault() throws IOException {
+        Requires.etcd();
+        Requires.fuse();
+        RunOptions strict = configuration().faults("none").protocol(ProtocolMode.STRICT);
+
+        RunOutcome control = WholeRun.of(strict);
+        assertThat(control.result().verdict()).as(control.result().reason()).isEqualTo(Verdict.VALID);
+        assertThat(protocol(control).cases().get("ack-synced")).isPositive();
+
+        assertThat(control.record().info().versions())
+                .containsEntry("sha256", Sha256.of(SearchPath.find("etcd").orElseThrow()));
+
+        RunOutcome unsynced = WholeRun.of(strict.settings(Map.of("unsafe-no-fsync", "on")));
+        assertThat(unsynced.result().verdict()).as(unsynced.result().reason()).isEqualTo(Verdict.INVALID);
+        assertThat(protocol(unsynced).findings())
+                .isNotEmpty()
+                .allMatch(finding -> finding.rule().endsWith("-synced"));
+    }
+
+    @Test
+    void observesSyncsByDefaultAlsoOnANodeThatIsAdded() throws IOException {
+        Requires.etcd();
+        Requires.fuse();
+        Path plan = Files.writeString(directory.resolve("grow.jsonl"), """
+                {"event":"planned","id":1,"at":"1s","hold":"1s","fault":"membership","variant":"grow","seed":1}
+                """);
+
+        RunOutcome outcome = WholeRun.of(
+                configuration().plan(plan).timeLimit(Duration.ofSeconds(10)).rate(30));
+
+        assertThat(outcome.result().verdict()).as(outcome.result().reason()).isEqualTo(Verdict.VALID);
+        assertThat(protocol(outcome).cases().get("ack-synced")).isPositive();
+        assertThat(protocol(outcome).syncsNotSeen()).isEmpty();
+    }
+
+    private static ProtocolReport protocol(RunOutcome outcome) {
+        CheckResult result = outcome.result().parts().stream()
+                .filter(part -> part.checker().equals(ProtocolReport.NAME))
+                .findFirst()
+                .orElseThrow();
+        return result.details(ProtocolReport.class).orElseThrow();
+    }
+
+    private RunOptions configuration() {
+        return RunConfiguration.builder()
+                .system("etcd")
+                .nodes(3)
+                .workload("register")
+                .timeLimit(Duration.ofSeconds(4))
+                .seed(1)
+                .runs(directory);
+    }
+}

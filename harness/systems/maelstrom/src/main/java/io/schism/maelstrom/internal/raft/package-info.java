@@ -1,5 +1,0 @@
-/** Recognizes Raft in the JSON messages between nodes, so that its rules can be checked. */
-@NullMarked
-package io.schism.maelstrom.internal.raft;
-
-import org.jspecify.annotations.NullMarked;

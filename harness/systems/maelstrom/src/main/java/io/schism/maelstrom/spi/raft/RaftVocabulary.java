@@ -1,0 +1,119 @@
+package io.schism.maelstrom.spi.raft;
+
+import static java.util.stream.Collectors.joining;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/**
+ * The names that a node may give to Raft's messages and fields: the common ones, and those of a mapping file. Case and
+ * punctuation do not matter, so {@code prevLogIndex} also stands for {@code prev_log_index}. Immutable.
+ */
+public final class RaftVocabulary {
+    /** The common names alone. */
+    public static final RaftVocabulary COMMON = new RaftVocabulary(Map.of());
+
+    private static final Pattern PUNCTUATION = Pattern.compile("[^\\p{L}\\p{N}]");
+
+    private final Map<MappingKey, List<String>> mapped;
+
+    /** A key of the mapping file: a message type, or a field as figure 2 of the Raft paper calls it. */
+    enum MappingKey {
+        REQUEST_VOTE("RequestVote", ""),
+        REQUEST_VOTE_RESPONSE("RequestVoteResponse", ""),
+        APPEND_ENTRIES("AppendEntries", ""),
+        APPEND_ENTRIES_RESPONSE("AppendEntriesResponse", ""),
+        IGNORE("Ignore", ""),
+        TERM("term", "currentterm curterm currterm candidateterm leaderterm followerterm voterterm termid termnumber"),
+        LAST_LOG_INDEX("lastLogIndex", "lastlogidx lastindex lastidx last logindex loglength loglen logsize"),
+        LAST_LOG_TERM("lastLogTerm", "lastterm logterm"),
+        VOTE_GRANTED("voteGranted", "granted grant grantvote grantedvote voted vote"),
+        PREV_LOG_INDEX(
+                "prevLogIndex",
+                "prevlogidx previndex previdx prev previouslogindex previousindex prefixlen prefixlength"),
+        PREV_LOG_TERM("prevLogTerm", "prevterm previouslogterm previousterm prefixterm"),
+        ENTRIES("entries", "logentries newentries suffix logs log entry"),
+        LEADER_COMMIT(
+                "leaderCommit",
+                "leadercommitindex leadercommitidx commitindex commitidx commitlength commit committed"),
+        SUCCESS("success", "ok succeeded successful succ accepted accept result"),
+        MATCH_INDEX("matchIndex", "matchidx matchedindex match matched ack");
+
+        final String id;
+
+        @SuppressWarnings("ImmutableEnumChecker") // List.of is immutable
+        private final List<String> common;
+
+        MappingKey(String id, String synonyms) {
+            this.id = id;
+            this.common = synonyms.isEmpty() ? List.of() : List.of((normalize(id) + " " + synonyms).split(" "));
+        }
+    }
+
+    private RaftVocabulary(Map<MappingKey, List<String>> mapped) {
+        this.mapped = mapped;
+    }
+
+    /**
+     * Reads a mapping file.
+     *
+     * @throws IllegalArgumentException if it cannot be read or has a mistake
+     */
+    public static RaftVocabulary read(Path file) {
+        try {
+            return parse(file.toString(), Files.readAllLines(file));
+        } catch (IOException e) {
+            throw new IllegalArgumentException("cannot read the mapping " + file + "; check its path", e);
+        }
+    }
+
+    /** Parses lines such as {@code term = epoch, era}. A {@code #} starts a comment. */
+    static RaftVocabulary parse(String source, List<String> lines) {
+        Map<MappingKey, List<String>> mapped = new EnumMap<>(MappingKey.class);
+        for (String line : lines) {
+            String text = line.replaceFirst("#.*", "").strip();
+            if (text.isEmpty()) {
+                continue;
+            }
+            String[] sides = text.split("[=:]", 2);
+            MappingKey key = Stream.of(MappingKey.values())
+                    .filter(known -> normalize(known.id).equals(normalize(sides[0])))
+                    .filter(known -> sides.length == 2 && !sides[1].isBlank())
+                    .findFirst()
+                    .orElseThrow(() -> new IllegalArgumentException(source + ": \"" + text
+                            + "\" must be KEY = YOUR_NAME, where KEY is one of "
+                            + Stream.of(MappingKey.values())
+                                    .map(known -> known.id)
+                                    .collect(joining(", "))));
+            Stream.of(sides[1].split(","))
+                    .map(RaftVocabulary::normalize)
+                    .forEach(mapped.computeIfAbsent(key, first -> new ArrayList<>())::add);
+        }
+        return new RaftVocabulary(mapped);
+    }
+
+    static String normalize(String name) {
+        return PUNCTUATION.matcher(name).replaceAll("").toLowerCase(Locale.ROOT);
+    }
+
+    /** Returns the normalized names of a key, the likeliest first. A mapping replaces the common ones. */
+    List<String> names(MappingKey key) {
+        return mapped.getOrDefault(key, key.common);
+    }
+
+    boolean maps(MappingKey key) {
+        return mapped.containsKey(key);
+    }
+
+    boolean hasMapping() {
+        return !mapped.isEmpty();
+    }
+}

@@ -1,5 +1,0 @@
-/** Discovers the crash points of a system and crashes a node at each: {@code --faults crash-point}. */
-@NullMarked
-package io.schism.nemesis.internal.crash;
-
-import org.jspecify.annotations.NullMarked;

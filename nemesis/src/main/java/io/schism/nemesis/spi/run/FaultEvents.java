@@ -1,0 +1,126 @@
+package io.schism.nemesis.spi.run;
+
+import io.schism.nemesis.control.Node;
+import io.schism.nemesis.event.FaultEvent;
+import io.schism.nemesis.event.FaultEvent.Begun;
+import io.schism.nemesis.event.FaultEvent.Details;
+import io.schism.nemesis.event.FaultEvent.Healed;
+import io.schism.nemesis.event.FaultEvent.Planned;
+import io.schism.nemesis.event.FaultEvent.Skipped;
+import io.schism.nemesis.event.Problem;
+import io.schism.nemesis.schedule.PlannedFault;
+import io.schism.nemesis.spi.run.NemesisSummary.Missed;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
+import java.util.function.LongSupplier;
+
+/** Timestamps fault events, delivers them to the listener one at a time, and builds the summary. Thread-safe. */
+public final class FaultEvents {
+    private final LongSupplier clock;
+    private final Consumer<FaultEvent> listener;
+    private final Map<Class<?>, Integer> counts = new HashMap<>();
+    private final List<Problem> problems = new ArrayList<>();
+    private final Map<String, List<Duration>> latencies = new LinkedHashMap<>();
+    private final List<Missed> missed = new ArrayList<>();
+    private final List<PlannedFault> exercised = new ArrayList<>();
+    private int verified;
+
+    public FaultEvents(LongSupplier clock, Consumer<FaultEvent> listener) {
+        this.clock = clock;
+        this.listener = listener;
+    }
+
+    /** Returns the nanoseconds since the start of the run. */
+    public long now() {
+        return clock.getAsLong();
+    }
+
+    /** Records an event at the current time. */
+    public synchronized void event(PlannedFault fault, String name, List<Node> targets, Details details) {
+        emit(new FaultEvent(fault, now(), name, targets, details));
+    }
+
+    /** Records that a fault became active at the given time. */
+    synchronized void begun(PlannedFault fault, long time, String name, List<Node> targets, Begun begun) {
+        latencies.computeIfAbsent(fault.fault(), family -> new ArrayList<>()).add(begun.latency());
+        emit(new FaultEvent(fault, time, name, targets, begun));
+    }
+
+    synchronized void verified(PlannedFault fault) {
+        verified++;
+        exercised.add(fault);
+    }
+
+    /** Records that an injected fault showed no measurable effect. */
+    synchronized void unverified(PlannedFault fault, String name, String reason) {
+        missed.add(new Missed(fault, name, true, reason));
+    }
+
+    public synchronized void skipped(PlannedFault fault, String name, List<Node> targets, String reason) {
+        missed.add(new Missed(fault, name, false, reason));
+        event(fault, name, targets, new Skipped(reason));
+    }
+
+    /** Records that a fault is known to have been active, but had no traffic to affect. */
+    synchronized void idle(PlannedFault fault, String name, String reason) {
+        unverified(fault, name, reason);
+        exercised.add(fault);
+    }
+
+    synchronized void problem(PlannedFault fault, String name, List<Node> targets, Problem.Kind kind, String message) {
+        Problem problem = new Problem(fault.id(), kind, message);
+        problems.add(problem);
+        event(fault, name, targets, problem);
+    }
+
+    /**
+     * Records a fault injection that failed with an effect that cannot be undone. The summary lists this problem first,
+     * because it may have caused all other problems of the run.
+     */
+    synchronized void partiallyInjected(
+            PlannedFault fault, long since, String name, List<Node> targets, String reason) {
+        Problem problem = new Problem(
+                fault.id(), Problem.Kind.PARTIALLY_INJECTED, name + " was only partially injected: " + reason);
+        problems.add(0, problem);
+        emit(new FaultEvent(fault, since, name, targets, problem));
+    }
+
+    /** Records a failure of the nemesis itself. */
+    public synchronized void nemesisFailed(String message) {
+        problems.add(new Problem(0, Problem.Kind.DIED, message));
+    }
+
+    public synchronized NemesisSummary summary() {
+        return new NemesisSummary(
+                count(Planned.class),
+                count(Begun.class),
+                verified,
+                count(Healed.class),
+                missed,
+                exercised,
+                problems,
+                latencies);
+    }
+
+    private int count(Class<? extends Details> details) {
+        return counts.getOrDefault(details, 0);
+    }
+
+    private void emit(FaultEvent event) {
+        counts.merge(event.what().getClass(), 1, Integer::sum);
+        try {
+            listener.accept(event);
+        } catch (RuntimeException e) {
+            // The listener writes files. A full disk must not prevent healing, but the run can no longer be valid.
+            problems.add(new Problem(
+                    event.planned().id(),
+                    Problem.Kind.DIED,
+                    "the event " + event.what().getClass().getSimpleName() + " could not be recorded: " + e));
+        }
+    }
+}

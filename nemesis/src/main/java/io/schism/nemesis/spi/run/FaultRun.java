@@ -1,0 +1,526 @@
+package io.schism.nemesis.spi.run;
+
+import io.schism.nemesis.ActiveFault;
+import io.schism.nemesis.Fault;
+import io.schism.nemesis.FaultException;
+import io.schism.nemesis.FaultSkippedException;
+import io.schism.nemesis.PartialInjectionException;
+import io.schism.nemesis.Polling;
+import io.schism.nemesis.Verification;
+import io.schism.nemesis.catalog.FaultCatalog;
+import io.schism.nemesis.control.Node;
+import io.schism.nemesis.control.ProbeResults;
+import io.schism.nemesis.event.FaultEvent;
+import io.schism.nemesis.event.FaultEvent.Aborted;
+import io.schism.nemesis.event.FaultEvent.Before;
+import io.schism.nemesis.event.FaultEvent.Begun;
+import io.schism.nemesis.event.FaultEvent.Evidence;
+import io.schism.nemesis.event.FaultEvent.Healed;
+import io.schism.nemesis.event.Problem;
+import io.schism.nemesis.family.Controls;
+import io.schism.nemesis.family.EventSource.Occurrence;
+import io.schism.nemesis.family.FaultVariant;
+import io.schism.nemesis.schedule.PlannedFault;
+import io.schism.nemesis.schedule.PlannedFault.Trigger;
+import io.schism.nemesis.spi.run.ActiveFaults.Admission;
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Random;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** Runs one planned fault on its own thread, from awaiting its trigger to healing. */
+public final class FaultRun implements Runnable {
+    /** Maximum number of attempts to choose targets that are not already down and do not break the quorum. */
+    private static final int MAX_TARGET_ATTEMPTS = 20;
+
+    /** The time within which a skipped fault is taken to have only checked its preconditions. */
+    private static final Duration HARMLESS_ATTEMPT = Duration.ofSeconds(1);
+
+    /** How long after choosing targets by their role a fault may be injected without asking for the leader again. */
+    private static final Duration ROLE_VALIDITY = Duration.ofMillis(100);
+
+    private static final Duration FIRST_VERIFY_INTERVAL = Duration.ofMillis(25);
+    private static final Duration VERIFY_INTERVAL = Duration.ofMillis(200);
+    private static final int MAX_VERIFY_RETRIES = 2;
+    private static final Duration HEAL_RETRY_INTERVAL = Duration.ofMillis(200);
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(500);
+
+    private final PlannedFault planned;
+    private final FaultCatalog catalog;
+    private final Controls controls;
+    private final NemesisOptions options;
+    private final ActiveFaults activeFaults;
+    private final FaultEvents events;
+    private final CountDownLatch stopping;
+    private final CountDownLatch settled = new CountDownLatch(1);
+    private volatile String name;
+    private volatile List<Node> targets = List.of();
+    private volatile boolean unhealed;
+    private volatile boolean ended;
+    /**
+     * Nonzero only while the call that injects the fault is running. That call may outlive its timeout; if it then
+     * takes effect, the fault is healed.
+     */
+    private volatile CountDownLatch injecting = new CountDownLatch(0);
+    /**
+     * The number of consecutive verification attempts that threw or timed out. Such an error does not show that the
+     * fault has no effect, because another fault may hold the node's lock.
+     */
+    private int measurementErrors;
+
+    private Duration held = Duration.ZERO;
+    /** When the injection should start, relative to the start of the run. */
+    private volatile Duration due;
+
+    private @Nullable ArmedTrigger starting;
+    private @Nullable ArmedTrigger ending;
+
+    public FaultRun(
+            PlannedFault planned,
+            FaultCatalog catalog,
+            Controls controls,
+            NemesisOptions options,
+            ActiveFaults activeFaults,
+            FaultEvents events,
+            CountDownLatch stopping) {
+        this.planned = planned;
+        this.catalog = catalog;
+        this.due = planned.at();
+        this.controls = controls;
+        this.options = options;
+        this.activeFaults = activeFaults;
+        this.events = events;
+        this.stopping = stopping;
+        this.name = planned.label();
+    }
+
+    @Override
+    public void run() {
+        try {
+            try {
+                choose(planned.on().map(this::awaitStart).orElse(planned)).ifPresent(this::execute);
+            } finally {
+                Stream.of(starting, ending).filter(Objects::nonNull).forEach(ArmedTrigger::close);
+            }
+        } catch (FaultSkippedException e) {
+            skip(String.valueOf(e.getMessage()));
+        } catch (PartialInjectionException e) {
+            unhealed = true; // already reported
+        } catch (FaultException e) {
+            problem(Problem.Kind.NOT_INJECTED, e.getMessage());
+        } finally {
+            var unused = controls.takeAssumedLeader(planned);
+            var unusedChoice = controls.takeChoice(planned);
+            settled.countDown();
+            awaitInjection();
+            // An unhealed fault stays registered, so that later faults account for its impact.
+            if (!unhealed) {
+                activeFaults.remove(planned.id());
+            }
+            ended = true;
+        }
+    }
+
+    /** Returns whether the fault was healed, has failed or was skipped. Thread-safe. */
+    boolean ended() {
+        return ended;
+    }
+
+    /** Waits until the fault has taken effect, has failed or was skipped. Thread-safe. */
+    void awaitSettled() {
+        try {
+            settled.await();
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    /** Returns how long the fault was active before healing began. Call this after {@link #run}, on its thread. */
+    public Duration held() {
+        return held;
+    }
+
+    /** Records the plan entry that repeats this fault, with the name and the targets that it had. */
+    public void announceAs(PlannedFault entry) {
+        events.event(entry, name, targets, new FaultEvent.Planned(entry));
+    }
+
+    /**
+     * Waits for the event that starts the fault, and returns the plan entry with that event's nodes filled in.
+     *
+     * @throws FaultSkippedException if the trigger does not fire
+     */
+    private PlannedFault awaitStart(Trigger trigger) {
+        arm(trigger);
+        ArmedTrigger armed = Objects.requireNonNull(starting);
+        armed.await(trigger.get(Trigger.WITHIN).toNanos(), stopping);
+        Occurrence event = armed.occurrence()
+                .orElseThrow(() -> new FaultSkippedException(
+                        "its trigger never fired (no matching " + trigger.event() + " event)"));
+        triggered(true, "starts because " + event.description());
+        if (stopped(armed.dueNanos() - System.nanoTime())) {
+            throw new FaultSkippedException(Nemesis.ENDED_FIRST);
+        }
+        due = Duration.ofNanos(events.now() - (System.nanoTime() - armed.dueNanos()));
+        String nodes = Stream.of(planned.get(PlannedFault.NODES).split(","))
+                .map(node -> switch (node.strip()) {
+                    case Trigger.EVENT_NODE -> controls.plannedName(event.node());
+                    case Trigger.PEER_NODE ->
+                        controls.plannedName(event.peer()
+                                .orElseThrow(() -> new FaultSkippedException("its event has no peer: " + trigger)));
+                    default -> node;
+                })
+                .collect(Collectors.joining(","));
+        return nodes.isEmpty() ? planned : planned.with(PlannedFault.NODES, nodes);
+    }
+
+    /** Arms the trigger that starts the fault. Idempotent; may be called before the thread of this fault starts. */
+    public void arm(Trigger trigger) {
+        if (starting == null) {
+            if (controls.nodes().stream().map(Node::name).anyMatch(trigger.get(Trigger.NODE)::equals)) {
+                controls.followLeader(planned); // the trigger must watch the node that the fault will hit
+            }
+            starting = ArmedTrigger.starting(trigger, catalog.source(trigger), controls);
+        }
+    }
+
+    private void releaseStartingEvent() {
+        if (starting != null) {
+            starting.close();
+            if (starting.releasedEarly()) {
+                triggered(true, "the event was released before the fault landed");
+            }
+        }
+    }
+
+    private void reportEnd(Trigger trigger) {
+        Optional.ofNullable(ending)
+                .flatMap(ArmedTrigger::occurrence)
+                .ifPresentOrElse(
+                        event -> triggered(true, "ends because " + event.description()),
+                        () -> triggered(false, "ends although its trigger never fired: " + trigger));
+    }
+
+    private void triggered(boolean fired, String message) {
+        events.event(planned, name, targets, new FaultEvent.Triggered(fired, message));
+    }
+
+    private Optional<Fault> choose(PlannedFault resolved) {
+        FaultVariant variant = catalog.variant(planned.fault(), planned.variant());
+        Random random = new Random(planned.seed());
+        Admission admission = Admission.ADMITTED;
+        for (int draw = 0; draw < MAX_TARGET_ATTEMPTS; draw++) {
+            if (stopping.getCount() == 0) {
+                skip(Nemesis.ENDED_FIRST);
+                return Optional.empty();
+            }
+            Fault fault = TimedCall.call(
+                    "choosing targets for " + planned.label(),
+                    options.injectTimeout(),
+                    () -> variant.create(resolved, controls, random),
+                    tooLate -> {});
+            admission = activeFaults.tryAdd(
+                    planned.id(),
+                    fault.maskable() ? fault.impact() : fault.impact().withoutTargets(),
+                    controls.nodes(),
+                    planned.get(PlannedFault.KEEP_QUORUM),
+                    due.plus(planned.hold()),
+                    draw == MAX_TARGET_ATTEMPTS - 1);
+            if (admission == Admission.ADMITTED) {
+                name = fault.name();
+                targets = fault.impact().targets();
+                return Optional.of(fault);
+            }
+            if (admission == Admission.MASKED && starting != null) {
+                // A restarted node can cause the event before the fault that stopped it has finished healing.
+                Polling.sleep(FIRST_VERIFY_INTERVAL);
+            }
+        }
+        skip(admission.reason());
+        return Optional.empty();
+    }
+
+    private void execute(Fault fault) {
+        long chosenNanos = System.nanoTime();
+        Before before = before(fault);
+        if (System.nanoTime() - chosenNanos > ROLE_VALIDITY.toNanos()) {
+            requireSameLeader();
+        }
+        // Arm before injecting, because the fault may cause the event before the injection returns.
+        planned.until()
+                .ifPresent(until -> ending = ArmedTrigger.ending(until, catalog.source(until), controls, targets));
+        long startNanos = events.now();
+        injecting = new CountDownLatch(1);
+        ActiveFault activeFault = TimedCall.call(
+                name,
+                options.injectTimeout().plus(fault.extraTimeout()),
+                () -> inject(fault, startNanos),
+                late -> healLate(fault, late, startNanos),
+                injecting::countDown);
+        long activeSince = events.now();
+        try {
+            begun(fault, startNanos, before);
+            settled.countDown();
+            releaseStartingEvent();
+            verifyAndHold(activeFault, fault.takesEffectLate() ? options.verifyGracePeriod() : Duration.ZERO);
+            planned.until().ifPresent(this::reportEnd);
+        } finally {
+            held = Duration.ofNanos(events.now() - activeSince);
+            heal(activeFault);
+        }
+    }
+
+    /** Skips a fault that is aimed at a role if another node has become leader since its targets were chosen. */
+    private void requireSameLeader() {
+        Optional<Node> assumed = controls.takeAssumedLeader(planned);
+        if (assumed.isPresent()
+                && controls.cluster()
+                        .leader()
+                        .filter(now -> !now.equals(assumed.get()))
+                        .isPresent()) {
+            throw new FaultSkippedException(
+                    "it is aimed at a role, but the leader changed before it could be injected");
+        }
+    }
+
+    /**
+     * Injects the fault. A partial or aborted injection is reported here rather than by the caller, which
+     * may already have timed out and stopped waiting. A failed rollback that can be retried becomes the healing of an
+     * unverified fault.
+     */
+    private ActiveFault inject(Fault fault, long startNanos) {
+        fault.hazard().ifPresent(hazard -> controls.hazards().begin(planned.id(), hazard, targets));
+        try {
+            return fault.inject();
+        } catch (PartialInjectionException e) {
+            events.partiallyInjected(planned, startNanos, name, targets, String.valueOf(e.getMessage()));
+            throw e;
+        } catch (RuntimeException e) {
+            Optional<Runnable> rollback = FaultException.pendingRollback(e);
+            if (rollback.isPresent()) {
+                Verification failed = new Verification(false, String.valueOf(e.getMessage()), Map.of());
+                return ActiveFault.of(() -> failed, rollback.get());
+            }
+            Duration latency = Duration.ofNanos(events.now() - startNanos);
+            boolean rolledBack = FaultException.rolledBack(e);
+            unhealed = !rolledBack;
+            if (rolledBack) {
+                controls.hazards().end(planned.id(), true);
+            }
+            if (!rolledBack || !(e instanceof FaultSkippedException) || latency.compareTo(HARMLESS_ATTEMPT) > 0) {
+                events.event(planned, name, targets, new Aborted(latency, rolledBack));
+            }
+            throw e;
+        }
+    }
+
+    private void begun(Fault fault, long startNanos, Before before) {
+        long effect = events.now();
+        Duration late = Duration.ofNanos(startNanos).minus(due);
+        Begun begun = new Begun(
+                Duration.ofNanos(effect - startNanos), late, before, fault.impact(), controls.takeChoice(planned));
+        events.begun(planned, effect, name, targets, begun);
+    }
+
+    /**
+     * Captures the targets' state just before the injection, so that the fault log shows whether a target was already
+     * down.
+     */
+    private Before before(Fault fault) {
+        String task = "reading the state before " + name;
+        Map<String, String> states = Map.of();
+        try {
+            states = TimedCall.call(task, options.verifyTimeout(), this::states, tooLate -> {});
+            Optional<ProbeResults> probes =
+                    TimedCall.call(task, options.verifyTimeout(), fault::probeBefore, tooLate -> {});
+            return new Before(states, probes.orElse(null), null);
+        } catch (FaultException e) {
+            return new Before(states, null, String.valueOf(e.getMessage())); // inject the fault anyway
+        }
+    }
+
+    private Map<String, String> states() {
+        Map<String, String> states = new LinkedHashMap<>();
+        for (Node target : targets) {
+            states.put(target.name(), controls.processes().state(target).name().toLowerCase(Locale.ROOT));
+        }
+        return states;
+    }
+
+    private void verifyAndHold(ActiveFault activeFault, Duration gracePeriod) {
+        long end = System.nanoTime() + planned.hold().toNanos();
+        long verifyDeadline = end + gracePeriod.toNanos();
+        long lastCheck = System.nanoTime();
+        boolean maskedBefore = activeFaults.isMasked(planned.id());
+        Verification verification = verify(activeFault);
+        Verification reported = null;
+        long interval = FIRST_VERIFY_INTERVAL.toNanos();
+        ArmedTrigger awaited = ending;
+        while (true) {
+            if (awaited != null && awaited.occurrence().isPresent()) {
+                long saved = Math.max(0, end - awaited.dueNanos());
+                end -= saved;
+                verifyDeadline -= saved;
+                awaited = null;
+            }
+            // Extend the verification deadline while another fault hides this fault's effect. That fault may have ended
+            // since the measurement began.
+            long now = System.nanoTime();
+            if (maskedBefore || activeFaults.isMasked(planned.id())) {
+                verifyDeadline += now - lastCheck;
+            }
+            lastCheck = now;
+            if (verification.verified() && reported == null) {
+                evidence(verification);
+                reported = verification;
+            }
+            // Once the fault is verified, measure again only at the end of the hold time. Retry if that measurement
+            // shows no effect, because a strobing clock shows the correct time half of the time.
+            long remaining = (verification.verified() || verification.idle() ? end : verifyDeadline) - now;
+            long sleepNanos = verification.verified() ? remaining : Math.min(remaining, interval);
+            interval = Math.min(2 * interval, VERIFY_INTERVAL.toNanos());
+            boolean retriesDone = measurementErrors == 0 || measurementErrors > MAX_VERIFY_RETRIES;
+            if (awaited != null) {
+                awaited.await(sleepNanos, stopping);
+            }
+            if ((remaining <= 0 && retriesDone) || stopped(awaited == null ? sleepNanos : 0)) {
+                break;
+            }
+            maskedBefore = activeFaults.isMasked(planned.id());
+            verification = verify(activeFault);
+        }
+        if (reported == null && planned.hold().equals(Nemesis.INDEFINITELY)) {
+            // A fault that is healed on request may have had its first effect since the last measurement.
+            verification = verify(activeFault);
+        }
+        recordOutcome(verification, reported);
+    }
+
+    /** Records the final verification result, just before healing. */
+    private void recordOutcome(Verification last, @Nullable Verification reported) {
+        if (!last.equals(reported)) {
+            evidence(last);
+        }
+        if (last.verified()) {
+            events.verified(planned);
+        } else if (reported == null && last.idle()) {
+            events.idle(planned, name, last.message());
+        } else if (reported == null) {
+            // The fault had nothing to affect, or the run ended first. Report it as unverified.
+            events.unverified(planned, name, "no measurable effect: " + last.message());
+        } else {
+            problem(Problem.Kind.NOT_VERIFIED, name + " ended before it was healed: " + last.message());
+        }
+    }
+
+    private Verification verify(ActiveFault activeFault) {
+        try {
+            Verification verification =
+                    TimedCall.call("verifying " + name, options.verifyTimeout(), activeFault::verify, tooLate -> {});
+            measurementErrors = 0;
+            return verification;
+        } catch (FaultException e) {
+            measurementErrors++;
+            return new Verification(false, String.valueOf(e.getMessage()), Map.of());
+        }
+    }
+
+    private void evidence(Verification verification) {
+        events.event(planned, name, targets, new Evidence(verification));
+    }
+
+    private void heal(ActiveFault activeFault) {
+        long startNanos = events.now();
+        long healDeadline = System.nanoTime() + options.healRetryTimeout().toNanos();
+        for (int attempt = 1; ; attempt++) {
+            // An interrupt asks this thread to stop, but it must heal the fault first.
+            boolean interrupted = Thread.interrupted();
+            try {
+                TimedCall.call("healing " + name, options.healTimeout(), () -> closed(activeFault), tooLate -> {});
+                controls.hazards().end(planned.id(), false);
+                events.event(planned, name, targets, new Healed(Duration.ofNanos(events.now() - startNanos), attempt));
+                return;
+            } catch (FaultException e) {
+                Optional<String> lost = controls.cluster().lost();
+                if (lost.isPresent() || System.nanoTime() > healDeadline) {
+                    unhealed = true;
+                    problem(
+                            Problem.Kind.NOT_HEALED,
+                            name + " could not be healed: " + lost.orElse(String.valueOf(e.getMessage())));
+                    return;
+                }
+                Polling.sleep(HEAL_RETRY_INTERVAL);
+            } finally {
+                if (interrupted) {
+                    Thread.currentThread().interrupt();
+                }
+            }
+        }
+    }
+
+    /**
+     * Waits uninterruptibly until a timed-out injection has either failed, or taken effect and been healed. Until then
+     * the fault counts as active, so that it is considered when deciding whether another fault would break the quorum
+     * or endanger a majority's data. If the injection hangs forever, so does this thread; stopping the nemesis has its
+     * own timeout.
+     */
+    private void awaitInjection() {
+        boolean interrupted = false;
+        while (true) {
+            try {
+                if (injecting.await(POLL_INTERVAL.toNanos(), TimeUnit.NANOSECONDS)) {
+                    break;
+                }
+                if (controls.cluster().lost().isPresent()) {
+                    unhealed = true; // the injection's effect is unknown
+                    break;
+                }
+            } catch (InterruptedException e) {
+                interrupted = true;
+            }
+        }
+        if (interrupted) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    /** Heals an injection that took effect after its timeout. Runs on the injection's thread. */
+    private void healLate(Fault fault, ActiveFault activeFault, long startNanos) {
+        try {
+            begun(fault, startNanos, Before.UNKNOWN);
+        } finally {
+            heal(activeFault);
+        }
+    }
+
+    private static boolean closed(ActiveFault activeFault) {
+        activeFault.close();
+        return true;
+    }
+
+    private boolean stopped(long nanos) {
+        try {
+            return stopping.await(nanos, TimeUnit.NANOSECONDS);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            return true;
+        }
+    }
+
+    private void skip(String reason) {
+        events.skipped(planned, name, targets, reason);
+    }
+
+    private void problem(Problem.Kind kind, @Nullable String message) {
+        events.problem(planned, name, targets, kind, String.valueOf(message));
+    }
+}

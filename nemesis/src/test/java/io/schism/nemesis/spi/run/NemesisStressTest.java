@@ -1,0 +1,86 @@
+package io.schism.nemesis.spi.run;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.schism.nemesis.Polling;
+import io.schism.nemesis.catalog.FaultCatalog;
+import io.schism.nemesis.event.FaultEvent;
+import io.schism.nemesis.family.Controls;
+import io.schism.nemesis.schedule.Intensity;
+import io.schism.nemesis.schedule.Plan;
+import io.schism.nemesis.schedule.Schedule;
+import io.schism.nemesis.schedule.ScheduleOptions;
+import io.schism.nemesis.simulated.SimulatedCluster;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Injects all faults at 100 times the usual rate, and checks that every overlapping fault is verified and healed. */
+@Timeout(120)
+@Execution(ExecutionMode.CONCURRENT)
+class NemesisStressTest {
+    private final SimulatedCluster cluster = new SimulatedCluster(5);
+    private final List<FaultEvent> events = new CopyOnWriteArrayList<>();
+
+    @ParameterizedTest
+    @ValueSource(longs = {1, 2, 3, 4, 5, 6})
+    void endsHealthyWithEveryFaultVerified(long seed) {
+        Nemesis nemesis = startStressRun(seed, false);
+
+        assertThat(nemesis.await(Duration.ofSeconds(100))).isTrue();
+
+        assertThat(nemesis.summary().problems()).as("seed " + seed).isEmpty();
+        assertThat(nemesis.summary().verified())
+                .isGreaterThan(10)
+                .isEqualTo(nemesis.summary().injected());
+        assertThat(nemesis.summary().healed()).isEqualTo(nemesis.summary().injected());
+        assertThat(cluster.healthy()).as("seed " + seed).isTrue();
+        assertThat(cluster.disks().maxDamaged()).isLessThanOrEqualTo(2);
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = {11, 12})
+    void endsHealthyWhenStoppedMidRun(long seed) {
+        Nemesis nemesis = startStressRun(seed, true);
+        long deadline = System.nanoTime() + Duration.ofSeconds(100).toNanos();
+        while (nemesis.summary().injected() < 10) {
+            assertThat(System.nanoTime()).isLessThan(deadline);
+            Polling.sleep(Duration.ofMillis(1));
+        }
+
+        nemesis.stop();
+
+        assertThat(nemesis.summary().healed()).isEqualTo(nemesis.summary().injected());
+        assertThat(cluster.healthy()).as("seed " + seed).isTrue();
+    }
+
+    private Nemesis startStressRun(long seed, boolean keepQuorum) {
+        FaultCatalog catalog = FaultCatalog.standard();
+        Controls controls = cluster.allControls();
+        cluster.messages().simulateTraffic(cluster.nodes());
+        ScheduleOptions options = new ScheduleOptions(
+                Duration.ofSeconds(3),
+                Duration.ofMillis(40),
+                Duration.ofMillis(10),
+                Duration.ofMillis(150),
+                Duration.ZERO,
+                Duration.ZERO,
+                true,
+                keepQuorum);
+        Plan plan = Schedule.plan(
+                catalog.availableFaults(catalog.parse("all"), controls, Intensity.HIGH, keepQuorum),
+                options,
+                seed,
+                Duration.ZERO);
+        long start = System.nanoTime();
+        Nemesis nemesis = new Nemesis(
+                catalog, controls, NemesisOptions.ofDefaults(), () -> System.nanoTime() - start, events::add);
+        nemesis.start(plan);
+        return nemesis;
+    }
+}

@@ -1,9 +1,0 @@
-/**
- * Reports on one run: {@link io.schism.results.spi.report.Report} as HTML, {@link io.schism.results.internal.report.EvidencePage} as
- * HTML for a standalone history, {@link io.schism.results.spi.report.ConsoleSummary} for the terminal, and
- * {@link io.schism.nightly.internal.report.JunitXml} for CI.
- */
-@NullMarked
-package io.schism.results.internal.report;
-
-import org.jspecify.annotations.NullMarked;

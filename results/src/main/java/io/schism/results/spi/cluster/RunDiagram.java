@@ -1,0 +1,365 @@
+package io.schism.results.spi.cluster;
+
+import io.schism.checkers.CheckResult;
+import io.schism.checkers.Evidence;
+import io.schism.checkers.history.FaultPeriod;
+import io.schism.checkers.history.FaultPeriod.Family;
+import io.schism.checkers.history.Operation;
+import io.schism.checkers.history.OperationKind;
+import io.schism.checkers.replay.StoreRequest;
+import io.schism.checkers.spi.Formats;
+import io.schism.results.Cause;
+import io.schism.results.Failure;
+import io.schism.results.RecordedCall;
+import io.schism.results.RunRecord;
+import io.schism.results.Traffic;
+import io.schism.results.Traffic.Message;
+import io.schism.results.internal.timeline.OperationText;
+import io.schism.results.spi.cluster.Diagram.Call;
+import io.schism.results.spi.cluster.Diagram.Gap;
+import io.schism.results.spi.cluster.Diagram.Part;
+import io.schism.results.spi.cluster.Diagram.Partition;
+import io.schism.results.spi.metrics.Aggregates;
+import io.schism.results.spi.metrics.TimeSeries;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** The cluster timeline of a run, and the cause of its first violation. */
+public final class RunDiagram {
+    /** The margin shown on each side of the violation, as a fraction of its duration. */
+    private static final double MARGIN = 0.12;
+
+    private static final int MAX_LABEL_LENGTH = 120;
+    private static final long MIN_MARGIN_NANOS = 250_000_000;
+
+    private final RunRecord run;
+    private final Diagram diagram;
+    private final @Nullable ViolationCalls violation;
+    private final @Nullable Cause cause;
+    private final Roles roles;
+    private final DetailWindow focus;
+
+    private RunDiagram(RunRecord run, long end) {
+        this.run = run;
+        this.violation = ViolationCalls.of(run).orElse(null);
+        this.roles = Roles.of(run, end);
+        this.focus = DetailWindow.of(run);
+        this.cause = run.cause();
+        this.diagram = new Diagram(
+                end,
+                Stream.concat(run.info().nodes().stream(), services(run))
+                        .map(node -> new Diagram.Node(
+                                node,
+                                focus.spans(roles.of(node)),
+                                gaps(end, fault -> fault.down().contains(node), fault -> label(fault, fault.name())),
+                                gaps(
+                                        end,
+                                        fault -> affectsOtherwise(fault, node),
+                                        fault -> label(fault, describe(fault, node)))))
+                        .toList(),
+                focus.faults().stream()
+                        .filter(fault -> fault.begun() != null && !fault.cut().isEmpty())
+                        .map(fault -> new Partition(
+                                fault.start(),
+                                fault.endOr(end),
+                                label(fault, fault.name()),
+                                fault.targets(),
+                                fault.cut()))
+                        .toList(),
+                calls(run),
+                run.traffic().messages());
+    }
+
+    /** Returns the message endpoints that are not nodes, such as Maelstrom's services. */
+    private static Stream<String> services(RunRecord run) {
+        return run.traffic().messages().stream()
+                .flatMap(message -> Stream.of(message.from(), message.to()))
+                .filter(name -> !run.info().nodes().contains(name))
+                .distinct()
+                .sorted();
+    }
+
+    /**
+     * Creates the diagram of a run.
+     *
+     * @param end the end of the run, in nanoseconds since its start
+     */
+    public static RunDiagram of(RunRecord run, long end) {
+        return new RunDiagram(run, end);
+    }
+
+    /** Returns the time of the violation that the diagram draws, or else of the first one, in nanoseconds. */
+    public static OptionalLong violationTime(RunRecord run) {
+        return ViolationCalls.of(run)
+                .map(drawn -> OptionalLong.of(drawn.offending().end()))
+                .orElseGet(() -> run.result() == null
+                        ? OptionalLong.empty()
+                        : run.result().firstViolationTime());
+    }
+
+    /** Returns whether there is nothing to draw, because no call can be attributed to a node. */
+    public boolean empty() {
+        return diagram.nodes().isEmpty() || diagram.calls().isEmpty();
+    }
+
+    /** Returns the cause of the violation, or an empty string if no rule matches. */
+    public String cause() {
+        return cause == null ? "" : cause.description();
+    }
+
+    /**
+     * Returns sentences about the first violation that claim no cause: what last happened at the nodes involved, and
+     * which requests wrote the values in question. They may contain text from the system under test.
+     */
+    public List<String> facts() {
+        if (violation != null) {
+            return Facts.of(new CauseContext(run, roles, violation), cause);
+        }
+        return Stream.ofNullable(run.result())
+                .flatMap(result -> Failure.in(result).stream())
+                .map(this::eventsBefore)
+                .filter(events -> !events.isEmpty())
+                .findFirst()
+                .orElse(List.of());
+    }
+
+    /** Returns the {@link #facts} about any failure of the run, after the {@link #cause} if it is the one that is drawn. */
+    public List<String> eventsBefore(Failure failure) {
+        CheckResult result = Objects.requireNonNull(run.result());
+        Optional<Evidence> evidence = failure.evidenceIn(result);
+        if (evidence.isEmpty()) {
+            return List.of();
+        }
+        if (violation != null && violation.evidence().equals(evidence.get())) {
+            return Stream.concat(Stream.ofNullable(cause).map(Cause::description), facts().stream())
+                    .toList();
+        }
+        return CauseContext.of(run, evidence.get())
+                .map(context -> Facts.of(context, null))
+                .orElseGet(() -> Facts.of(run, evidence.get(), Math.min(failure.time(), diagram.end())));
+    }
+
+    /** Returns the lines of a console table of the first violation's calls; empty if there is no violation. */
+    public List<String> table() {
+        return violation == null ? List.of() : CallTable.of(run, violation, CallTable.Size.CONSOLE);
+    }
+
+    /** Like {@link #table}, but not shortened to fit a terminal. */
+    public List<String> fullTable() {
+        return violation == null ? List.of() : CallTable.of(run, violation, CallTable.Size.FULL);
+    }
+
+    /** Returns a caption for the messages between nodes that the diagram draws, or an empty string if it draws none. */
+    public String messages() {
+        Traffic traffic = run.traffic();
+        List<Message> drawn = traffic.messages();
+        if (drawn.isEmpty()) {
+            return "";
+        }
+        String rangeNote = drawn.size() == traffic.all()
+                ? ""
+                : "This page shows " + Formats.count(drawn.size()) + " of " + Formats.count(traffic.all())
+                        + ": all from "
+                        + Formats.timestamp(drawn.get(0).sent()) + " to "
+                        + Formats.timestamp(drawn.get(drawn.size() - 1).sent()) + "; messages.jsonl has the others. ";
+        return "Arrows are messages between nodes, ✕ marks lost ones. " + rangeNote
+                + "Dense areas are thinned out; zoom in to see every message.";
+    }
+
+    /** Returns the violation as a standalone SVG; empty if there is no violation. */
+    public Optional<String> picture() {
+        List<Long> view = view();
+        return view == null || empty()
+                ? Optional.empty()
+                : Optional.of(DiagramSvg.svg(diagram, view.get(0), view.get(1)));
+    }
+
+    /** Returns the data for {@code cluster.js}. */
+    public Diagram.Data json() {
+        List<Long> notable = new ArrayList<>();
+        if (violation != null) {
+            notable.add(violation.offending().end());
+            violation.calls().forEach(call -> notable.add(call.start()));
+        }
+        roles.leaderIntervals().stream()
+                .map(reign -> reign.span().from())
+                .filter(focus::hasCallsAt)
+                .forEach(notable::add);
+        Diagram.Data data = diagram.json(notable);
+        if (!run.isExcerpt()) {
+            return data.with(data.detailedRanges(), data.load(), view());
+        }
+        // The diagram has only the calls of the excerpt, so the counts come from the aggregates.
+        TimeSeries series = Aggregates.of(run).series();
+        Diagram.Load load = new Diagram.Load(
+                series.slice(),
+                diagram.nodes().stream()
+                        .map(node -> counts(series, node.name()))
+                        .toList(),
+                null);
+        return data.with(diagram.drawsAllCalls() ? focus.callRanges() : data.detailedRanges(), load, view());
+    }
+
+    private static List<List<Integer>> counts(TimeSeries series, String name) {
+        return series.nodes().stream()
+                .filter(node -> node.name().equals(name))
+                .map(node -> List.of(node.served(), node.unavailable(), node.indeterminate()))
+                .findFirst()
+                .orElse(List.of(List.of(), List.of(), List.of()));
+    }
+
+    /** Returns a caption that says which part of a long run the diagram draws, or an empty string if it draws all. */
+    public String extent() {
+        return focus.describeExtent();
+    }
+
+    /**
+     * Returns the time range that the diagram shows initially, from the cause to the violation, or null for the whole
+     * run.
+     */
+    private @Nullable List<Long> view() {
+        if (violation == null) {
+            return null;
+        }
+        long from = cause == null ? Long.MAX_VALUE : cause.from();
+        long to = violation.offending().end();
+        for (RecordedCall call : violation.calls()) {
+            from = Math.min(from, call.start());
+            to = Math.max(to, call.end());
+        }
+        long margin = Math.max(MIN_MARGIN_NANOS, (long) ((to - from) * MARGIN));
+        return List.of(Math.max(0, from - margin), Math.min(diagram.end(), to + margin));
+    }
+
+    private List<Gap> gaps(long end, Predicate<FaultPeriod> filter, Function<FaultPeriod, String> label) {
+        return focus.faults().stream()
+                .filter(fault -> fault.begun() != null)
+                .filter(filter)
+                .map(fault -> new Gap(fault.start(), fault.endOr(end), label.apply(fault)))
+                .toList();
+    }
+
+    /**
+     * Returns whether a fault belongs in a node's row, other than as downtime or a partition. A fault that targets no
+     * node with a row, such as adding a member, belongs in every row.
+     */
+    private boolean affectsOtherwise(FaultPeriod fault, String node) {
+        if (fault.down().contains(node)) {
+            return false;
+        }
+        return fault.targets().contains(node)
+                ? fault.cut().isEmpty()
+                : run.info().nodes().stream()
+                        .noneMatch(other ->
+                                fault.targets().contains(other) || fault.down().contains(other));
+    }
+
+    private static String label(FaultPeriod fault, String description) {
+        return description + (fault.verified() ? "" : " (not verified)");
+    }
+
+    /** Describes a fault, and a clock fault by the node's measured skew. */
+    private static String describe(FaultPeriod fault, String node) {
+        if (!fault.is(Family.CLOCK) || !(fault.measures().get(node) instanceof Long nanos) || nanos == 0) {
+            return fault.name();
+        }
+        return (fault.variant().equals("monotonic-drift") ? "monotonic clock " : "clock ")
+                + Formats.duration(Math.abs(nanos))
+                + (nanos < 0 ? " behind" : " ahead");
+    }
+
+    private List<Call> calls(RunRecord run) {
+        List<Call> calls = new ArrayList<>();
+        for (RecordedCall call : RecordedCall.of(run.history())) {
+            Operation invocation = call.invocation();
+            String node = run.info().concurrency() == 0 && invocation.node() != null
+                    ? invocation.node()
+                    : run.info().nodeOf(invocation.process());
+            Optional<RecordedCall> evidence = evidence(invocation.index());
+            // A watch poll completes even if its node is down, so it would make the node look available.
+            boolean relevant = evidence.isPresent() || call.kind() != OperationKind.BOOKKEEPING;
+            if (invocation.time() >= 0 && !node.isEmpty() && call.attempted() && relevant) {
+                calls.add(new Call(
+                        node,
+                        invocation.time(),
+                        call.completion() == null ? -1 : call.completion().time(),
+                        call.ending(),
+                        label(call, evidence.orElse(call)),
+                        evidence.map(this::part).orElse(Part.NONE)));
+            }
+        }
+        return calls;
+    }
+
+    /**
+     * Returns the call as it appears in the checker's evidence, where long responses are reduced to the relevant part.
+     */
+    private Optional<RecordedCall> evidence(long invocation) {
+        return violation == null
+                ? Optional.empty()
+                : violation.calls().stream()
+                        .filter(call -> call.invocation().index() == invocation)
+                        .findFirst();
+    }
+
+    private String label(RecordedCall call, RecordedCall evidence) {
+        return evidence.equals(call) || violation == null
+                ? label(evidence)
+                : AbbreviatedResponse.describe(evidence, call.completion(), violation.subject());
+    }
+
+    private String label(RecordedCall call) {
+        Operation completion = call.completion();
+        String text =
+                completion != null && completion.value() instanceof Map<?, ?> response && response.containsKey("at")
+                        ? revisionedLabel(call.invocation(), response)
+                        : call.describe();
+        return text.length() <= MAX_LABEL_LENGTH ? text : text.substring(0, MAX_LABEL_LENGTH) + "…";
+    }
+
+    /** Describes a request to a store with revisions, such as etcd, and the relevant part of its response. */
+    private String revisionedLabel(Operation invocation, Map<?, ?> response) {
+        if (response.get("changes") instanceof List<?> changes) {
+            Object revision =
+                    violation == null ? null : violation.subject().revision().orElse(null);
+            List<String> changesAtRevision = changes.stream()
+                    .flatMap(change ->
+                            change instanceof List<?> parts && parts.size() > 1 ? Stream.of(parts) : Stream.empty())
+                    .filter(change -> Objects.equals(change.get(1), revision))
+                    .map(change -> change.get(0) + (change.size() > 2 ? " = " + change.get(2) : " deleted"))
+                    .toList();
+            return changesAtRevision.isEmpty()
+                    ? "changes up to revision " + response.get("at")
+                    : "revision " + revision + ": " + String.join(", ", changesAtRevision);
+        }
+        String request = invocation.f();
+        try {
+            request = StoreRequest.of(invocation.f(), invocation.value()).toString();
+        } catch (IllegalArgumentException other) {
+            request += " " + OperationText.value(invocation.value()); // not a store request
+        }
+        String value = response.get("entries") instanceof List<?> entries
+                        && entries.size() == 1
+                        && entries.get(0) instanceof List<?> entry
+                        && entry.size() > 2
+                ? " → " + entry.get(2)
+                : "";
+        return "revision " + response.get("at") + ": " + request + value;
+    }
+
+    private Part part(RecordedCall evidence) {
+        return violation != null
+                        && violation.offending().invocation().index()
+                                == evidence.invocation().index()
+                ? Part.OFFENDING
+                : Part.EVIDENCE;
+    }
+}

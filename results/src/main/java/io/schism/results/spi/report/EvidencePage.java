@@ -1,0 +1,54 @@
+package io.schism.results.spi.report;
+
+import io.schism.checkers.CheckResult;
+import io.schism.checkers.history.History;
+import io.schism.checkers.spi.Formats;
+import io.schism.results.internal.timeline.Timeline;
+import io.schism.results.spi.metrics.OperationMetrics;
+import io.schism.results.spi.metrics.RunMetrics;
+import io.schism.results.spi.page.Page;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A self-contained page with the verdict and evidence for any history, written by {@code ./schism check FILE --report
+ * out.html}.
+ */
+public final class EvidencePage {
+    private static final int MAX_SURROUNDING_CALLS = 1000;
+
+    private EvidencePage() {}
+
+    /** Implements {@link Report#ofHistory}. */
+    public static String html(String name, History history, CheckResult result, List<String> command) {
+        EvidenceSections evidence = EvidenceSections.of(
+                result, new EvidenceSection.Context(history, List.of(), null, MAX_SURROUNDING_CALLS));
+        RunMetrics metrics = RunMetrics.of(history);
+        OperationMetrics all = metrics.all();
+        Model model = new Model(
+                Headline.of(result),
+                name,
+                Formats.count(all.total(), "operation") + ": " + Formats.count(all.ok()) + " ok, "
+                        + Formats.count(all.preconditionFailed() + all.unavailable()) + " failed, "
+                        + Formats.count(all.info())
+                        + " indeterminate" + RunDescription.bookkeeping(metrics),
+                evidence,
+                CheckerSection.of(Headline.checkers(result)),
+                Tables.Metrics.of(metrics.operations()),
+                CommandLine.of(command));
+        record Data(Map<String, Timeline> timelines, ChartData.@Nullable Charts charts) {}
+        return Page.withCharts(
+                model.headline().verdict() + ": " + name, "evidence-page", model, new Data(evidence.drawings(), null));
+    }
+
+    /** The model for {@code evidence-page.mustache}. */
+    private record Model(
+            Headline headline,
+            String heading,
+            String subheading,
+            EvidenceSections evidence,
+            List<CheckerSection> checkers,
+            List<Tables.Metrics> metrics,
+            String command) {}
+}

@@ -1,0 +1,117 @@
+package io.schism.results.spi.report;
+
+import io.schism.checkers.CheckResult;
+import io.schism.checkers.Verdict;
+import io.schism.checkers.linear.Linearizable;
+import io.schism.checkers.spi.Formats;
+import io.schism.results.Assessment;
+import io.schism.results.spi.metrics.OperationMetrics;
+import io.schism.results.spi.metrics.RunMetrics;
+import io.schism.results.spi.page.Page;
+import java.util.List;
+import java.util.OptionalLong;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The verdict and its reason, which open every report.
+ *
+ * @param verdict {@code valid}, {@code invalid} or {@code unknown}
+ * @param glyph the verdict as a symbol, so that it does not depend on colour
+ * @param meaning an explanation of the verdict, and the extent of any violations
+ * @param reason the reason for the verdict
+ * @param results safety and limits; empty if the run had no limits
+ */
+public record Headline(String verdict, String glyph, String meaning, String reason, List<Assessment.Row> results) {
+    /**
+     * A valid verdict gets a weak-evidence warning if nodes served less than 1/{@code SERVED_DIVISOR} of the
+     * operations.
+     */
+    private static final int SERVED_DIVISOR = 4;
+
+    /** A valid verdict also gets that warning if one outage lasted at least 1/{@code OUTAGE_DIVISOR} of the run. */
+    private static final int OUTAGE_DIVISOR = 3;
+
+    public static Headline of(@Nullable CheckResult result) {
+        if (result == null) {
+            return new Headline(
+                    "unknown",
+                    "?",
+                    meaning(Verdict.UNKNOWN),
+                    "the run ended before its history was checked",
+                    List.of());
+        }
+        Assessment assessment = Assessment.of(result);
+        String meaning = meaning(result.verdict());
+        if (result.verdict() == Verdict.INVALID) {
+            meaning = assessment.safety().verdict() == Verdict.INVALID
+                    ? meaning + extent(checkers(result)) + "."
+                    : "The run exceeded a limit. No checker found a violation.";
+        }
+        return new Headline(
+                result.verdict().id(),
+                Page.glyph(result.verdict()),
+                meaning,
+                result.reason(),
+                Assessment.limits(result).isPresent() ? assessment.summaryRows() : List.of());
+    }
+
+    /** Returns a copy with a warning if the run is valid but served few operations or had a long outage. */
+    public Headline withWeaknessWarning(RunMetrics metrics, @Nullable Double longestGapMillis) {
+        OperationMetrics all = metrics.all();
+        long served = all.ok() + all.preconditionFailed();
+        double gap = longestGapMillis == null ? 0 : longestGapMillis * 1e6;
+        if (!verdict.equals(Verdict.VALID.id())
+                || (served * SERVED_DIVISOR >= all.total() && gap * OUTAGE_DIVISOR < metrics.span())) {
+            return this;
+        }
+        String warning = " The evidence is weak, however: nodes served " + Formats.count(served) + " of "
+                + Formats.count(all.total(), "operation")
+                + (gap * OUTAGE_DIVISOR < metrics.span()
+                        ? "."
+                        : ", and none for " + Formats.duration((long) gap) + ".");
+        return new Headline(verdict, glyph, meaning + warning, reason, results);
+    }
+
+    /** Returns the results of the individual checkers. */
+    public static List<CheckResult> checkers(@Nullable CheckResult result) {
+        if (result == null) {
+            return List.of();
+        }
+        return result.parts().isEmpty() ? List.of(result) : result.parts();
+    }
+
+    private static String meaning(Verdict verdict) {
+        return switch (verdict) {
+            case VALID -> "No checker found a violation.";
+            case INVALID -> "The system violated a guarantee";
+            case UNKNOWN -> "The checkers could not determine whether the system behaved correctly.";
+        };
+    }
+
+    /**
+     * Describes how many violations the first checker with an invalid verdict found, and when: {@code  in 10 of 36
+     * keys, first at 19.700 s}.
+     */
+    private static String extent(List<CheckResult> checkers) {
+        CheckResult firstInvalid = checkers.stream()
+                .filter(checker -> checker.verdict() == Verdict.INVALID)
+                .findFirst()
+                .orElseThrow();
+        OptionalLong first = firstInvalid.firstViolationTime();
+        String at = first.isEmpty() ? "" : "at " + Formats.timestamp(first.getAsLong());
+        long violations = firstInvalid
+                .details(CheckResult.Counts.class)
+                .map(CheckResult.Counts::total)
+                .orElse(1L);
+        String frequency = firstInvalid
+                .details(Linearizable.Details.class)
+                .filter(all -> all.keys() > 1)
+                .map(all -> " in " + all.invalidKeyCount().orElse(1L) + " of " + Formats.count(all.keys(), "key"))
+                .orElse(violations > 1 ? " " + Formats.count(violations) + " times" : "");
+        // The evidence is a sample of the violations, so it may not include the earliest.
+        String connector = frequency.isEmpty()
+                ? " "
+                : firstInvalid.details(CheckResult.FirstViolation.class).isPresent() ? ", first " : ", for example ";
+        return frequency + (at.isEmpty() ? "" : connector + at);
+    }
+}

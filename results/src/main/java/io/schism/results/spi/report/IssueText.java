@@ -1,0 +1,180 @@
+package io.schism.results.spi.report;
+
+import io.schism.checkers.Verdict;
+import io.schism.checkers.history.FaultPeriod;
+import io.schism.checkers.spi.Formats;
+import io.schism.results.BugLabel;
+import io.schism.results.RunInfo;
+import io.schism.results.RunRecord;
+import io.schism.results.logs.MergedLog;
+import io.schism.results.spi.cluster.FaultStep;
+import io.schism.results.spi.cluster.RunDiagram;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.regex.Pattern;
+
+/** Formats a run as a bug report in GitHub-flavored Markdown, for readers who do not have the run. Single-use. */
+public final class IssueText {
+    private static final int MAX_FAULTS = 40;
+
+    /** Matches what would start markup, a mention or a reference to another issue. */
+    private static final Pattern MARKUP = Pattern.compile("[\\\\`*_\\[\\]<>|@#&~]");
+
+    private static final Pattern BACKTICKS = Pattern.compile("`+");
+
+    private final RunRecord run;
+    private final RunInfo info;
+    private final LeaseIds leaseIds;
+    private final LocalPaths paths;
+    private final StringBuilder text = new StringBuilder();
+
+    private IssueText(RunRecord run, LeaseIds leaseIds, LocalPaths paths) {
+        this.run = run;
+        this.info = run.info();
+        this.leaseIds = leaseIds;
+        this.paths = paths;
+    }
+
+    /** Returns the report. Its first line is the title. */
+    public static String of(
+            RunRecord run, String title, Optional<BugLabel> bug, RunDiagram diagram, MergedLog logs, Path directory) {
+        IssueText issue =
+                new IssueText(run, LeaseIds.of(run, diagram, logs.format()), new LocalPaths(run.info(), directory));
+        issue.paragraph("# " + issue.escape(title));
+        issue.outcome(bug, diagram);
+        issue.logs(logs);
+        issue.setup();
+        if (run.info().inLockStep()) {
+            issue.lockStepCommand();
+        } else {
+            issue.steps();
+        }
+        bug.filter(BugLabel::confirmed)
+                .map(BugLabel::standalone)
+                .filter(file -> !file.isEmpty())
+                .ifPresent(file ->
+                        issue.paragraph("This bug also has a standalone reproduction that does not need Schism: "
+                                + issue.escape(file) + " in Schism's source repository."));
+        return issue.text.toString().stripTrailing() + "\n";
+    }
+
+    private void outcome(Optional<BugLabel> bug, RunDiagram diagram) {
+        Headline headline = Headline.of(run.result());
+        paragraph("## What happened");
+        paragraph(escape(RunDescription.asSentence(headline.reason())));
+        paragraph("Verdict: **" + headline.verdict() + "**. " + escape(headline.meaning()));
+        bug.ifPresent(label -> paragraph(escape(label.summary())));
+        if (!diagram.table().isEmpty()) {
+            paragraph("## Evidence");
+            paragraph((info.inLockStep()
+                            ? "A time in whole seconds is the number of a step"
+                            : "Times are in seconds since the cluster became ready")
+                    + (info.origin() == null ? "" : ", at " + info.origin())
+                    + ". ✗ marks the response that no correct system could have returned.");
+            code("text", leaseIds.printedIn(String.join("\n", diagram.fullTable())));
+            if (!diagram.cause().isEmpty()) {
+                paragraph(escape(diagram.cause()));
+            }
+        }
+        diagram.facts().forEach(fact -> paragraph(escape(leaseIds.printedIn(fact))));
+    }
+
+    private void logs(MergedLog logs) {
+        long time = RunDiagram.violationTime(run).orElse(Report.end(run));
+        List<String> lines = logs.excerpt(time, leaseIds.spellings());
+        if (lines.isEmpty()) {
+            return;
+        }
+        List<String> members = logs.nodeByMemberId().entrySet().stream()
+                .map(member -> member.getValue() + " = " + member.getKey())
+                .sorted()
+                .toList();
+        paragraph("## Node logs");
+        paragraph(escape("Selected lines around " + Formats.timestamp(time) + "."
+                + (members.isEmpty() ? "" : " Member IDs: " + String.join(", ", members) + ".")));
+        code("text", paths.removeFrom(String.join("\n", lines)));
+    }
+
+    private void setup() {
+        paragraph("## Version and settings");
+        text.append("| Name | Value |\n| --- | --- |\n");
+        row("environment", info.environment());
+        info.versions().forEach(this::row);
+        info.settings().forEach((name, value) -> {
+            if (!info.versions().containsKey(name)) {
+                row(name, value);
+            }
+        });
+        text.append('\n');
+    }
+
+    private void row(String name, String value) {
+        if (!value.isEmpty()) {
+            text.append("| " + escape(name) + " | " + escape(value) + " |\n");
+        }
+    }
+
+    private void steps() {
+        List<String> steps = new ArrayList<>();
+        steps.add("Start " + Formats.count(info.nodes().size(), "node") + " of " + info.software()
+                + (info.settings().isEmpty() ? "" : " with " + info.describeSettings()) + ".");
+        steps.add("Run the " + info.workload() + " workload with " + Formats.count(info.concurrency(), "client") + ".");
+        boolean invalid = run.result() != null && run.result().verdict() == Verdict.INVALID;
+        long until = invalid ? RunDiagram.violationTime(run).orElse(Long.MAX_VALUE) : Long.MAX_VALUE;
+        List<FaultPeriod> faults = run.faults().stream()
+                .filter(fault -> fault.verified() && fault.start() <= until)
+                .sorted(Comparator.comparingLong(FaultPeriod::start))
+                .toList();
+        int omitted = Math.max(0, faults.size() - MAX_FAULTS);
+        if (omitted > 0) {
+            steps.add("Inject " + Formats.count(omitted, "earlier fault") + ", as the command below does.");
+        }
+        for (FaultPeriod fault : faults.subList(omitted, faults.size())) {
+            Long healed = fault.healed();
+            steps.add("At " + Formats.timestamp(fault.start())
+                    + (healed == null ? "" : ", for " + Formats.duration(healed - fault.start())) + ": "
+                    + FaultStep.describe(fault, info.nodes(), run.roles()) + ".");
+        }
+        paragraph("## Steps to reproduce");
+        for (int i = 0; i < steps.size(); i++) {
+            text.append(i + 1).append(". ").append(escape(steps.get(i))).append('\n');
+        }
+        text.append('\n');
+        if (!info.commandLine().isEmpty()) {
+            paragraph("This Schism command repeats the requests and faults. Thread and network timing will differ.");
+            code("sh", CommandLine.of(paths.portableCommand()));
+        }
+    }
+
+    private void lockStepCommand() {
+        paragraph("## Steps to reproduce");
+        code("sh", CommandLine.of(paths.portableCommand()));
+        if (RunDescription.hasReproducer(run)) {
+            paragraph("The search wrote the steps to `reproducer.schedule`, which `schism replay` plays again.");
+        }
+    }
+
+    private void paragraph(String markdown) {
+        text.append(markdown).append("\n\n");
+    }
+
+    /** Adds a code block whose fence is longer than any run of backticks in it. */
+    private void code(String language, String content) {
+        int longest = BACKTICKS
+                .matcher(content)
+                .results()
+                .mapToInt(found -> found.group().length())
+                .max()
+                .orElse(0);
+        String fence = "`".repeat(Math.max(3, longest + 1));
+        paragraph(fence + language + "\n" + content + "\n" + fence);
+    }
+
+    private String escape(String prose) {
+        String portable = paths.removeFrom(leaseIds.printedIn(prose));
+        return MARKUP.matcher(portable.replaceAll("\\p{Cc}", " ")).replaceAll("\\\\$0");
+    }
+}

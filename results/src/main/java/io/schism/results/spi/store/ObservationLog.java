@@ -1,0 +1,38 @@
+package io.schism.results.spi.store;
+
+import com.fasterxml.jackson.core.JsonProcessingException;
+import io.schism.checkers.history.MalformedHistoryException;
+import io.schism.checkers.replica.Observation;
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+
+/** Reads {@code replicas.jsonl}, which has one line per node status response, in arrival order. */
+public final class ObservationLog {
+    private ObservationLog() {}
+
+    /**
+     * Reads all observations, skipping a last line truncated by a crash.
+     *
+     * @throws MalformedHistoryException if any other line is malformed; the message names the file and line
+     */
+    public static List<Observation> read(Path file) throws IOException {
+        List<Observation> observations = new ArrayList<>();
+        try (BufferedReader reader = Files.newBufferedReader(file)) {
+            for (String line = reader.readLine(); line != null; line = reader.readLine()) {
+                try {
+                    observations.add(Json.readStrict(line, Observation.class));
+                } catch (JsonProcessingException e) {
+                    if (reader.readLine() != null) {
+                        throw new MalformedHistoryException(
+                                file + ", line " + (observations.size() + 1) + ": " + e.getOriginalMessage());
+                    }
+                }
+            }
+        }
+        return observations;
+    }
+}

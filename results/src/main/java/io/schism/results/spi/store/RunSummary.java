@@ -1,0 +1,70 @@
+package io.schism.results.spi.store;
+
+import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonToken;
+import io.schism.checkers.Verdict;
+import io.schism.results.RunInfo;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
+import java.time.Instant;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * An entry in a list of runs. Immutable.
+ *
+ * @param id the run's path in the store: {@code register/20261120T153012Z-42}
+ * @param directory the run directory
+ * @param info the run's parameters, or null if {@code run.json} is missing or corrupt
+ * @param verdict the verdict, or null if the run crashed or is in progress
+ * @param reason the reason for the verdict, or an empty string
+ * @param started the start time, or the directory's modification time if there is no {@code run.json}
+ */
+public record RunSummary(
+        String id,
+        RunDirectory directory,
+        @Nullable RunInfo info,
+        @Nullable Verdict verdict,
+        String reason,
+        Instant started) {
+    private static final JsonFactory FACTORY = new JsonFactory();
+
+    public static RunSummary of(Path root, RunDirectory run) {
+        String id = root.relativize(run.path()).toString().replace('\\', '/');
+        Optional<RunInfo> info = run.readInfo();
+        Verdict verdict = null;
+        String reason = "";
+        if (Files.isRegularFile(run.verdictFile())) {
+            verdict = Verdict.UNKNOWN; // a damaged file must not count as a pass
+            try (JsonParser parser = FACTORY.createParser(run.verdictFile().toFile())) {
+                parser.nextToken();
+                // "verdict" and "reason" are the first two members, so the rest of a large file is not read.
+                for (int member = 0; member < 2 && parser.nextToken() == JsonToken.FIELD_NAME; member++) {
+                    String name = parser.currentName();
+                    String value = parser.nextTextValue();
+                    if (value != null && name.equals("verdict")) {
+                        verdict = VerdictFile.verdict(value);
+                    }
+                    if (value != null && name.equals("reason")) {
+                        reason = value;
+                    }
+                }
+            } catch (IOException e) {
+                reason = "verdict.json is damaged";
+            }
+        }
+        Instant started = info.map(RunInfo::started).orElseGet(() -> lastModified(run.path()));
+        return new RunSummary(id, run, info.orElse(null), verdict, reason, started);
+    }
+
+    private static Instant lastModified(Path path) {
+        try {
+            return Files.getLastModifiedTime(path).toInstant();
+        } catch (IOException e) {
+            return FileTime.fromMillis(0).toInstant(); // deleted concurrently
+        }
+    }
+}

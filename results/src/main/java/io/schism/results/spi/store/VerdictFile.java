@@ -1,0 +1,93 @@
+package io.schism.results.spi.store;
+
+import com.fasterxml.jackson.annotation.JsonInclude;
+import com.fasterxml.jackson.annotation.JsonProperty;
+import io.schism.checkers.CheckResult;
+import io.schism.checkers.Verdict;
+import io.schism.results.Assessment;
+import io.schism.results.BugLabel;
+import io.schism.results.Cause;
+import io.schism.results.Classification;
+import io.schism.results.Failure;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The content of {@code verdict.json}. The verdict comes first, so that listing runs need not read the rest.
+ *
+ * @param formatVersion {@link RunDirectory#FORMAT_VERSION}
+ * @param firstViolationNanos the history time of the first violation in nanoseconds; null if there is none
+ * @param knownBug the known bug that the run shows or resembles; null if there is none
+ * @param cause the likely cause of the first violation; empty if it is unknown
+ * @param failedFast whether {@code --fail-fast} ended the run
+ * @param results safety, limits and completeness; null if the file lacks them
+ * @param failures the violations and exceeded limits, by kind
+ * @param notTested the ids of the guarantees without a checked case
+ * @param notes remarks that do not affect the verdict, one sentence each
+ * @param checkers one entry per checker
+ */
+public record VerdictFile(
+        Verdict verdict,
+        String reason,
+        int formatVersion,
+
+        @JsonProperty("firstViolationNanos") @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Long firstViolationNanos,
+
+        @JsonProperty("knownBug") @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable BugLabel knownBug,
+
+        @JsonInclude(JsonInclude.Include.NON_EMPTY) String cause,
+        @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean failedFast,
+        @Nullable Assessment results,
+        @JsonInclude(JsonInclude.Include.NON_EMPTY) List<Failure> failures,
+        @JsonInclude(JsonInclude.Include.NON_EMPTY) List<String> notTested,
+        List<String> notes,
+        List<CheckResult> checkers) {
+    public VerdictFile {
+        Objects.requireNonNull(verdict, "verdict");
+    }
+
+    public static VerdictFile of(
+            CheckResult result, List<String> notes, Classification classification, boolean failedFast) {
+        return new VerdictFile(
+                result.verdict(),
+                result.reason(),
+                RunDirectory.FORMAT_VERSION,
+                result.firstViolationTime().isPresent()
+                        ? (Long) result.firstViolationTime().getAsLong()
+                        : null,
+                classification.label().orElse(null),
+                classification.cause().map(Cause::description).orElse(""),
+                failedFast,
+                Assessment.of(result),
+                classification.failures(),
+                result.notTested(),
+                notes,
+                result.parts().isEmpty() ? List.of(result) : result.parts());
+    }
+
+    /** Returns the stored failures or, if there are none, those that follow from the checkers and the label. */
+    public List<Failure> allFailures() {
+        if (!failures.isEmpty()) {
+            return failures;
+        }
+        String bug = knownBug != null && knownBug.confirmed() ? knownBug.id() : "";
+        return Failure.in(result()).stream()
+                .map(failure -> failure.exceedsLimit() ? failure : failure.causedBy(bug))
+                .toList();
+    }
+
+    public CheckResult result() {
+        return CheckResult.of("run", verdict, reason, Map.of()).withParts(checkers);
+    }
+
+    /** Parses a verdict id. An unrecognized id yields {@link Verdict#UNKNOWN}, never {@link Verdict#VALID}. */
+    public static Verdict verdict(String id) {
+        return Arrays.stream(Verdict.values())
+                .filter(verdict -> verdict.id().equals(id))
+                .findFirst()
+                .orElse(Verdict.UNKNOWN);
+    }
+}

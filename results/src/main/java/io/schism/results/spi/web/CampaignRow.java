@@ -1,0 +1,97 @@
+package io.schism.results.spi.web;
+
+import io.schism.results.Failure;
+import io.schism.results.spi.file.DirectoryTree;
+import io.schism.results.spi.store.JsonLines;
+import io.schism.results.spi.store.RunStoreException;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+
+/**
+ * A campaign in the list of runs.
+ *
+ * @param directory its path relative to the runs directory, escaped for a URL
+ * @param page the file name of its page; empty if it has none yet
+ * @param label the verdict, or {@code none} if the campaign has not stored one
+ * @param targets the systems, with their versions and settings
+ * @param counts the number of runs by verdict, without the canary
+ * @param reason the reason for the verdict, or else the distinct anomalies
+ */
+record CampaignRow(
+        String name,
+        String directory,
+        String page,
+        String verdict,
+        String label,
+        List<String> targets,
+        List<Count> counts,
+        String reason) {
+    private static final String RUNS = "campaign.jsonl";
+    private static final String PAGE = "campaign.html";
+
+    /** The number of runs with one verdict. */
+    record Count(String verdict, long runs) {}
+
+    /** What the list shows of a line of {@code campaign.jsonl}. The canary has the number 0. */
+    private record Run(int number, String target, Instant started, String verdict, List<Failure> failures) {}
+
+    /** Returns the newest campaigns in a runs directory. */
+    static List<CampaignRow> newest(Path root, int limit) {
+        Path campaigns = root.resolve("campaigns");
+        Map<Path, Instant> started = new HashMap<>();
+        try {
+            DirectoryTree.entries(campaigns).stream()
+                    .filter(path -> Files.isRegularFile(path.resolve(RUNS)))
+                    .forEach(path -> started.put(
+                            path,
+                            JsonLines.readFirst(path.resolve(RUNS), Run.class)
+                                    .map(Run::started)
+                                    .orElse(Instant.MAX)));
+        } catch (IOException e) {
+            throw new RunStoreException("cannot list the campaigns in", campaigns, e);
+        }
+        return started.entrySet().stream()
+                .sorted(Map.Entry.<Path, Instant>comparingByValue()
+                        .thenComparing(Map.Entry.comparingByKey())
+                        .reversed())
+                .limit(limit)
+                .map(campaign -> of(campaign.getKey()))
+                .toList();
+    }
+
+    private static CampaignRow of(Path path) {
+        String name = String.valueOf(path.getFileName());
+        List<Run> runs = JsonLines.read(path.resolve(RUNS), Run.class).stream()
+                .filter(run -> run.number() != 0)
+                .toList();
+        Map<String, Long> counts = runs.stream()
+                .collect(Collectors.groupingBy(
+                        run -> run.verdict().equals("failed") ? "unknown" : run.verdict(),
+                        TreeMap::new,
+                        Collectors.counting()));
+        ResultFile summary = ResultFile.read(path.resolve("summary.json"));
+        return new CampaignRow(
+                name,
+                "campaigns/" + RunFiles.encode(name),
+                Files.isRegularFile(path.resolve(PAGE)) ? PAGE : "",
+                summary.verdict(),
+                summary.text("verdict").isPresent() ? summary.verdict() : "none",
+                runs.stream().map(Run::target).distinct().sorted().toList(),
+                counts.entrySet().stream()
+                        .map(count -> new Count(count.getKey(), count.getValue()))
+                        .toList(),
+                summary.text("reason")
+                        .orElseGet(() -> runs.stream()
+                                .flatMap(run -> run.failures().stream())
+                                .map(Failure::name)
+                                .distinct()
+                                .collect(Collectors.joining(", "))));
+    }
+}

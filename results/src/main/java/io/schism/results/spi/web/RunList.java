@@ -1,0 +1,170 @@
+package io.schism.results.spi.web;
+
+import io.schism.checkers.Verdict;
+import io.schism.results.RunInfo;
+import io.schism.results.spi.page.Page;
+import io.schism.results.spi.store.RunSummary;
+import java.io.IOException;
+import java.net.URLEncoder;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.ZoneOffset;
+import java.time.format.DateTimeFormatter;
+import java.util.List;
+import java.util.Locale;
+import java.util.function.Function;
+
+/** Renders the list of runs, newest first. The page also lists campaigns and tuning results. */
+final class RunList {
+    private static final int PAGE_SIZE = 100;
+
+    /** The number of campaigns, and of tuning results, that are listed unless the user asks for all. */
+    private static final int RECENT = 5;
+
+    private static final Duration RUNNING_THRESHOLD = Duration.ofSeconds(10);
+    private static final DateTimeFormatter CLOCK =
+            DateTimeFormatter.ofPattern("yyyy-MM-dd HH:mm:ss", Locale.ROOT).withZone(ZoneOffset.UTC);
+
+    private RunList() {}
+
+    static String html(List<RunSummary> runs, Path root, RequestTarget query) {
+        List<RunSummary> matching = matching(runs, query);
+        int from = Math.min((query.page() - 1) * PAGE_SIZE, matching.size());
+        int to = Math.min(from + PAGE_SIZE, matching.size());
+        int limit = query.first("all").isEmpty() ? RECENT : Integer.MAX_VALUE - 1;
+        List<CampaignRow> campaigns = CampaignRow.newest(root, limit + 1);
+        List<TuningRow> tunings = TuningRow.newest(root, limit + 1);
+        Model model = new Model(
+                campaigns.stream().limit(limit).toList(),
+                tunings.stream().limit(limit).toList(),
+                campaigns.size() > limit || tunings.size() > limit,
+                query.first("text"),
+                choices(List.of("valid", "invalid", "unknown", "none"), query.first("verdict")),
+                choices(names(runs, RunInfo::workload), query.first("workload")),
+                choices(names(runs, RunInfo::system), query.first("system")),
+                matching.subList(from, to).stream().map(RunList::line).toList(),
+                matching.isEmpty() ? "" : (from + 1) + " to " + to + " of " + matching.size(),
+                from > 0 ? page(query, query.page() - 1) : "",
+                to < matching.size() ? page(query, query.page() + 1) : "",
+                runs.isEmpty());
+        return Page.plain("runs", "runs", model);
+    }
+
+    private static List<RunSummary> matching(List<RunSummary> runs, RequestTarget query) {
+        String text = query.first("text").toLowerCase(Locale.ROOT);
+        return runs.stream()
+                .filter(run -> matches(query.first("verdict"), verdictId(run)))
+                .filter(run -> matches(query.first("workload"), name(run, RunInfo::workload)))
+                .filter(run -> matches(query.first("system"), name(run, RunInfo::system)))
+                .filter(run -> text.isEmpty() || searchText(run).contains(text))
+                .toList();
+    }
+
+    private static boolean matches(String filter, String value) {
+        return filter.isEmpty() || filter.equals(value);
+    }
+
+    /** Returns the text that the search field matches: id, reason, version and command line. */
+    private static String searchText(RunSummary run) {
+        RunInfo info = run.info();
+        String command = info == null ? "" : info.software() + " " + String.join(" ", info.commandLine());
+        return (run.id() + " " + run.reason() + " " + command).toLowerCase(Locale.ROOT);
+    }
+
+    private static String verdictId(RunSummary run) {
+        Verdict verdict = run.verdict();
+        return verdict == null ? "none" : verdict.id();
+    }
+
+    private static String name(RunSummary run, Function<RunInfo, String> part) {
+        RunInfo info = run.info();
+        return info == null ? "" : part.apply(info);
+    }
+
+    private static List<String> names(List<RunSummary> runs, Function<RunInfo, String> part) {
+        return runs.stream()
+                .map(run -> name(run, part))
+                .filter(name -> !name.isEmpty())
+                .distinct()
+                .sorted()
+                .toList();
+    }
+
+    private static List<Choice> choices(List<String> names, String selected) {
+        return names.stream()
+                .map(name -> new Choice(name, name.equals(selected)))
+                .toList();
+    }
+
+    private static Line line(RunSummary run) {
+        Verdict verdict = run.verdict();
+        RunInfo info = run.info();
+        String glyph = verdict == null ? "…" : Page.glyph(verdict);
+        boolean running =
+                verdict == null && recentlyModified(run.directory().history().newestFile());
+        return new Line(
+                run.id(),
+                CLOCK.format(run.started()),
+                info == null ? "?" : info.workload(),
+                info == null ? "?" : info.software() + ", " + info.environment(),
+                info == null ? "" : info.describeSettings(),
+                info == null ? "?" : String.valueOf(info.seed()),
+                verdict == null ? "unknown" : verdict.id(),
+                glyph + " " + (verdict == null ? "none" : verdict.id()),
+                verdict != null ? run.reason() : running ? "running" : "no verdict: still running, or killed",
+                Files.isRegularFile(run.directory().reportFile()));
+    }
+
+    private static boolean recentlyModified(Path history) {
+        try {
+            Instant changed = Files.getLastModifiedTime(history).toInstant();
+            return changed.isAfter(Instant.now().minus(RUNNING_THRESHOLD));
+        } catch (IOException e) {
+            return false; // no history file
+        }
+    }
+
+    private static String page(RequestTarget query, int page) {
+        StringBuilder address = new StringBuilder("/?page=" + page);
+        for (String name : List.of("text", "verdict", "workload", "system")) {
+            if (!query.first(name).isEmpty()) {
+                address.append('&')
+                        .append(name)
+                        .append('=')
+                        .append(URLEncoder.encode(query.first(name), StandardCharsets.UTF_8));
+            }
+        }
+        return address.toString();
+    }
+
+    private record Choice(String name, boolean selected) {}
+
+    private record Line(
+            String id,
+            String started,
+            String workload,
+            String system,
+            String settings,
+            String seed,
+            String verdict,
+            String chip,
+            String reason,
+            boolean report) {}
+
+    private record Model(
+            List<CampaignRow> campaigns,
+            List<TuningRow> tunings,
+            boolean truncated,
+            String text,
+            List<Choice> verdicts,
+            List<Choice> workloads,
+            List<Choice> systems,
+            List<Line> runs,
+            String range,
+            String newer,
+            String older,
+            boolean none) {}
+}

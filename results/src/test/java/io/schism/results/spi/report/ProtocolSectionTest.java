@@ -1,0 +1,63 @@
+package io.schism.results.spi.report;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.schism.checkers.CheckResult;
+import io.schism.checkers.raft.Quorums;
+import io.schism.checkers.raft.Quorums.Changes;
+import io.schism.checkers.raft.RaftEvent.Bootstrapped;
+import io.schism.checkers.raft.RaftEvent.Sent;
+import io.schism.checkers.raft.RaftMessage;
+import io.schism.checkers.raft.RaftMessage.MessageType;
+import io.schism.checkers.raft.RaftRule;
+import io.schism.checkers.raft.RaftRule.Circumstance;
+import io.schism.checkers.raft.RaftRule.Deviation;
+import io.schism.checkers.spi.raft.ProtocolMode;
+import io.schism.checkers.spi.raft.ProtocolReport;
+import io.schism.checkers.spi.raft.RaftChecker;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+final class ProtocolSectionTest {
+    private static ProtocolReport doubleVote(Deviation... deviations) {
+        RaftChecker checker = new RaftChecker();
+        checker.accept(new Bootstrapped(
+                0, 0, List.of("a", "b", "c"), Quorums.majorities(Changes.ON_APPEND), List.of(deviations)));
+        checker.accept(new Sent(1, RaftMessage.of(MessageType.VOTE_RESPONSE, "b", "a", 1), 0));
+        checker.accept(new Sent(2, RaftMessage.of(MessageType.VOTE_RESPONSE, "b", "<c>", 1), 0));
+        return checker.report();
+    }
+
+    @Test
+    void drawsOnlyViolationsThatAreNoEvidence() {
+        assertThat(ProtocolSection.of(List.of(doubleVote().result(ProtocolMode.ADVISORY))))
+                .singleElement()
+                .satisfies(section -> assertThat(section.image()).startsWith("data:image/svg+xml"));
+        assertThat(ProtocolSection.of(List.of(doubleVote().result(ProtocolMode.ENFORCE))))
+                .isEmpty();
+    }
+
+    @Test
+    void callsADeviationKnownOnlyIfItIsExcusedForTheBuild() {
+        Deviation known = new Deviation("forgotten-vote", RaftRule.ONE_VOTE_PER_TERM, Circumstance.ANY);
+        List<CheckResult> results = Stream.of(known, known.suspected())
+                .map(deviation -> doubleVote(deviation).result(ProtocolMode.ADVISORY))
+                .toList();
+
+        assertThat(ProtocolSection.of(results))
+                .extracting(ProtocolSection::status)
+                .containsExactly("known: forgotten-vote", "advisory");
+    }
+
+    @Test
+    void callsNeitherAViolationNorAGapValid() {
+        List<CheckResult> results = Stream.of(doubleVote(), ProtocolReport.notChecked("TLS"))
+                .map(report -> report.result(ProtocolMode.ADVISORY))
+                .toList();
+
+        assertThat(CheckerSection.of(results))
+                .extracting(CheckerSection::verdict)
+                .containsExactly("advisory", "not checked");
+    }
+}
