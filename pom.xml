@@ -162,16 +162,6 @@
       </dependency>
       <dependency>
         <groupId>io.schism</groupId>
-        <artifactId>schism-process</artifactId>
-        <version>${project.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>io.schism</groupId>
-        <artifactId>schism-contract</artifactId>
-        <version>${project.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>io.schism</groupId>
         <artifactId>schism-explore</artifactId>
         <version>${project.version}</version>
       </dependency>

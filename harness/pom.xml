@@ -13,8 +13,6 @@
 
   <modules>
     <module>api</module>
-    <module>libraries/process</module>
-    <module>libraries/contract</module>
     <module>libraries/grpc</module>
     <module>libraries/maven</module>
     <module>state-machine</module>

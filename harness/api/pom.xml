@@ -8,7 +8,7 @@
     <version>0.1.0</version>
   </parent>
   <artifactId>schism-api</artifactId>
-  <description>The interfaces that systems and environments implement.</description>
+  <description>The interfaces that systems and environments implement, and the code that they share.</description>
 
   <properties>
     <schism.test.threads>4</schism.test.threads>

@@ -37,14 +37,6 @@
     </dependency>
     <dependency>
       <groupId>io.schism</groupId>
-      <artifactId>schism-process</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>io.schism</groupId>
-      <artifactId>schism-contract</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>io.schism</groupId>
       <artifactId>schism-state-machine</artifactId>
     </dependency>
     <dependency>

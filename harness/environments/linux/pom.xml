@@ -25,10 +25,6 @@
       <artifactId>schism-api</artifactId>
     </dependency>
     <dependency>
-      <groupId>io.schism</groupId>
-      <artifactId>schism-process</artifactId>
-    </dependency>
-    <dependency>
       <groupId>com.github.jnr</groupId>
       <artifactId>jnr-ffi</artifactId>
     </dependency>

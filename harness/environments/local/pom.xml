@@ -26,15 +26,6 @@
     </dependency>
     <dependency>
       <groupId>io.schism</groupId>
-      <artifactId>schism-process</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>io.schism</groupId>
-      <artifactId>schism-contract</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>io.schism</groupId>
       <artifactId>schism-linux</artifactId>
     </dependency>
     <dependency>

@@ -26,10 +26,6 @@
     </dependency>
     <dependency>
       <groupId>io.schism</groupId>
-      <artifactId>schism-process</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>io.schism</groupId>
       <artifactId>schism-linux</artifactId>
     </dependency>
     <dependency>

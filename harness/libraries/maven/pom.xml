@@ -14,7 +14,7 @@
   <dependencies>
     <dependency>
       <groupId>io.schism</groupId>
-      <artifactId>schism-process</artifactId>
+      <artifactId>schism-api</artifactId>
     </dependency>
     <dependency>
       <groupId>eu.maveniverse.maven.mima</groupId>

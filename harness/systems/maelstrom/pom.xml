@@ -32,10 +32,6 @@
       <groupId>io.schism</groupId>
       <artifactId>schism-api</artifactId>
     </dependency>
-    <dependency>
-      <groupId>io.schism</groupId>
-      <artifactId>schism-process</artifactId>
-    </dependency>
   </dependencies>
 
   <profiles>

@@ -38,10 +38,6 @@
     </dependency>
     <dependency>
       <groupId>io.schism</groupId>
-      <artifactId>schism-process</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>io.schism</groupId>
       <artifactId>schism-grpc</artifactId>
     </dependency>
     <dependency>
@@ -77,11 +73,6 @@
     <dependency>
       <groupId>io.schism</groupId>
       <artifactId>schism-local</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>io.schism</groupId>
-      <artifactId>schism-contract</artifactId>
       <scope>test</scope>
     </dependency>
   </dependencies>

@@ -41,10 +41,6 @@
       <artifactId>schism-api</artifactId>
     </dependency>
     <dependency>
-      <groupId>io.schism</groupId>
-      <artifactId>schism-process</artifactId>
-    </dependency>
-    <dependency>
       <groupId>info.picocli</groupId>
       <artifactId>picocli</artifactId>
     </dependency>

@@ -34,10 +34,6 @@
     </dependency>
     <dependency>
       <groupId>io.schism</groupId>
-      <artifactId>schism-process</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>io.schism</groupId>
       <artifactId>schism-core</artifactId>
     </dependency>
     <dependency>

@@ -1,9 +1,9 @@
 package io.schism.cli;
 
+import io.schism.api.system.ContractReport;
 import io.schism.cli.spi.console.ExitCode;
 import io.schism.cli.spi.console.Interrupts;
 import io.schism.cli.spi.console.UsageException;
-import io.schism.contract.ContractReport;
 import io.schism.core.spi.doctor.Doctor;
 import io.schism.core.spi.options.RunConfiguration;
 import io.schism.core.spi.options.RunOptions;

@@ -1,7 +1,7 @@
 package io.schism.cli;
 
-import io.schism.process.spi.JvmOptions;
-import io.schism.process.spi.Subprocess;
+import io.schism.api.spi.process.JvmOptions;
+import io.schism.api.spi.process.Subprocess;
 import java.io.File;
 import java.io.IOException;
 import java.io.PrintWriter;

@@ -8,12 +8,12 @@ import io.schism.api.cluster.Pausable;
 import io.schism.api.environment.provider.OwnEnvironment;
 import io.schism.api.process.ProcessCluster;
 import io.schism.api.spi.client.ClientWorkloads;
+import io.schism.api.system.ContractReport;
 import io.schism.api.system.Database;
 import io.schism.api.system.DatabaseProvider;
 import io.schism.api.system.SystemWorkloads;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Verdict;
-import io.schism.contract.ContractReport;
 import io.schism.core.internal.request.AccompaniedRun;
 import io.schism.core.internal.request.NoWorkload;
 import io.schism.core.spi.doctor.Doctor;
@@ -258,7 +258,7 @@ public final class ClusterTest {
 
     /**
      * Checks the adapter instead of the system: starts a cluster and asserts that it meets the
-     * {@link io.schism.contract.spi.Contract}. Only the settings and the workload apply.
+     * {@link io.schism.api.spi.contract.Contract}. Only the settings and the workload apply.
      *
      * @throws AssertionError if a check fails; the message says what is wrong and how to fix it
      */

@@ -91,7 +91,7 @@ class PackageLayoutTest {
                         "results",
                         "state-machine",
                         "simulation",
-                        "contract",
+                        
                         "core",
                         "cli",
                         "junit",

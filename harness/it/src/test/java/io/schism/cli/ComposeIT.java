@@ -5,12 +5,12 @@ import static org.junit.jupiter.api.Assumptions.abort;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.schism.api.environment.EnvironmentException;
+import io.schism.api.spi.process.SearchPath;
 import io.schism.core.spi.plugin.Plugins;
 import io.schism.docker.StandInImages;
 import io.schism.docker.internal.DockerEngine;
 import io.schism.docker.internal.image.LocalImages;
 import io.schism.linux.Requires;
-import io.schism.process.spi.SearchPath;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;

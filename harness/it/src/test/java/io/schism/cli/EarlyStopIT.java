@@ -3,8 +3,8 @@ package io.schism.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.schism.api.Await;
+import io.schism.api.spi.process.JvmOptions;
 import io.schism.cli.spi.console.ExitCode;
-import io.schism.process.spi.JvmOptions;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;

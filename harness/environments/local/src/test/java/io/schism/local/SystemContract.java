@@ -4,12 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import io.schism.api.Await;
+import io.schism.api.spi.contract.Contract;
 import io.schism.api.system.Administration;
 import io.schism.api.system.ClientContext;
+import io.schism.api.system.ContractReport;
 import io.schism.api.system.Database;
 import io.schism.api.system.Leadership;
-import io.schism.contract.ContractReport;
-import io.schism.contract.spi.Contract;
 import io.schism.local.internal.LocalEnvironment;
 import io.schism.local.internal.LocalNodes;
 import io.schism.nemesis.FaultException;

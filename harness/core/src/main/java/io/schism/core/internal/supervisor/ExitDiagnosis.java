@@ -1,9 +1,9 @@
 package io.schism.core.internal.supervisor;
 
+import io.schism.api.spi.process.CrashReport;
+import io.schism.api.spi.process.CrashReport.Severity;
 import io.schism.checkers.spi.Formats;
 import io.schism.nemesis.control.ProcessExit;
-import io.schism.process.spi.CrashReport;
-import io.schism.process.spi.CrashReport.Severity;
 import io.schism.results.Incident.LoggedError;
 import java.util.List;
 import java.util.Optional;

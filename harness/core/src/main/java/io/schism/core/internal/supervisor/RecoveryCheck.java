@@ -2,6 +2,8 @@ package io.schism.core.internal.supervisor;
 
 import io.schism.api.environment.Environment;
 import io.schism.api.spi.admin.Readiness;
+import io.schism.api.spi.process.CrashReport;
+import io.schism.api.spi.process.ExitWatch;
 import io.schism.api.system.Lifecycle;
 import io.schism.api.system.LogPatterns;
 import io.schism.checkers.Exemption;
@@ -14,8 +16,6 @@ import io.schism.nemesis.control.Control;
 import io.schism.nemesis.control.MembershipControl;
 import io.schism.nemesis.control.Node;
 import io.schism.nemesis.family.Controls;
-import io.schism.process.spi.CrashReport;
-import io.schism.process.spi.ExitWatch;
 import io.schism.results.Incident;
 import java.time.Duration;
 import java.util.List;

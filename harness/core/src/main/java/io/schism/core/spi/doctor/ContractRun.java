@@ -2,10 +2,10 @@ package io.schism.core.spi.doctor;
 
 import io.schism.api.environment.Environment;
 import io.schism.api.environment.EnvironmentException;
+import io.schism.api.spi.contract.Contract;
+import io.schism.api.system.ContractReport;
 import io.schism.api.system.Database;
 import io.schism.api.system.Lifecycle;
-import io.schism.contract.ContractReport;
-import io.schism.contract.spi.Contract;
 import io.schism.core.spi.options.Environments;
 import io.schism.core.spi.options.RunConfiguration;
 import io.schism.core.spi.options.RunFacts;

@@ -2,6 +2,7 @@ package io.schism.core.spi.options;
 
 import io.schism.api.environment.provider.OwnEnvironment;
 import io.schism.api.environment.provider.Placement;
+import io.schism.api.spi.process.Sha256;
 import io.schism.api.system.Binaries;
 import io.schism.api.system.Database;
 import io.schism.api.system.DatabaseProvider;
@@ -12,7 +13,6 @@ import io.schism.api.system.TestDefaults;
 import io.schism.checkers.spi.Formats;
 import io.schism.core.internal.load.Preload;
 import io.schism.nemesis.control.Node;
-import io.schism.process.spi.Sha256;
 import io.schism.results.RunInfo;
 import io.schism.results.spec.TestKey;
 import io.schism.results.spec.TestSpec;

@@ -1,11 +1,11 @@
 package io.schism.docker.internal;
 
 import io.schism.api.environment.NodeUsage;
+import io.schism.api.spi.process.ProcessTable;
+import io.schism.api.spi.process.Shell;
+import io.schism.api.spi.process.Signals;
 import io.schism.docker.internal.sidecar.Sidecar;
 import io.schism.nemesis.FaultException;
-import io.schism.process.spi.ProcessTable;
-import io.schism.process.spi.Shell;
-import io.schism.process.spi.Signals;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

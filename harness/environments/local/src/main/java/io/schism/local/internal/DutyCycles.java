@@ -1,12 +1,12 @@
 package io.schism.local.internal;
 
+import io.schism.api.spi.process.Shell;
+import io.schism.api.spi.process.Signals;
 import io.schism.linux.spi.limits.CpuLimits;
 import io.schism.nemesis.FaultException;
 import io.schism.nemesis.Polling;
 import io.schism.nemesis.control.Node;
 import io.schism.nemesis.spi.thread.RecurringTask;
-import io.schism.process.spi.Shell;
-import io.schism.process.spi.Signals;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;

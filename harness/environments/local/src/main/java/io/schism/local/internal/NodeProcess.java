@@ -1,18 +1,18 @@
 package io.schism.local.internal;
 
 import io.schism.api.environment.LaunchSpec;
+import io.schism.api.spi.process.ExitWatch;
+import io.schism.api.spi.process.JvmOptions;
+import io.schism.api.spi.process.ProcessTable;
+import io.schism.api.spi.process.SearchPath;
+import io.schism.api.spi.process.Shell;
+import io.schism.api.spi.process.Signals;
+import io.schism.api.spi.process.Subprocess;
 import io.schism.nemesis.FaultException;
 import io.schism.nemesis.Polling;
 import io.schism.nemesis.control.Node;
 import io.schism.nemesis.control.ProcessControl.State;
 import io.schism.nemesis.spi.thread.Uninterrupted;
-import io.schism.process.spi.ExitWatch;
-import io.schism.process.spi.JvmOptions;
-import io.schism.process.spi.ProcessTable;
-import io.schism.process.spi.SearchPath;
-import io.schism.process.spi.Shell;
-import io.schism.process.spi.Signals;
-import io.schism.process.spi.Subprocess;
 import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;

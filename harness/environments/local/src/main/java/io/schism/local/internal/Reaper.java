@@ -1,8 +1,8 @@
 package io.schism.local.internal;
 
 import io.schism.api.environment.EnvironmentException;
-import io.schism.process.spi.LineProcess;
-import io.schism.process.spi.Shell;
+import io.schism.api.spi.process.LineProcess;
+import io.schism.api.spi.process.Shell;
 import io.schism.results.spi.file.ResourceText;
 import java.io.IOException;
 import java.time.Duration;

@@ -3,8 +3,8 @@ package io.schism.local.internal;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.schism.api.Await;
-import io.schism.process.spi.ProcessTable;
-import io.schism.process.spi.Shell;
+import io.schism.api.spi.process.ProcessTable;
+import io.schism.api.spi.process.Shell;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;

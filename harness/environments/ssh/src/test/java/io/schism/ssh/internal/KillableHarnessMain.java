@@ -1,12 +1,12 @@
 package io.schism.ssh.internal;
 
 import io.schism.api.environment.LaunchSpec;
+import io.schism.api.spi.process.SearchPath;
 import io.schism.linux.spi.image.ImageSpec;
 import io.schism.nemesis.control.Control;
 import io.schism.nemesis.control.Link;
 import io.schism.nemesis.control.LinkImpairment;
 import io.schism.nemesis.control.Node;
-import io.schism.process.spi.SearchPath;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;

@@ -2,6 +2,8 @@ package io.schism.core.spi.run;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.schism.api.spi.process.SearchPath;
+import io.schism.api.spi.process.Sha256;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Verdict;
 import io.schism.checkers.spi.raft.ProtocolMode;
@@ -10,8 +12,6 @@ import io.schism.core.spi.options.RunConfiguration;
 import io.schism.core.spi.options.RunOptions;
 import io.schism.core.spi.verdict.RunOutcome;
 import io.schism.linux.Requires;
-import io.schism.process.spi.SearchPath;
-import io.schism.process.spi.Sha256;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -2,12 +2,12 @@ package io.schism.nightly.internal.kubernetes;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.schism.api.spi.process.JvmOptions;
 import io.schism.checkers.Verdict;
 import io.schism.cli.Main;
 import io.schism.nemesis.Polling;
 import io.schism.nightly.internal.report.CampaignDirectory;
 import io.schism.nightly.internal.report.CampaignRun;
-import io.schism.process.spi.JvmOptions;
 import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;

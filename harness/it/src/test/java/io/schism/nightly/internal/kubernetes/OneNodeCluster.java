@@ -3,9 +3,9 @@ package io.schism.nightly.internal.kubernetes;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.schism.api.spi.process.SearchPath;
+import io.schism.api.spi.process.Subprocess;
 import io.schism.docker.internal.image.HarnessImages;
-import io.schism.process.spi.SearchPath;
-import io.schism.process.spi.Subprocess;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;

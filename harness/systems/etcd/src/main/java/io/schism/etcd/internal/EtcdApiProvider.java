@@ -2,11 +2,11 @@ package io.schism.etcd.internal;
 
 import io.schism.api.environment.EnvironmentException;
 import io.schism.api.environment.NodeConfig;
+import io.schism.api.spi.process.SearchPath;
 import io.schism.api.system.Database;
 import io.schism.api.system.Settings;
 import io.schism.api.system.SystemOptions;
 import io.schism.nemesis.schedule.Parameter;
-import io.schism.process.spi.SearchPath;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;

@@ -1,7 +1,7 @@
 package io.schism.etcd.internal;
 
 import io.schism.api.environment.EnvironmentException;
-import io.schism.process.spi.SearchPath;
+import io.schism.api.spi.process.SearchPath;
 import io.schism.results.spi.file.DirectoryTree;
 import io.schism.results.spi.report.CommandLine;
 import java.io.IOException;

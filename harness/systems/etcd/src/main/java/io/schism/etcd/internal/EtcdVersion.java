@@ -1,7 +1,7 @@
 package io.schism.etcd.internal;
 
 import io.schism.api.environment.EnvironmentException;
-import io.schism.process.spi.Subprocess;
+import io.schism.api.spi.process.Subprocess;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Comparator;

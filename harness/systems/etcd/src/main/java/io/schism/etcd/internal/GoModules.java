@@ -1,7 +1,7 @@
 package io.schism.etcd.internal;
 
-import io.schism.process.spi.SearchPath;
-import io.schism.process.spi.Subprocess;
+import io.schism.api.spi.process.SearchPath;
+import io.schism.api.spi.process.Subprocess;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -1,9 +1,9 @@
 package io.schism.etcd.internal;
 
 import io.schism.api.environment.EnvironmentException;
+import io.schism.api.spi.process.Sha256;
 import io.schism.api.system.ReleaseFetcher;
 import io.schism.maven.spi.MavenRepositories;
-import io.schism.process.spi.Sha256;
 import io.schism.results.spi.file.ResourceText;
 import io.schism.results.spi.report.CommandLine;
 import java.io.IOException;

@@ -1,9 +1,9 @@
 package io.schism.etcd.internal;
 
 import io.schism.api.environment.EnvironmentException;
+import io.schism.api.spi.process.SearchPath;
+import io.schism.api.spi.process.Subprocess;
 import io.schism.api.system.ReleaseFetcher;
-import io.schism.process.spi.SearchPath;
-import io.schism.process.spi.Subprocess;
 import io.schism.results.spi.report.CommandLine;
 import java.io.IOException;
 import java.net.URI;

@@ -1,11 +1,11 @@
 package io.schism.etcd.internal;
 
 import io.schism.api.environment.EnvironmentException;
+import io.schism.api.spi.process.ExitWatch;
+import io.schism.api.spi.process.LineProcess;
+import io.schism.api.spi.process.Shell;
 import io.schism.nemesis.control.Node;
 import io.schism.nemesis.control.ProcessExit;
-import io.schism.process.spi.ExitWatch;
-import io.schism.process.spi.LineProcess;
-import io.schism.process.spi.Shell;
 import io.schism.results.spi.file.DirectoryTree;
 import java.io.IOException;
 import java.net.InetAddress;

@@ -1,9 +1,9 @@
 package io.schism.ratis.internal;
 
 import io.schism.api.environment.EnvironmentException;
-import io.schism.process.spi.JvmOptions;
-import io.schism.process.spi.Sha256;
-import io.schism.process.spi.Subprocess;
+import io.schism.api.spi.process.JvmOptions;
+import io.schism.api.spi.process.Sha256;
+import io.schism.api.spi.process.Subprocess;
 import io.schism.ratis.internal.node.Rehearsal;
 import java.io.File;
 import java.io.IOException;

@@ -1,8 +1,8 @@
 package io.schism.ratis.internal;
 
 import io.schism.api.environment.EnvironmentException;
+import io.schism.api.spi.process.SearchPath;
 import io.schism.maven.spi.MavenRepositories;
-import io.schism.process.spi.SearchPath;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;

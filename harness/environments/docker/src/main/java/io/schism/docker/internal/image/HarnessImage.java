@@ -1,9 +1,9 @@
 package io.schism.docker.internal.image;
 
+import io.schism.api.spi.process.JvmOptions;
+import io.schism.api.spi.process.SearchPath;
 import io.schism.linux.spi.image.ImageSpec;
 import io.schism.linux.spi.image.RootFilesystem;
-import io.schism.process.spi.JvmOptions;
-import io.schism.process.spi.SearchPath;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;

@@ -1,12 +1,12 @@
 package io.schism.docker.internal.image;
 
 import io.schism.api.environment.EnvironmentException;
+import io.schism.api.spi.process.JvmOptions;
+import io.schism.api.spi.process.SearchPath;
 import io.schism.docker.internal.tunnel.Tunnel;
 import io.schism.linux.spi.image.ImageSpec;
 import io.schism.linux.spi.image.RootFilesystem;
 import io.schism.linux.spi.network.ContainerNetwork;
-import io.schism.process.spi.JvmOptions;
-import io.schism.process.spi.SearchPath;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;

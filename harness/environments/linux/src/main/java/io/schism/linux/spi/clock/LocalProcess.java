@@ -1,6 +1,6 @@
 package io.schism.linux.spi.clock;
 
-import io.schism.process.spi.Subprocess;
+import io.schism.api.spi.process.Subprocess;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.file.DirectoryStream;

@@ -1,13 +1,13 @@
 package io.schism.linux.spi.disk;
 
 import io.schism.api.environment.InternalFailure;
+import io.schism.api.spi.process.JvmOptions;
+import io.schism.api.spi.process.LineProcess;
 import io.schism.nemesis.FaultException;
 import io.schism.nemesis.control.DiskControl.FileListener;
 import io.schism.nemesis.control.DiskControl.Interest;
 import io.schism.nemesis.control.DiskControl.Subscription;
 import io.schism.nemesis.control.Node;
-import io.schism.process.spi.JvmOptions;
-import io.schism.process.spi.LineProcess;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

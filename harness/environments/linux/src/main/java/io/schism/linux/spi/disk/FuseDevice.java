@@ -1,6 +1,6 @@
 package io.schism.linux.spi.disk;
 
-import io.schism.process.spi.SearchPath;
+import io.schism.api.spi.process.SearchPath;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;

@@ -1,10 +1,10 @@
 package io.schism.linux.spi.step;
 
 import io.schism.api.environment.LaunchSpec;
+import io.schism.api.spi.process.JvmOptions;
+import io.schism.api.spi.process.Shell;
 import io.schism.linux.spi.clock.FrozenClock;
 import io.schism.linux.spi.step.Tracer.Event;
-import io.schism.process.spi.JvmOptions;
-import io.schism.process.spi.Shell;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.OutputStream;

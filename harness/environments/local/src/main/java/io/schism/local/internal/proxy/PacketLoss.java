@@ -1,9 +1,9 @@
 package io.schism.local.internal.proxy;
 
+import io.schism.api.spi.process.SearchPath;
+import io.schism.api.spi.process.Subprocess;
 import io.schism.nemesis.FaultException;
 import io.schism.nemesis.Polling;
-import io.schism.process.spi.SearchPath;
-import io.schism.process.spi.Subprocess;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;

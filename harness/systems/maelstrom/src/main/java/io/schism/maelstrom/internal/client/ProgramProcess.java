@@ -1,9 +1,9 @@
 package io.schism.maelstrom.internal.client;
 
+import io.schism.api.spi.process.Shell;
 import io.schism.checkers.spi.Formats;
 import io.schism.maelstrom.internal.bus.ProtocolViolations;
 import io.schism.nemesis.spi.thread.DaemonThread;
-import io.schism.process.spi.Shell;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;

@@ -1,6 +1,6 @@
 package io.schism.explore.internal.engine;
 
-import io.schism.process.spi.CrashReport;
+import io.schism.api.spi.process.CrashReport;
 import io.schism.results.Incident.LoggedError;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;

@@ -1,6 +1,7 @@
 package io.schism.explore.internal.engine;
 
 import io.schism.api.environment.LaunchSpec;
+import io.schism.api.spi.process.CrashReport;
 import io.schism.api.system.EmbeddedServers;
 import io.schism.api.system.LockStep;
 import io.schism.api.system.LockStep.Message;
@@ -20,7 +21,6 @@ import io.schism.nemesis.control.DiskControl.FileOperation;
 import io.schism.nemesis.control.DiskControl.Interest;
 import io.schism.nemesis.control.DiskControl.Subscription;
 import io.schism.nemesis.control.Node;
-import io.schism.process.spi.CrashReport;
 import io.schism.results.Incident;
 import io.schism.results.RoleChange;
 import java.io.IOException;

@@ -2,6 +2,7 @@ package io.schism.explore.internal.run;
 
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonGenerator;
+import io.schism.api.spi.process.Sha256;
 import io.schism.checkers.Budget;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.history.History;
@@ -19,7 +20,6 @@ import io.schism.explore.internal.engine.Episode;
 import io.schism.explore.internal.schedule.Reproducer;
 import io.schism.explore.internal.search.EpisodePool;
 import io.schism.nemesis.control.Node;
-import io.schism.process.spi.Sha256;
 import io.schism.results.RunInfo;
 import io.schism.results.RunRecord;
 import io.schism.results.spec.TestKey;

@@ -1,6 +1,7 @@
 package io.schism.learn.internal.command;
 
 import io.schism.api.environment.EnvironmentException;
+import io.schism.api.spi.process.SearchPath;
 import io.schism.cli.spi.console.ExitCode;
 import io.schism.cli.spi.console.HelpPosition;
 import io.schism.cli.spi.console.Interrupts;
@@ -15,7 +16,6 @@ import io.schism.learn.internal.lessons.Playthrough;
 import io.schism.learn.internal.lessons.Recordings;
 import io.schism.learn.internal.lessons.Scores;
 import io.schism.learn.internal.play.LiveServer;
-import io.schism.process.spi.SearchPath;
 import io.schism.results.spi.report.CommandLine;
 import java.io.BufferedReader;
 import java.io.IOException;

@@ -2,8 +2,8 @@ package io.schism.learn.internal.command;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.schism.api.spi.process.Subprocess;
 import io.schism.cli.CommandRun;
-import io.schism.process.spi.Subprocess;
 import java.io.IOException;
 import org.junit.jupiter.api.Test;
 

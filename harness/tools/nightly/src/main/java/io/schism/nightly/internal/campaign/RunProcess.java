@@ -1,11 +1,11 @@
 package io.schism.nightly.internal.campaign;
 
 import io.schism.api.environment.EnvironmentException;
+import io.schism.api.spi.process.JvmOptions;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Verdict;
 import io.schism.core.spi.verdict.StoredRun;
 import io.schism.nightly.internal.report.CampaignRun;
-import io.schism.process.spi.JvmOptions;
 import io.schism.results.spec.TestFile;
 import io.schism.results.spec.TestKey;
 import io.schism.results.spec.TestSpec;

@@ -1,5 +1,6 @@
 package io.schism.nightly.internal.command;
 
+import io.schism.api.spi.process.Sha256;
 import io.schism.cli.Main;
 import io.schism.cli.spi.console.ExitCode;
 import io.schism.cli.spi.console.HelpPosition;
@@ -9,7 +10,6 @@ import io.schism.cli.spi.console.UsageException;
 import io.schism.core.spi.run.Replayer;
 import io.schism.nightly.internal.campaign.Bisect;
 import io.schism.nightly.internal.campaign.RunReplayer;
-import io.schism.process.spi.Sha256;
 import io.schism.results.RunInfo;
 import io.schism.results.spec.TestKey;
 import io.schism.results.spec.TestSpec;

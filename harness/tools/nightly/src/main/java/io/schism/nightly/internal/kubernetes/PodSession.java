@@ -1,14 +1,14 @@
 package io.schism.nightly.internal.kubernetes;
 
 import io.schism.api.environment.EnvironmentException;
+import io.schism.api.spi.process.JvmOptions;
+import io.schism.api.spi.process.Subprocess;
 import io.schism.core.spi.doctor.Doctor;
 import io.schism.nightly.internal.campaign.RemoteShards;
 import io.schism.nightly.internal.kubernetes.PodProtocol.Kind;
 import io.schism.nightly.internal.kubernetes.PodProtocol.Message;
 import io.schism.nightly.internal.kubernetes.PodProtocol.Stamp;
 import io.schism.nightly.internal.report.CampaignDirectory;
-import io.schism.process.spi.JvmOptions;
-import io.schism.process.spi.Subprocess;
 import io.schism.results.spi.store.AtomicFile;
 import io.schism.results.spi.store.Json;
 import java.io.EOFException;

@@ -1,0 +1,166 @@
+package io.schism.api.spi.process;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * What the log of a process says about its exit. Immutable.
+ *
+ * @param message the error in one line, without control characters
+ * @param frame the innermost function of the stack trace outside the runtime and logging libraries; may be empty
+ * @param lines the log around the error
+ */
+public record CrashReport(Severity severity, String message, String frame, List<String> lines) {
+    /** How well the message explains the exit. */
+    public enum Severity {
+        /** A panic or a fatal log entry, which always ends the process. */
+        FATAL,
+        /** An error shortly before the exit, which the process may have handled. */
+        ERROR,
+        /** Merely the last message. */
+        NONE
+    }
+
+    private static final int MAX_MESSAGES_AFTER_ERROR = 20;
+    private static final int LINES_BEFORE = 3;
+    private static final int LINES_AFTER = 25;
+    private static final int MAX_LINE_LENGTH = 1_000;
+    private static final int MAX_MESSAGE_LENGTH = 300;
+    private static final int MAX_SIGNATURE_LENGTH = 100;
+
+    /** Finds the last words of Go and the JVM, and the fatal levels of zap, logrus, capnslog and klog. */
+    private static final Pattern FATAL =
+            Pattern.compile("^(panic: |fatal error: |Terminating due to |# A fatal error |F\\d{4} )"
+                    + "|\"level\":\"(fatal|panic)\"|\\blevel=(fatal|panic)\\b|^\\S+ \\S+ C \\| ");
+
+    /** Matches the line in which a language runtime reports a fatal error. */
+    private static final Pattern REASON = Pattern.compile(
+            // Go, Rust, Zig
+            "panic: .*|fatal error: .*|thread .* panicked at .*|thread \\d+ panic: .*"
+                    // Java, Kotlin, Scala, Clojure
+                    + "|Exception in thread .*|Error: (Could not find or load|Unable to access|LinkageError).*"
+                    // Python, JavaScript, Dart: NameError: …, Uncaught TypeError: …, json.decoder.JSONDecodeError: …
+                    + "|(Uncaught )?(\\w+\\.)*\\w*(Error|Exception|Interrupt|Exit)( \\[\\w+])?(: .*)?"
+                    // C#, Swift, OCaml, C++, C, PHP
+                    + "|Unhandled exception.*|Fatal error: .*|terminate called .*|.*: Assertion .* failed\\.?|PHP"
+                    + " Fatal error: .*"
+                    // Elixir, Erlang, Ruby, Haskell
+                    + "|\\*\\* \\(.*|.*\\((\\w+::)*\\w*(Error|Exception)\\)|.*: (Prelude|user error).*"
+                    // A shell or env that cannot find or execute the program
+                    + "|env: .*|.*: (command )?not found|.*: cannot execute.*");
+
+    /** Matches uninformative lines that runtimes print after the error. */
+    private static final Pattern NOISE = Pattern.compile(
+            "Node\\.js v.*|note: .*|stack backtrace:|goroutine .*|created by .*|exit status \\d+|\\[signal"
+                    + " .*|.*\\(0x[0-9a-f?, .x]*\\)|[\\w./*()]+\\(.*\\)|Traceback .*|For more information .*|CallStack"
+                    + " .*|\\^+|Caused by: .*|During handling of .*");
+
+    /** Finds the message and the error of a structured log entry, in JSON or logfmt. */
+    private static final Pattern FIELD = Pattern.compile("\\b(?:msg|error)(?:\":|=)\"((?:[^\"\\\\]++|\\\\.)*+)\"");
+
+    /** Matches a stack frame of Java or Node.js, or else of Go, and captures the function. */
+    private static final Pattern FRAME = Pattern.compile("\\s+at ([^\\s(]+) ?\\(.*|(\\S+\\.\\S+)\\([^()]*\\)");
+
+    private static final Pattern LIBRARY = Pattern.compile(
+            "^(runtime|internal|sync|log|java|jdk|sun)[./]|uber\\.org/zap|logrus|capnslog|klog|Logger|Preconditions");
+
+    /** Finds what differs between occurrences: quoted and bracketed values, paths, and words with a digit. */
+    private static final Pattern VARIABLE =
+            Pattern.compile("\"[^\"]*\"|\\[[^]]*]|\\{.*|[\\w.-]*/[\\w./-]+|[\\w.-]*\\d[\\w.µ-]*");
+
+    public CrashReport {
+        lines = List.copyOf(lines);
+    }
+
+    /** Finds the last fatal error, or else a recent error, or else the last message. Empty if there is no message. */
+    public static Optional<CrashReport> in(List<String> log) {
+        List<String> lines =
+                log.stream().map(line -> truncate(line, MAX_LINE_LENGTH)).toList();
+        int error = -1;
+        int last = -1;
+        int messages = 0;
+        for (int i = lines.size() - 1; i >= 0; i--) {
+            String line = lines.get(i).stripTrailing();
+            // Stack frames are indented; the error message is not.
+            if (line.isEmpty() || Character.isWhitespace(line.charAt(0))) {
+                continue;
+            }
+            if (FATAL.matcher(line).find()) {
+                return Optional.of(at(i, Severity.FATAL, lines));
+            }
+            if (error >= 0 || messages > MAX_MESSAGES_AFTER_ERROR) {
+                continue;
+            }
+            if (REASON.matcher(line).matches()) {
+                error = i;
+            } else if (!NOISE.matcher(line).matches()) {
+                last = Math.max(last, i);
+                messages++;
+            }
+        }
+        if (error >= 0) {
+            return Optional.of(at(error, Severity.ERROR, lines));
+        }
+        return last < 0 ? Optional.empty() : Optional.of(at(last, Severity.NONE, lines));
+    }
+
+    private static CrashReport at(int index, Severity severity, List<String> log) {
+        String line = withContinuation(log.get(index).strip(), log, index);
+        String fields =
+                FIELD.matcher(line).results().map(field -> field.group(1)).collect(Collectors.joining(": "));
+        String message = fields.isEmpty() ? line : fields;
+        int end = Math.min(log.size(), index + LINES_AFTER);
+        // The root cause of a Java exception can follow any number of frames.
+        Stream<String> causes = log.stream()
+                .skip(end)
+                .filter(later -> later.startsWith("Caused by: "))
+                .limit(LINES_AFTER);
+        List<String> lines = Stream.concat(log.subList(Math.max(0, index - LINES_BEFORE), end).stream(), causes)
+                .map(CrashReport::printable)
+                .toList();
+        return new CrashReport(
+                severity, printable(truncate(message, MAX_MESSAGE_LENGTH)), frame(log.subList(index + 1, end)), lines);
+    }
+
+    private static String frame(List<String> trace) {
+        return trace.stream()
+                .map(FRAME::matcher)
+                .filter(Matcher::matches)
+                .map(frame -> frame.group(1) == null ? frame.group(2) : frame.group(1))
+                .filter(function -> !LIBRARY.matcher(function).find())
+                .findFirst()
+                // Module paths and the numbers of closures change between releases.
+                .map(function -> printable(function.replaceAll(".*/|[(*)]|\\.func[\\d.]+|\\$\\d+", "")))
+                .orElse("");
+    }
+
+    /** Returns what all occurrences of this error share: the message without its values, and the function. */
+    public String signature() {
+        String text = VARIABLE.matcher(message).replaceAll("_").replaceAll("_(?:[ :,]*+_)++", "_");
+        return truncate(text, MAX_SIGNATURE_LENGTH) + (frame.isEmpty() ? "" : " in " + frame);
+    }
+
+    /** Returns a log line without control characters, and cut to a readable length. */
+    public static String printable(String line) {
+        return truncate(line, MAX_LINE_LENGTH).replaceAll("[\\p{Cc}\\p{Cf}]", " ");
+    }
+
+    private static String truncate(String text, int length) {
+        return text.length() <= length ? text : text.substring(0, text.offsetByCodePoints(length, -1)) + "…";
+    }
+
+    /**
+     * Appends the following line to a Rust panic or a C++ {@code terminate} line, because those runtimes print the
+     * error message on a line of its own.
+     */
+    private static String withContinuation(String text, List<String> lines, int index) {
+        boolean continues = (text.startsWith("thread ") && text.endsWith(":")) || text.startsWith("terminate called ");
+        return continues && index + 1 < lines.size()
+                ? text + " " + lines.get(index + 1).strip()
+                : text;
+    }
+}
