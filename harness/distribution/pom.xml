@@ -263,8 +263,8 @@
               <targetClasses>
                 <param>io.schism.core.internal.recognition.*</param>
                 <param>io.schism.api.bugs.CauseSymptom</param>
-                <param>io.schism.etcd.internal.EtcdSymptom</param>
-                <param>io.schism.etcd.internal.LeaseSymptom</param>
+                <param>io.schism.etcd.internal.bugs.EtcdSymptom</param>
+                <param>io.schism.etcd.internal.bugs.LeaseSymptom</param>
               </targetClasses>
               <targetTests>
                 <param>io.schism.distribution.bugs.*RecognitionTest</param>

@@ -17,7 +17,7 @@ import io.schism.cli.ForkedJvm;
 import io.schism.core.spi.options.RunConfiguration;
 import io.schism.core.spi.options.RunOptions;
 import io.schism.core.spi.verdict.RunOutcome;
-import io.schism.etcd.internal.CertificateAuthority;
+import io.schism.etcd.internal.security.CertificateAuthority;
 import io.schism.grpc.spi.PinnedChannel;
 import io.schism.results.RoleChange.Role;
 import io.schism.results.spec.TestKey;

@@ -19,6 +19,15 @@ import io.schism.api.system.TestDefaults;
 import io.schism.api.system.timeouts.TimeoutModel;
 import io.schism.api.system.timeouts.Tunable;
 import io.schism.checkers.Evidence;
+import io.schism.etcd.internal.bugs.EtcdBugs;
+import io.schism.etcd.internal.bugs.JetcdBugs;
+import io.schism.etcd.internal.bugs.LeaseExpiryCause;
+import io.schism.etcd.internal.bugs.ServerBugs;
+import io.schism.etcd.internal.external.ExternalEtcd;
+import io.schism.etcd.internal.release.EtcdRelease;
+import io.schism.etcd.internal.release.EtcdReleases;
+import io.schism.etcd.internal.release.EtcdVersion;
+import io.schism.etcd.internal.settings.EtcdSettings;
 import io.schism.nemesis.schedule.Parameter;
 import io.schism.results.Cause;
 import io.schism.results.NodeEvent;
@@ -55,7 +64,7 @@ public final class EtcdProvider
                 LockStep,
                 LogFormat {
     /** The port that IANA has assigned to etcd's clients. */
-    static final int CLIENT_PORT = 2379;
+    public static final int CLIENT_PORT = 2379;
 
     @Override
     public LogLine parseLine(String line) {

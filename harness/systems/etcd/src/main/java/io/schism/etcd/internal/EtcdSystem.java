@@ -35,10 +35,37 @@ import io.schism.api.system.Upgrades;
 import io.schism.checkers.Checker;
 import io.schism.checkers.Guarantee;
 import io.schism.checkers.raft.RaftRule.Deviation;
-import io.schism.etcd.internal.EtcdSettings.Client;
-import io.schism.etcd.internal.EtcdSettings.Read;
-import io.schism.etcd.internal.EtcdSettings.Tls;
+import io.schism.etcd.internal.admin.EtcdMaintenance;
+import io.schism.etcd.internal.admin.EtcdMembership;
+import io.schism.etcd.internal.admin.EtcdReplica;
+import io.schism.etcd.internal.admin.EtcdRetuning;
+import io.schism.etcd.internal.admin.EtcdRoster;
+import io.schism.etcd.internal.admin.EtcdSnapshots;
+import io.schism.etcd.internal.admin.EtcdUpgrades;
+import io.schism.etcd.internal.client.EtcdErrors;
+import io.schism.etcd.internal.client.EtcdLeases;
+import io.schism.etcd.internal.client.EtcdMembers;
+import io.schism.etcd.internal.client.EtcdStore;
+import io.schism.etcd.internal.client.OptionalApi;
+import io.schism.etcd.internal.client.PinnedLibrary;
+import io.schism.etcd.internal.client.RangeStream;
+import io.schism.etcd.internal.external.ExternalEtcd;
+import io.schism.etcd.internal.external.Sandbox;
+import io.schism.etcd.internal.external.SharedHistory;
+import io.schism.etcd.internal.jetcd.ReleasedJetcd;
+import io.schism.etcd.internal.operator.EtcdOperator;
+import io.schism.etcd.internal.operator.OperatorCheck;
 import io.schism.etcd.internal.raft.EtcdDecoder;
+import io.schism.etcd.internal.release.EtcdRelease;
+import io.schism.etcd.internal.release.EtcdVersion;
+import io.schism.etcd.internal.security.EtcdAuth;
+import io.schism.etcd.internal.security.EtcdCertificates;
+import io.schism.etcd.internal.settings.EtcdFlags;
+import io.schism.etcd.internal.settings.EtcdIssue;
+import io.schism.etcd.internal.settings.EtcdSettings;
+import io.schism.etcd.internal.settings.EtcdSettings.Client;
+import io.schism.etcd.internal.settings.EtcdSettings.Read;
+import io.schism.etcd.internal.settings.EtcdSettings.Tls;
 import io.schism.grpc.spi.PinnedChannel;
 import io.schism.nemesis.control.AdminControl;
 import io.schism.nemesis.control.MembershipControl;
@@ -80,7 +107,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** An etcd cluster under test: starts its members, opens client sessions and provides the fault controls. */
-final class EtcdSystem
+public final class EtcdSystem
         implements Database,
                 Leadership,
                 ElectionTimeout,

@@ -3,6 +3,8 @@ package io.schism.etcd.internal;
 import io.schism.api.environment.EnvironmentException;
 import io.schism.api.spi.file.ScratchFiles;
 import io.schism.api.system.ClientContext;
+import io.schism.etcd.internal.client.EtcdErrors;
+import io.schism.etcd.internal.client.EtcdMembers;
 import io.schism.grpc.spi.PinnedChannel;
 import io.schism.nemesis.control.Node;
 import io.schism.nemesis.control.ProcessExit;

@@ -17,6 +17,8 @@ import io.schism.checkers.replay.StoreRequest.Txn;
 import io.schism.checkers.replay.StoreResponse.TxnResult;
 import io.schism.checkers.replay.StoreResponse.WatchResponse;
 import io.schism.checkers.replay.WatchOptions;
+import io.schism.etcd.internal.jetcd.ReleasedJetcd;
+import io.schism.etcd.internal.settings.EtcdSettings;
 import io.schism.local.SystemContract;
 import io.schism.nemesis.control.AdminControl;
 import io.schism.nemesis.control.AdminControl.Action;

@@ -16,6 +16,8 @@ import io.schism.api.system.ClientContext;
 import io.schism.api.system.Database;
 import io.schism.api.system.Leadership;
 import io.schism.api.system.Membership;
+import io.schism.etcd.internal.client.Bytes;
+import io.schism.etcd.internal.client.EtcdErrors;
 import io.schism.grpc.spi.PinnedChannel;
 import io.schism.local.SharedCluster;
 import io.schism.local.internal.LocalNodes;

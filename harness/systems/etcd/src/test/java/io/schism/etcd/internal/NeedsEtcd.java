@@ -3,6 +3,9 @@ package io.schism.etcd.internal;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.schism.api.environment.EnvironmentException;
+import io.schism.etcd.internal.jetcd.JetcdFetcher;
+import io.schism.etcd.internal.release.EtcdReleases;
+import io.schism.etcd.internal.release.KineReleases;
 import java.util.Optional;
 import org.junit.jupiter.api.Assumptions;
 

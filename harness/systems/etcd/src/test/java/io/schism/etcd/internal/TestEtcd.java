@@ -8,11 +8,11 @@ import java.util.Optional;
 import org.junit.jupiter.api.Assumptions;
 
 /** Creates etcd systems for tests, by default from the binary on the PATH. */
-final class TestEtcd {
+public final class TestEtcd {
     private TestEtcd() {}
 
     /** Creates a system from a specific etcd binary, given by path or version. */
-    static Database with(String program, Map<String, String> settings) {
+    public static Database with(String program, Map<String, String> settings) {
         return new EtcdProvider().create(SystemOptions.local(settings, Optional.of(program)));
     }
 
@@ -20,7 +20,7 @@ final class TestEtcd {
         return orSkip(Map.of());
     }
 
-    static Database orSkip(Map<String, String> settings) {
+    public static Database orSkip(Map<String, String> settings) {
         try {
             return with("etcd", settings);
         } catch (EnvironmentException missing) {

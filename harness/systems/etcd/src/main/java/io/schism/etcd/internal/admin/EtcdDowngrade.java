@@ -1,0 +1,148 @@
+package io.schism.etcd.internal.admin;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.Empty;
+import com.google.protobuf.InvalidProtocolBufferException;
+import com.google.protobuf.UnknownFieldSet;
+import com.google.protobuf.UnknownFieldSet.Field;
+import io.etcd.jetcd.api.StatusResponse;
+import io.grpc.MethodDescriptor;
+import io.grpc.MethodDescriptor.MethodType;
+import io.grpc.protobuf.ProtoUtils;
+import io.schism.api.spi.admin.OperatorClient;
+import io.schism.etcd.internal.client.EtcdMembers;
+import io.schism.etcd.internal.release.EtcdVersion;
+import io.schism.grpc.spi.PinnedChannel;
+import io.schism.nemesis.FaultException;
+import io.schism.nemesis.Polling;
+import io.schism.nemesis.control.Node;
+import io.schism.workloads.client.StoreException;
+import io.schism.workloads.client.StoreException.Kind;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+
+/**
+ * Prepares a cluster of etcd 3.6 or later for a downgrade to the previous minor version (see "Downgrading etcd
+ * clusters" in the etcd documentation). jetcd's stubs predate the Downgrade API, so messages are encoded by their field
+ * numbers in {@code rpc.proto}.
+ */
+final class EtcdDowngrade {
+    private static final int ENABLE = 1;
+    private static final int CANCEL = 2;
+    private static final int STORAGE_VERSION = 11;
+    private static final int DOWNGRADE_INFO = 13;
+
+    /**
+     * How long to retry a downgrade request. The cluster version lags an upgrade by a few seconds, and etcd rejects a
+     * downgrade until the cluster version has caught up.
+     */
+    private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(12);
+
+    private static final Duration MIGRATION_TIMEOUT = Duration.ofSeconds(10);
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(200);
+
+    private static final MethodDescriptor<Empty, Empty> DOWNGRADE = MethodDescriptor.<Empty, Empty>newBuilder()
+            .setType(MethodType.UNARY)
+            .setFullMethodName("etcdserverpb.Maintenance/Downgrade")
+            .setRequestMarshaller(ProtoUtils.marshaller(Empty.getDefaultInstance()))
+            .setResponseMarshaller(ProtoUtils.marshaller(Empty.getDefaultInstance()))
+            .build();
+
+    private final OperatorClient<PinnedChannel> operator;
+
+    EtcdDowngrade(OperatorClient<PinnedChannel> operator) {
+        this.operator = operator;
+    }
+
+    /**
+     * Enables the downgrade and waits until all members have migrated their storage.
+     *
+     * @throws FaultException if the cluster rejects the downgrade, or if a member does not migrate in time, in which
+     *     case the downgrade is cancelled
+     */
+    void enable(EtcdVersion target) {
+        String minor = target.major() + "." + target.minor();
+        operator.callWithQuorum("enable a downgrade to " + minor, REQUEST_TIMEOUT, channel -> {
+            if (!isInProgress(EtcdMembers.status(channel))) {
+                call(channel, ENABLE, minor);
+            }
+            return true;
+        });
+        Map<Node, String> storageVersions = Polling.until(
+                versions -> versions.size() == operator.sites().size()
+                        && versions.values().stream().allMatch(version -> version.startsWith(minor + ".")),
+                this::storageVersions,
+                POLL_INTERVAL,
+                MIGRATION_TIMEOUT);
+        if (storageVersions.size() < operator.sites().size()
+                || !storageVersions.values().stream().allMatch(version -> version.startsWith(minor + "."))) {
+            FaultException failure = new FaultException("not all members are ready for a downgrade to " + minor
+                    + "; their storage versions are " + storageVersions);
+            FaultException.rollBack(failure, this::cancel);
+            throw failure;
+        }
+    }
+
+    /**
+     * Cancels the downgrade if one is in progress. A member reports success even if the cancellation was not committed,
+     * so its status is checked as well.
+     */
+    void cancel() {
+        operator.callWithQuorum("cancel the downgrade", REQUEST_TIMEOUT, channel -> {
+            try {
+                call(channel, CANCEL, "");
+            } catch (StoreException e) {
+                if (!String.valueOf(e.getMessage()).contains("no inflight downgrade")) {
+                    throw e;
+                }
+            }
+            if (isInProgress(EtcdMembers.status(channel))) {
+                throw new StoreException(Kind.OTHER, "the downgrade is still in progress", null);
+            }
+            return true;
+        });
+    }
+
+    private Map<Node, String> storageVersions() {
+        return new TreeMap<>(operator.queryAll(channel -> text(EtcdMembers.status(channel), STORAGE_VERSION)));
+    }
+
+    private static void call(PinnedChannel channel, int action, String version) {
+        UnknownFieldSet fields = UnknownFieldSet.newBuilder()
+                .addField(1, Field.newBuilder().addVarint(action).build())
+                .addField(
+                        2,
+                        Field.newBuilder()
+                                .addLengthDelimited(ByteString.copyFromUtf8(version))
+                                .build())
+                .build();
+        var unused = channel.call(
+                DOWNGRADE, Empty.newBuilder().setUnknownFields(fields).build());
+    }
+
+    private static boolean isInProgress(StatusResponse status) {
+        return bytes(status, DOWNGRADE_INFO)
+                .filter(info -> {
+                    try {
+                        List<Long> enabled =
+                                UnknownFieldSet.parseFrom(info).getField(1).getVarintList();
+                        return enabled.contains(1L);
+                    } catch (InvalidProtocolBufferException e) {
+                        throw new StoreException(Kind.OTHER, "cannot parse the member's status: " + e, e);
+                    }
+                })
+                .isPresent();
+    }
+
+    private static String text(StatusResponse status, int field) {
+        return bytes(status, field).map(ByteString::toStringUtf8).orElse("unknown");
+    }
+
+    private static Optional<ByteString> bytes(StatusResponse status, int field) {
+        return status.getUnknownFields().getField(field).getLengthDelimitedList().stream()
+                .findFirst();
+    }
+}

@@ -1,0 +1,127 @@
+package io.schism.etcd.internal.admin;
+
+import io.etcd.jetcd.api.MaintenanceGrpc;
+import io.etcd.jetcd.api.SnapshotRequest;
+import io.etcd.jetcd.api.SnapshotResponse;
+import io.schism.api.environment.NodeConfig;
+import io.schism.api.environment.Provisioning;
+import io.schism.api.spi.admin.OperatorClient;
+import io.schism.api.spi.admin.SnapshotFile;
+import io.schism.etcd.internal.client.EtcdMembers;
+import io.schism.etcd.internal.release.EtcdRelease;
+import io.schism.etcd.internal.release.EtcdReleases;
+import io.schism.etcd.internal.settings.EtcdFlags;
+import io.schism.grpc.spi.PinnedChannel;
+import io.schism.nemesis.FaultException;
+import io.schism.nemesis.control.Node;
+import io.schism.nemesis.control.SnapshotControl;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
+
+/** Saves etcd snapshots and restores them with {@code etcdutl} or {@code etcdctl}, as an operator would. */
+public final class EtcdSnapshots implements SnapshotControl {
+    private static final Duration READ_TIMEOUT = Duration.ofSeconds(5);
+
+    private final OperatorClient<PinnedChannel> operator;
+    private final EtcdRoster roster;
+    private final String initialCluster;
+    private final Function<NodeConfig, String> peerUrl;
+
+    /**
+     * Creates the snapshot control for one cluster.
+     *
+     * @param initialCluster the {@code --initial-cluster} value of the original members
+     * @param peerUrl returns the peer URL that a node advertises
+     */
+    public EtcdSnapshots(
+            OperatorClient<PinnedChannel> operator,
+            EtcdRoster roster,
+            String initialCluster,
+            Function<NodeConfig, String> peerUrl) {
+        this.operator = operator;
+        this.roster = roster;
+        this.initialCluster = initialCluster;
+        this.peerUrl = peerUrl;
+    }
+
+    @Override
+    public Optional<String> unsupportedReason() {
+        if (operator.environment().provisioning().isEmpty()) {
+            return Optional.of("this environment has no access to node data; use --env local or docker");
+        }
+        return operator.sites().stream()
+                .map(site -> roster.release(site.node()))
+                .filter(release -> release.restoreTool().isEmpty())
+                .findFirst()
+                .map(EtcdRelease::missingRestoreToolMessage);
+    }
+
+    @Override
+    public Optional<String> bumpUnsupportedReason() {
+        return unsupportedReason()
+                .or(() -> operator.sites().stream()
+                        .map(site -> roster.release(site.node()))
+                        .filter(release -> release.restoreTool()
+                                .filter(tool -> tool.endsWith("etcdutl"))
+                                .isEmpty())
+                        .findFirst()
+                        .map(release -> "restoring with --bump-revision needs etcdutl next to " + release.program()
+                                + "; use --binary 3.5 or later from " + EtcdReleases.fetchCommand("3.5")));
+    }
+
+    @Override
+    public long revision() {
+        return operator.callWithQuorum("report its revision", READ_TIMEOUT, EtcdMembers::revision);
+    }
+
+    @Override
+    public SavedSnapshot save() {
+        return operator.callWithQuorum("save a snapshot", READ_TIMEOUT, channel -> {
+            long revision = EtcdMembers.revision(channel);
+            List<SnapshotResponse> chunks =
+                    channel.collect(MaintenanceGrpc.getSnapshotMethod(), SnapshotRequest.getDefaultInstance());
+            return SnapshotFile.of(revision, out -> {
+                for (SnapshotResponse chunk : chunks) {
+                    chunk.getBlob().writeTo(out);
+                }
+            });
+        });
+    }
+
+    @Override
+    public void stage(SavedSnapshot saved, Node node, long revisionBump) {
+        SnapshotFile file = (SnapshotFile) saved;
+        NodeConfig site = operator.site(node);
+        var unused = provisioning().run(node, file.path(), snapshot -> {
+            List<String> command = new ArrayList<>(List.of(
+                    roster.release(node).restoreTool().orElseThrow(),
+                    "snapshot",
+                    "restore",
+                    snapshot,
+                    "--name=" + node.name(),
+                    "--initial-cluster=" + initialCluster,
+                    "--initial-cluster-token=" + EtcdFlags.TOKEN,
+                    "--initial-advertise-peer-urls=" + peerUrl.apply(site),
+                    "--data-dir=" + site.dataDirectory() + "/" + file.name()));
+            if (revisionBump > 0) {
+                command.addAll(List.of("--bump-revision=" + revisionBump, "--mark-compacted"));
+            }
+            return command;
+        });
+    }
+
+    @Override
+    public void restoreFrom(SavedSnapshot saved, Node dead, long revisionBump) {
+        ((SnapshotFile) saved).replaceData(provisioning(), dead, () -> stage(saved, dead, revisionBump));
+        roster.markBootstrapped(dead);
+    }
+
+    private Provisioning provisioning() {
+        return operator.environment()
+                .provisioning()
+                .orElseThrow(() -> new FaultException(unsupportedReason().orElseThrow()));
+    }
+}

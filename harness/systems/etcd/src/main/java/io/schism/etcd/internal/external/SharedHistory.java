@@ -1,0 +1,59 @@
+package io.schism.etcd.internal.external;
+
+import io.schism.checkers.replay.Entry;
+import io.schism.checkers.replay.KeyRange;
+import io.schism.checkers.replay.StoreRequest;
+import io.schism.checkers.replay.StoreRequest.Get;
+import io.schism.checkers.replay.StoreRequest.Part;
+import io.schism.checkers.replay.StoreResponse;
+import io.schism.checkers.replay.StoreResponse.WatchResponse;
+import io.schism.checkers.replay.WatchOptions;
+import io.schism.workloads.client.FilteredWatchStore;
+import java.util.List;
+
+/**
+ * Watches a store that other clients compact. etcd omits prev_kv if it has been compacted, which a checker excuses only
+ * after a compaction in its own history. A watch that lacks a prev_kv for this reason therefore ends as compacted, as
+ * if the compaction had come a little earlier.
+ */
+public final class SharedHistory implements FilteredWatchStore {
+    private final FilteredWatchStore store;
+
+    public SharedHistory(FilteredWatchStore store) {
+        this.store = store;
+    }
+
+    @Override
+    public StoreResponse execute(StoreRequest request) {
+        return store.execute(request);
+    }
+
+    @Override
+    public WatchStream watch(long from) {
+        return store.watch(from);
+    }
+
+    /** Leaves out the idle watches, which only add load. */
+    @Override
+    public WatchStream watch(long from, WatchOptions watched) {
+        WatchStream stream = store.watch(
+                from,
+                new WatchOptions(watched.keys(), watched.previous(), 0, watched.events(), watched.requireLeader()));
+        return watched.previous() ? stream.map(this::requirePrevious) : stream;
+    }
+
+    private WatchResponse requirePrevious(WatchResponse response) {
+        List<Entry> replacing = response.changes().stream()
+                .filter(change -> change.deleted() || change.version() > 1)
+                .toList();
+        if (replacing.size() > response.previous().size()) {
+            requireStateBefore(replacing.get(0).modRevision());
+        }
+        return response;
+    }
+
+    /** Throws the member's error if it has compacted the state before a revision. */
+    private void requireStateBefore(long revision) {
+        var unused = store.execute(new Get(KeyRange.one("compacted"), revision - 1, 0, null, Part.COUNT, true));
+    }
+}

@@ -1,0 +1,363 @@
+package io.schism.etcd.internal.operator;
+
+import io.etcd.jetcd.api.AuthGrpc;
+import io.etcd.jetcd.api.AuthRoleDeleteRequest;
+import io.etcd.jetcd.api.AuthRoleGrantPermissionRequest;
+import io.etcd.jetcd.api.AuthRoleRevokePermissionRequest;
+import io.etcd.jetcd.api.AuthUserAddRequest;
+import io.etcd.jetcd.api.AuthUserDeleteRequest;
+import io.etcd.jetcd.api.AuthUserGrantRoleRequest;
+import io.etcd.jetcd.api.AuthUserRevokeRoleRequest;
+import io.etcd.jetcd.api.ClusterGrpc;
+import io.etcd.jetcd.api.LeaseGrantRequest;
+import io.etcd.jetcd.api.LeaseGrpc;
+import io.etcd.jetcd.api.LeaseRevokeRequest;
+import io.etcd.jetcd.api.Member;
+import io.etcd.jetcd.api.MemberAddRequest;
+import io.etcd.jetcd.api.MemberPromoteRequest;
+import io.etcd.jetcd.api.MemberRemoveRequest;
+import io.etcd.jetcd.api.MemberUpdateRequest;
+import io.etcd.jetcd.api.Permission;
+import io.grpc.MethodDescriptor;
+import io.schism.api.event.EventStream;
+import io.schism.checkers.Anomaly;
+import io.schism.checkers.spi.Formats;
+import io.schism.etcd.internal.client.Bytes;
+import io.schism.etcd.internal.client.EtcdMembers;
+import io.schism.etcd.internal.security.EtcdAuth;
+import io.schism.grpc.spi.PinnedChannel;
+import io.schism.nemesis.ActiveFault;
+import io.schism.nemesis.Fault;
+import io.schism.nemesis.FaultException;
+import io.schism.nemesis.FaultSkippedException;
+import io.schism.nemesis.Impact;
+import io.schism.nemesis.Polling;
+import io.schism.nemesis.Verification;
+import io.schism.nemesis.control.Node;
+import io.schism.nemesis.family.Controls;
+import io.schism.nemesis.family.FaultVariant;
+import io.schism.nemesis.family.PerNode;
+import io.schism.nemesis.family.Recovery;
+import io.schism.nemesis.schedule.Target;
+import io.schism.nemesis.spi.thread.RecurringTask;
+import io.schism.workloads.client.StoreException;
+import io.schism.workloads.client.StoreException.Kind;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.stream.Stream;
+
+/**
+ * Sends membership, lease and authentication changes that etcd must reject. Most of them are rejected only as they are
+ * applied, so they stay in the log, where a restart finds them again.
+ *
+ * <h2>Phases</h2>
+ * The requests are sent, and the targets restart at once, before a snapshot covers the last of them. Healing compares the
+ * members' views, and then undoes any change of a peer URL. Every later comparison looks for the effects again.
+ *
+ * <h2>Failure modes</h2>
+ * The fault is skipped if the first target has no quorum. A request that times out must have no effect either.
+ */
+public record InvalidRequests(List<Node> targets, Controls controls, EtcdOperator operator) implements Fault {
+    public static final String DUPLICATE_URL_UPDATE = "MemberUpdate with another member's peer URL";
+
+    private static final Duration TIMEOUT = Duration.ofSeconds(10);
+
+    /** etcd never answers a membership change that it drops because it takes the previous one to be pending. */
+    private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(3);
+
+    /** The ID of no member and no lease. */
+    private static final long UNKNOWN_ID = 0x5c415;
+
+    /** One second more than etcd allows. */
+    private static final long EXCESSIVE_TTL = 9_000_000_001L;
+
+    private static final String MISSING = "missing";
+    private static final String ROOT = "root";
+
+    /** Longer than the interval at which etcd commits its backend. */
+    private static final Duration COMMIT_TIME = Duration.ofMillis(150);
+
+    /**
+     * One invalid request.
+     *
+     * @param effect see {@link OperatorEvent.Rejected#effect}
+     */
+    private record Invalid(String name, Consumer<PinnedChannel> call, Function<MemberView, Optional<String>> effect) {
+        <Q> Invalid(
+                String flaw, MethodDescriptor<Q, ?> method, Q request, Function<MemberView, Optional<String>> effect) {
+            this(
+                    method.getBareMethodName() + " " + flaw,
+                    channel -> {
+                        var unused = channel.call(method, request);
+                    },
+                    effect);
+        }
+    }
+
+    static FaultVariant variant() {
+        return EtcdFaults.variant(
+                        "Sends invalid membership, lease and authentication changes, and restarts the targets.",
+                        operator -> Optional.empty())
+                .verifiedBy("the number of requests that a member rejected")
+                .minNodes(2)
+                .targets(Target.values())
+                .named(
+                        "invalid-requests",
+                        (planned, nodes, controls, random) ->
+                                new InvalidRequests(nodes, controls, controls.get(EtcdOperator.CONTROL)));
+    }
+
+    @Override
+    public String name() {
+        return "invalid requests, then restart " + Node.names(targets);
+    }
+
+    @Override
+    public Impact impact() {
+        return Impact.on(targets);
+    }
+
+    @Override
+    public Duration extraTimeout() {
+        return Duration.ofMinutes(1);
+    }
+
+    @Override
+    public boolean takesEffectLate() {
+        return false;
+    }
+
+    @Override
+    public ActiveFault inject() {
+        Sent sent;
+        try {
+            Recovery.await(controls, targets.get(0), TIMEOUT);
+            sent = operator.client().call(targets.get(0), "report its members and users", REQUEST_TIMEOUT, this::send);
+        } catch (FaultException e) {
+            throw new FaultSkippedException(e);
+        }
+        restartWhileRepeating(sent.update(), sent.before());
+        Verification verification = new Verification(
+                sent.rejected() > 0,
+                Formats.count(sent.rejected(), "invalid request") + " rejected",
+                Map.of("rejected", sent.rejected()));
+        return ActiveFault.of(() -> verification, () -> heal(sent.updated()));
+    }
+
+    private record Sent(long rejected, MemberView before, Member updated, Invalid update) {}
+
+    /** A member replays only what follows its last snapshot, which in a targeted run is a fraction of a second old. */
+    private void restartWhileRepeating(Invalid request, MemberView before) {
+        try (RecurringTask repetitions = RecurringTask.start(
+                name(),
+                Duration.ofMillis(1),
+                round -> operator.client()
+                        .query(targets.get(0), channel -> isRejected(request, channel, before))
+                        .orElse(false))) {
+            Polling.sleep(COMMIT_TIME);
+            PerNode.of(targets, controls.processes()::kill).close();
+        }
+    }
+
+    private Sent send(PinnedChannel channel) {
+        MemberView before = MemberView.read(channel);
+        List<Member> members = EtcdMembers.list(channel);
+        // The initial nodes come first, and are never removed for good.
+        List<Member> voters = operator.client().sites().stream()
+                .flatMap(site -> EtcdMembers.findByPeerUrl(site, members).stream())
+                .filter(member -> !member.getIsLearner())
+                .toList();
+        if (voters.size() < 2) {
+            throw new FaultException("the cluster has only one voter");
+        }
+        long rejected = 0;
+        for (List<Invalid> requests :
+                List.of(ofAuthentication(before), ofLeases(), ofMembers(voters.get(0), voters.get(1)))) {
+            for (Invalid request : requests) {
+                rejected += isRejected(request, channel, before) ? 1 : 0;
+            }
+        }
+        return new Sent(rejected, before, voters.get(0), update(voters.get(0), voters.get(1)));
+    }
+
+    /** Returns false if the request was accepted, or if the member gave no reason. */
+    private boolean isRejected(Invalid request, PinnedChannel channel, MemberView before) {
+        EventStream events = operator.events();
+        try {
+            request.call().accept(channel);
+        } catch (StoreException e) {
+            events.publish(new OperatorEvent.Rejected(events.nanos(), request.name(), request.effect()));
+            return !Set.of(Kind.TIMEOUT, Kind.UNAVAILABLE, Kind.NOT_SENT).contains(e.kind());
+        }
+        // Another fault may have removed the member with which the request conflicts.
+        if (MemberView.read(channel)
+                .items()
+                .keySet()
+                .containsAll(before.only("member").keySet())) {
+            String message = "Invalid request accepted: " + request.name() + " succeeded" + Formats.at(events.nanos());
+            operator.tested(
+                    "rejection-has-no-effect",
+                    Optional.of(new OperatorViolation(
+                            Anomaly.of("invalid-request-accepted"), message, request.name(), Map.of())));
+        }
+        return false;
+    }
+
+    /** No request of a run changes a user or a role, so any change is the effect of one of these. */
+    private static List<Invalid> ofAuthentication(MemberView before) {
+        Function<MemberView, Optional<String>> changed = view -> Stream.of(before, view)
+                .flatMap(each -> each.only("user", "role").keySet().stream())
+                .filter(item -> !view.get(item).equals(before.get(item)))
+                .findFirst();
+        Permission read = Permission.newBuilder().setKey(Bytes.of(MISSING)).build();
+        return List.of(
+                new Invalid(
+                        "without a name",
+                        AuthGrpc.getUserAddMethod(),
+                        AuthUserAddRequest.newBuilder().setPassword(MISSING).build(),
+                        changed),
+                new Invalid(
+                        "of root",
+                        AuthGrpc.getUserDeleteMethod(),
+                        AuthUserDeleteRequest.newBuilder().setName(ROOT).build(),
+                        changed),
+                new Invalid(
+                        "of an unknown role",
+                        AuthGrpc.getUserGrantRoleMethod(),
+                        AuthUserGrantRoleRequest.newBuilder()
+                                .setUser(ROOT)
+                                .setRole(MISSING)
+                                .build(),
+                        changed),
+                new Invalid(
+                        "of root from root",
+                        AuthGrpc.getUserRevokeRoleMethod(),
+                        AuthUserRevokeRoleRequest.newBuilder()
+                                .setName(ROOT)
+                                .setRole(ROOT)
+                                .build(),
+                        changed),
+                new Invalid(
+                        "of root",
+                        AuthGrpc.getRoleDeleteMethod(),
+                        AuthRoleDeleteRequest.newBuilder().setRole(ROOT).build(),
+                        changed),
+                new Invalid(
+                        "to an unknown role",
+                        AuthGrpc.getRoleGrantPermissionMethod(),
+                        AuthRoleGrantPermissionRequest.newBuilder()
+                                .setName(MISSING)
+                                .setPerm(read)
+                                .build(),
+                        changed),
+                new Invalid(
+                        "that was not granted",
+                        AuthGrpc.getRoleRevokePermissionMethod(),
+                        AuthRoleRevokePermissionRequest.newBuilder()
+                                .setRole(EtcdAuth.CLIENT)
+                                .setKey(read.getKey())
+                                .build(),
+                        changed));
+    }
+
+    private static List<Invalid> ofLeases() {
+        Function<MemberView, Optional<String>> exists =
+                view -> Optional.of(MemberView.lease(UNKNOWN_ID)).filter(view.items()::containsKey);
+        return List.of(
+                new Invalid(
+                        "of an unknown lease",
+                        LeaseGrpc.getLeaseRevokeMethod(),
+                        LeaseRevokeRequest.newBuilder().setID(UNKNOWN_ID).build(),
+                        view -> Optional.empty()),
+                new Invalid(
+                        "with too large a TTL",
+                        LeaseGrpc.getLeaseGrantMethod(),
+                        LeaseGrantRequest.newBuilder()
+                                .setID(UNKNOWN_ID)
+                                .setTTL(EXCESSIVE_TTL)
+                                .build(),
+                        exists));
+    }
+
+    private static List<Invalid> ofMembers(Member updated, Member other) {
+        String taken = other.getPeerURLs(0);
+        String added = EtcdOperator.unusedPeerUrl(7);
+        String moved = EtcdOperator.unusedPeerUrl(8);
+        return List.of(
+                new Invalid(
+                        "of a voter",
+                        ClusterGrpc.getMemberPromoteMethod(),
+                        MemberPromoteRequest.newBuilder().setID(other.getID()).build(),
+                        view -> Optional.empty()),
+                new Invalid(
+                        "of an unknown member",
+                        ClusterGrpc.getMemberRemoveMethod(),
+                        MemberRemoveRequest.newBuilder().setID(UNKNOWN_ID).build(),
+                        view -> Optional.empty()),
+                new Invalid(
+                        "of an unknown member",
+                        ClusterGrpc.getMemberUpdateMethod(),
+                        MemberUpdateRequest.newBuilder()
+                                .setID(UNKNOWN_ID)
+                                .addPeerURLs(moved)
+                                .build(),
+                        memberAt(moved)),
+                new Invalid(
+                        "with another member's peer URL",
+                        ClusterGrpc.getMemberAddMethod(),
+                        MemberAddRequest.newBuilder()
+                                .addPeerURLs(added)
+                                .addPeerURLs(taken)
+                                .setIsLearner(true)
+                                .build(),
+                        memberAt(added)),
+                update(updated, other));
+    }
+
+    /** The update keeps the member's own URL, so that its peers still reach it if the update takes effect. */
+    private static Invalid update(Member updated, Member other) {
+        String taken = other.getPeerURLs(0);
+        return new Invalid(
+                "with another member's peer URL",
+                ClusterGrpc.getMemberUpdateMethod(),
+                MemberUpdateRequest.newBuilder()
+                        .setID(updated.getID())
+                        .addPeerURLs(updated.getPeerURLs(0))
+                        .addPeerURLs(taken)
+                        .build(),
+                view -> Optional.of(MemberView.name(updated)).filter(item -> hasUrl(view.get(item), taken)));
+    }
+
+    private static Function<MemberView, Optional<String>> memberAt(String url) {
+        return view -> view.only("member").keySet().stream()
+                .filter(item -> hasUrl(view.get(item), url))
+                .findFirst();
+    }
+
+    private static boolean hasUrl(String state, String url) {
+        return List.of(state.split(" ")).contains(url);
+    }
+
+    private void heal(Member updated) {
+        targets.forEach(node -> Recovery.awaitUnlessStopped(controls, node, TIMEOUT));
+        operator.compareViews();
+        // This valid update also follows the rejected one in every later replay of the log.
+        var request = MemberUpdateRequest.newBuilder()
+                .setID(updated.getID())
+                .addAllPeerURLs(updated.getPeerURLsList())
+                .build();
+        var unused = operator.client()
+                .callWithQuorum(
+                        "restore a peer URL",
+                        TIMEOUT,
+                        channel ->
+                                EtcdMembers.list(channel).stream().anyMatch(member -> member.getID() == updated.getID())
+                                        && channel.call(ClusterGrpc.getMemberUpdateMethod(), request)
+                                                .hasHeader());
+    }
+}

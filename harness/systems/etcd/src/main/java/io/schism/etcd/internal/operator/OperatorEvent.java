@@ -1,0 +1,35 @@
+package io.schism.etcd.internal.operator;
+
+import io.schism.api.event.RunEvent;
+import io.schism.nemesis.control.Node;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Function;
+
+/** What an {@link EtcdOperator} has observed, for the {@link OperatorCheck}. Immutable. */
+sealed interface OperatorEvent extends RunEvent {
+    /**
+     * The views of the members that responded. All were read in one order, and then again in the same order, so an item
+     * that no member saw change had one state while every member was asked for it.
+     */
+    record Views(long time, Map<Node, MemberView> first, Map<Node, MemberView> second) implements OperatorEvent {}
+
+    /**
+     * A request that did not succeed, and must never have an effect.
+     *
+     * @param request the name of the RPC and what is wrong with it
+     * @param effect finds the item of a view that shows the request's effect
+     */
+    record Rejected(long time, String request, Function<MemberView, Optional<String>> effect)
+            implements OperatorEvent {}
+
+    /**
+     * A node has reported a {@code CORRUPT} alarm.
+     *
+     * @param emptyStore whether the node had no keys
+     */
+    record Alarmed(long time, Node node, EtcdAlarm alarm, boolean emptyStore) implements OperatorEvent {}
+
+    /** A fault has tested a guarantee itself, and found it broken if there is a violation. */
+    record Tested(long time, String guarantee, Optional<OperatorViolation> violation) implements OperatorEvent {}
+}

@@ -1,0 +1,36 @@
+package io.schism.etcd.internal.operator;
+
+import io.schism.api.bugs.Violation;
+import io.schism.checkers.Anomaly;
+import io.schism.checkers.Evidence;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * A violation that the {@link OperatorCheck} reports.
+ *
+ * @param subject the request or the item of a {@link MemberView} that it is about; each is reported once per anomaly
+ * @param states what each node reported, by its name
+ */
+public record OperatorViolation(Anomaly anomaly, String message, String subject, Map<String, String> states) {
+    public static final Anomaly VIEWS_DIVERGED = Anomaly.of("views-diverged");
+    public static final Anomaly REJECTED_REQUEST_APPLIED = Anomaly.of("rejected-request-applied");
+    static final Anomaly QUORUM_LOST = Anomaly.of("quorum-lost");
+
+    /** The subject of an alarm at a node without keys. */
+    public static final String EMPTY_STORE = "an empty store";
+
+    /** The details of the evidence. {@code time} is in nanoseconds since the start of the run. */
+    public record Details(long time, String subject, Map<String, String> states) {}
+
+    /** Returns whether the {@link #states} are those of one item in the members' views. */
+    boolean isOfViews() {
+        return anomaly.equals(VIEWS_DIVERGED) || anomaly.equals(REJECTED_REQUEST_APPLIED);
+    }
+
+    /** Returns the details of a recorded violation, if it has this anomaly. */
+    public static Optional<Details> details(Violation violation, Anomaly anomaly) {
+        Evidence evidence = violation.evidence();
+        return evidence.anomaly().equals(anomaly) ? evidence.details(Details.class) : Optional.empty();
+    }
+}

@@ -1,0 +1,119 @@
+package io.schism.etcd.internal.release;
+
+import io.schism.api.environment.ContainerImages;
+import io.schism.api.environment.EnvironmentException;
+import io.schism.api.system.SystemOptions;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+
+/**
+ * An etcd binary, on this machine or in a container image.
+ *
+ * @param program its path, or its name if it is on the PATH
+ * @param version the version that it reports
+ * @param image the image that contains it; empty for a local binary
+ */
+public record EtcdRelease(String program, EtcdVersion version, Optional<String> image) {
+    /** The binary that is tested by default. */
+    public static final String PROGRAM = "etcd";
+    /** The fallback image for containers when there is no binary and no {@code --image}. */
+    public static final String OFFICIAL_IMAGE = "quay.io/coreos/etcd:v3.5.30";
+
+    private static final Duration PULL_TIMEOUT = Duration.ofSeconds(20);
+
+    /**
+     * Resolves the release that a run tests.
+     *
+     * @throws EnvironmentException if the binary is missing or is not etcd
+     */
+    public static EtcdRelease of(SystemOptions options) {
+        return image(options, EtcdReleases::installed, reference -> {
+                    options.progress().accept("no etcd on this machine; using image " + reference);
+                    return options.containers().orElseThrow().pullIfMissing(reference, PULL_TIMEOUT);
+                })
+                .map(image -> ofImage(options.containers().orElseThrow(), image))
+                .orElseGet(() -> of(
+                        EtcdReleases.ofThisMachine().program(options.program().orElse(PROGRAM))));
+    }
+
+    /** Runs a local binary to read its version. */
+    public static EtcdRelease of(String program) {
+        return new EtcdRelease(program, EtcdVersion.of(program), Optional.empty());
+    }
+
+    private static EtcdRelease ofImage(ContainerImages images, String image) {
+        String output = images.run(image, List.of(PROGRAM, "--version"));
+        return new EtcdRelease(PROGRAM, EtcdVersion.parse("etcd in image " + image, output), Optional.of(image));
+    }
+
+    /**
+     * Returns the image to test, or empty to test a local binary.
+     *
+     * @param installed tests whether a binary is installed
+     * @param unavailableReason returns the reason why an image is unavailable, or empty if it is available
+     */
+    static Optional<String> image(
+            SystemOptions options, Predicate<String> installed, Function<String, Optional<String>> unavailableReason) {
+        if (options.containers().isEmpty()) {
+            return Optional.empty();
+        }
+        Optional<String> program = options.program().filter(name -> !name.equals(PROGRAM));
+        if (options.image().isPresent()) {
+            if (program.isPresent()) {
+                throw new IllegalArgumentException("--image (" + options.image().get()
+                        + ") already contains etcd; remove --binary (" + program.get() + ")");
+            }
+            return options.image();
+        }
+        if (program.isPresent() || installed.test(PROGRAM)) {
+            return Optional.empty();
+        }
+        unavailableReason.apply(OFFICIAL_IMAGE).ifPresent(reason -> {
+            throw new EnvironmentException("etcd is not installed and its official image " + OFFICIAL_IMAGE
+                    + " cannot be pulled (" + reason
+                    + "); install etcd (Debian: apt-get install etcd-server) or specify another image with --image");
+        });
+        return Optional.of(OFFICIAL_IMAGE);
+    }
+
+    /** Returns whether this is known to be the release of its version. Any image but Schism's default may be patched. */
+    public boolean isUnmodified() {
+        return image.map(OFFICIAL_IMAGE::equals)
+                .orElseGet(() -> EtcdReleases.ofThisMachine().isRelease(program));
+    }
+
+    /**
+     * Returns the tool that restores snapshots: {@code etcdutl}, or {@code etcdctl} as a fallback before 3.6. Images
+     * are assumed to contain the same tools as the official ones.
+     */
+    public Optional<String> restoreTool() {
+        if (image.isPresent()) {
+            return Optional.of(version.atLeast(3, 5) ? "etcdutl" : "etcdctl");
+        }
+        return Stream.of("etcdutl", "etcdctl")
+                .filter(tool -> tool.equals("etcdutl") || !version.atLeast(3, 6))
+                .map(this::siblingPath)
+                .filter(EtcdReleases::installed)
+                .findFirst();
+    }
+
+    /** Returns the error message and hint for a missing restore tool. */
+    public String missingRestoreToolMessage() {
+        String tool = version.atLeast(3, 6) ? "etcdutl" : "etcdctl";
+        return "restoring a snapshot needs " + tool + " next to " + program + "; "
+                + (version.atLeast(3, 6)
+                        ? "copy it there from the same release, or use --binary " + version.major() + "."
+                                + version.minor() + " from "
+                                + EtcdReleases.fetchCommand(version.major() + "." + version.minor())
+                        : "install it (Debian: apt-get install etcd-client)");
+    }
+
+    private String siblingPath(String tool) {
+        return program.contains("/") ? Path.of(program).resolveSibling(tool).toString() : tool;
+    }
+}

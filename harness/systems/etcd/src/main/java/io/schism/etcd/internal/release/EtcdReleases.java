@@ -1,0 +1,163 @@
+package io.schism.etcd.internal.release;
+
+import io.schism.api.environment.EnvironmentException;
+import io.schism.api.spi.process.SearchPath;
+import io.schism.results.spi.file.DirectoryTree;
+import io.schism.results.spi.report.CommandLine;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * The local cache of etcd releases, each stored as {@code VERSION/etcd} with its tools in the same directory.
+ * Immutable; every call rereads the directory.
+ */
+public final class EtcdReleases {
+    private static final String DIRECTORY_VARIABLE = "SCHISM_ETCD_DIR";
+
+    private final Path directory;
+
+    EtcdReleases(Path directory) {
+        this.directory = Objects.requireNonNull(directory, "directory");
+    }
+
+    /** Returns the cache in {@code $SCHISM_ETCD_DIR}, which defaults to {@code ~/.cache/schism/etcd}. */
+    public static EtcdReleases ofThisMachine() {
+        return new EtcdReleases(directory(System.getenv()));
+    }
+
+    static Path directory(Map<String, String> environment) {
+        String override = environment.getOrDefault(DIRECTORY_VARIABLE, "");
+        if (!override.isEmpty()) {
+            return Path.of(override);
+        }
+        return cache(environment).resolve("etcd");
+    }
+
+    /** Returns Schism's directory in the user's cache. */
+    public static Path cache(Map<String, String> environment) {
+        String cache = environment.getOrDefault("XDG_CACHE_HOME", "");
+        Path base = cache.isEmpty() ? SearchPath.home(environment).resolve(".cache") : Path.of(cache);
+        return base.resolve("schism");
+    }
+
+    /** Returns whether a binary exists, given its path or its name on the PATH. */
+    public static boolean installed(String program) {
+        return SearchPath.resolve(program).isPresent();
+    }
+
+    /**
+     * Returns whether a binary was fetched into this cache, or installed by the system's package manager. Any other may
+     * be a patched build, whatever version it reports.
+     */
+    boolean isRelease(String program) {
+        try {
+            Path binary = SearchPath.resolve(program).orElse(Path.of(program)).toRealPath();
+            return binary.startsWith("/usr/bin") || binary.startsWith(directory.toRealPath());
+        } catch (IOException missing) {
+            return false;
+        }
+    }
+
+    /** Returns the cache directory. */
+    public Path directory() {
+        return directory;
+    }
+
+    /** Returns the cached versions, oldest first. */
+    public List<String> versions() {
+        return all().stream().map(EtcdVersion::text).toList();
+    }
+
+    /**
+     * Resolves a {@code --binary} value. A version such as {@code 3.5}, {@code 3.5.16} or {@code 3.7.0-rc.1} selects
+     * the newest cached match, and {@code 3.5.28+} the newest 3.5 release from 3.5.28 on. A path or name is returned
+     * unchanged.
+     *
+     * @throws EnvironmentException if no cached release matches
+     */
+    public String program(String selector) {
+        if (selector.matches("\\d+\\.\\d+\\.\\d+\\+")) {
+            return atLeast(selector.substring(0, selector.length() - 1));
+        }
+        if (!selector.matches("v?\\d+\\.\\d+(\\.\\d+(-[a-z]+\\.\\d+)?)?")) {
+            return selector;
+        }
+        String versionPrefix = selector.startsWith("v") ? selector.substring(1) : selector;
+        return newest(all().stream()
+                        .filter(version -> version.text().equals(versionPrefix)
+                                || version.text().startsWith(versionPrefix + ".")))
+                .orElseThrow(() -> missing(versionPrefix, versionPrefix));
+    }
+
+    private String atLeast(String oldest) {
+        EtcdVersion minimum = EtcdVersion.tryParse(oldest).orElseThrow();
+        return newest(all().stream()
+                        .filter(version -> version.major() == minimum.major()
+                                && version.minor() == minimum.minor()
+                                && version.compareTo(minimum) >= 0))
+                .orElseThrow(() -> missing(minor(minimum) + " that is " + oldest + " or newer", minor(minimum)));
+    }
+
+    private static String minor(EtcdVersion version) {
+        return version.major() + "." + version.minor();
+    }
+
+    private EnvironmentException missing(String description, String versionPrefix) {
+        return new EnvironmentException("there is no etcd " + description + " in " + directory + " (available: "
+                + (versions().isEmpty() ? "none" : String.join(", ", versions())) + "); " + installHint(versionPrefix)
+                + ", or give a path");
+    }
+
+    /** Returns a hint on how to obtain a release such as {@code 3.7} or {@code 3.7.4}. */
+    public static String installHint(String versionPrefix) {
+        return "install it with " + fetchCommand(versionPrefix);
+    }
+
+    /** Returns the command that installs a release. */
+    public static String fetchCommand(String versionPrefix) {
+        return CommandLine.schism(List.of("fetch", "etcd", versionPrefix));
+    }
+
+    /**
+     * Returns the binary to upgrade to. etcd upgrades one minor version at a time, so this is the newest release of the
+     * next minor version, or failing that, of the same one. Releases before 3.5.26 and 3.6.11 only get a patch upgrade,
+     * as etcd's upgrade guides require: a minor upgrade from them resurrects removed members.
+     */
+    public Optional<String> upgradeTarget(EtcdVersion old) {
+        List<EtcdVersion> newer =
+                all().stream().filter(version -> version.compareTo(old) > 0).toList();
+        boolean minorUpgradeAllowed = Stream.of("3.5.26", "3.6.11")
+                .flatMap(minimum -> EtcdVersion.tryParse(minimum).stream())
+                .noneMatch(minimum -> minimum.minor() == old.minor() && old.compareTo(minimum) < 0);
+        return newest(newer.stream().filter(version -> minorUpgradeAllowed && version.follows(old)))
+                .or(() -> newest(newer.stream()
+                        .filter(version -> version.major() == old.major() && version.minor() == old.minor())));
+    }
+
+    private Optional<String> newest(Stream<EtcdVersion> candidates) {
+        return candidates
+                .max(Comparator.naturalOrder())
+                .map(version ->
+                        directory.resolve(version.text()).resolve("etcd").toString());
+    }
+
+    private List<EtcdVersion> all() {
+        try {
+            return DirectoryTree.entries(directory).stream()
+                    .filter(entry -> Files.isExecutable(entry.resolve("etcd")))
+                    .flatMap(entry -> EtcdVersion.tryParse(String.valueOf(entry.getFileName())).stream())
+                    .sorted()
+                    .collect(Collectors.toList());
+        } catch (IOException e) {
+            throw new EnvironmentException("cannot read " + directory + " (" + e + "); make it readable", e);
+        }
+    }
+}

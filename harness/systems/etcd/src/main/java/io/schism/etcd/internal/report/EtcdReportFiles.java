@@ -1,0 +1,159 @@
+package io.schism.etcd.internal.report;
+
+import io.schism.api.system.ReportFormat;
+import io.schism.checkers.history.BoundedGzipStream;
+import io.schism.checkers.history.MalformedHistoryException;
+import io.schism.checkers.history.RecordedHistory;
+import java.io.BufferedInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.apache.commons.compress.archivers.ArchiveEntry;
+import org.apache.commons.compress.archivers.tar.TarArchiveInputStream;
+
+/**
+ * A report from etcd's robustness tests: a directory with one subdirectory per client, an archive of it, or a single
+ * file.
+ *
+ * @param path the path as given by the user
+ * @param files the operation and watch files, or just the archive
+ */
+record EtcdReportFiles(Path path, List<Path> files) implements ReportFormat.Source {
+
+    private static final Set<String> NAMES = Set.of("operations.json", "watch.json");
+    private static final int HEADER_BYTES = 512;
+    private static final int MAX_DEPTH = 4;
+
+    /**
+     * Returns the report at this path, or empty if there is none.
+     *
+     * @throws IllegalArgumentException if the path holds only part of a report, or several reports
+     */
+    static Optional<ReportFormat.Source> at(Path path) {
+        try {
+            if (archive(path)) {
+                return Optional.of(new EtcdReportFiles(path, List.of(path)));
+            }
+            List<Path> files = Files.isDirectory(path)
+                    ? findReportFiles(path)
+                    : Files.isRegularFile(path) && hasReportHeader(path) ? List.of(path) : List.of();
+            if (files.isEmpty()) {
+                return Optional.empty();
+            }
+            rejectMultipleReports(path, files);
+            rejectPartialReport(path, files);
+            return Optional.of(new EtcdReportFiles(path, files));
+        } catch (IOException | UncheckedIOException e) {
+            throw new IllegalArgumentException(path + " cannot be read: " + e.getMessage());
+        }
+    }
+
+    private static boolean archive(Path path) {
+        String name = path.toString();
+        return Files.isRegularFile(path)
+                && (name.endsWith(".tar.gz") || name.endsWith(".tgz") || name.endsWith(".tar"));
+    }
+
+    private static List<Path> findReportFiles(Path directory) throws IOException {
+        try (Stream<Path> all = Files.walk(directory, MAX_DEPTH)) {
+            List<Path> files = all.filter(file -> NAMES.contains(String.valueOf(file.getFileName())))
+                    .sorted()
+                    .toList();
+            // A file with an unexpected header still belongs to its report: skipping it would drop a client.
+            Set<String> reports = files.stream()
+                    .filter(EtcdReportFiles::hasReportHeader)
+                    .map(EtcdReportFiles::directory)
+                    .collect(Collectors.toSet());
+            return files.stream()
+                    .filter(file -> reports.contains(directory(file)))
+                    .toList();
+        }
+    }
+
+    private static boolean hasReportHeader(Path file) {
+        try (InputStream in = Files.newInputStream(file)) {
+            return EtcdReport.isReportFile(new String(in.readNBytes(HEADER_BYTES), StandardCharsets.UTF_8));
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    /** Rejects a path with several reports, because their revisions are unrelated. */
+    private static void rejectMultipleReports(Path path, List<Path> files) {
+        List<String> reports =
+                files.stream().map(EtcdReportFiles::directory).distinct().toList();
+        if (reports.size() > 1) {
+            throw new IllegalArgumentException(path + " contains " + reports.size()
+                    + " etcd robustness reports; specify one of them, such as " + reports.get(0));
+        }
+    }
+
+    /** Returns the directory of the report that contains the file. */
+    private static String directory(Path file) {
+        return file.toAbsolutePath().normalize().toString().replaceFirst("(/client-[^/]*)?/[^/]*$", "");
+    }
+
+    /**
+     * Rejects a path that holds only one client's part of a report, because that part lacks the other clients' writes.
+     */
+    private static void rejectPartialReport(Path path, List<Path> files) throws IOException {
+        Path client = files.get(0).toAbsolutePath().normalize().getParent();
+        Path report = client == null ? null : client.getParent();
+        if (client == null
+                || report == null
+                || !String.valueOf(client.getFileName()).startsWith("client-")
+                || !files.stream()
+                        .allMatch(file -> file.toAbsolutePath().normalize().startsWith(client))) {
+            return;
+        }
+        if (findReportFiles(report).size() > files.size()) {
+            throw new IllegalArgumentException(
+                    path + " covers only one client of an etcd robustness report; specify the whole report: " + report);
+        }
+    }
+
+    @Override
+    public RecordedHistory read() throws IOException {
+        EtcdReport report = new EtcdReport();
+        for (Path file : files) {
+            try (InputStream in = new BufferedInputStream(Files.newInputStream(file))) {
+                if (archive(file)) {
+                    unpack(in, report);
+                } else {
+                    report.read(in, file.toString());
+                }
+            } catch (IOException e) {
+                throw new MalformedHistoryException(
+                        file + " is corrupt or truncated (" + e.getMessage() + "); copy it again");
+            }
+        }
+        return report.history();
+    }
+
+    private void unpack(InputStream in, EtcdReport report) throws IOException {
+        InputStream plain = path.toString().endsWith(".tar") ? in : new BoundedGzipStream(in, path.toString());
+        boolean found = false;
+        try (TarArchiveInputStream tar = new TarArchiveInputStream(plain)) {
+            for (ArchiveEntry entry = tar.getNextEntry(); entry != null; entry = tar.getNextEntry()) {
+                if (!entry.isDirectory()
+                        && NAMES.contains(
+                                entry.getName().substring(entry.getName().lastIndexOf('/') + 1))) {
+                    report.read(tar, path + ":" + entry.getName());
+                    found = true;
+                }
+            }
+        }
+        if (!found) {
+            throw new IllegalArgumentException(
+                    path + " contains no etcd robustness report; extract it and specify the history file");
+        }
+    }
+}

@@ -1,0 +1,30 @@
+package io.schism.etcd.internal.report;
+
+import io.schism.api.system.ReportFormat;
+import io.schism.checkers.Checker;
+import io.schism.checkers.replay.Replay;
+import java.nio.file.Path;
+import java.util.Optional;
+
+/** The reports of etcd's robustness tests. */
+public final class EtcdReportFormat implements ReportFormat {
+    @Override
+    public String description() {
+        return "an etcd robustness report";
+    }
+
+    @Override
+    public String workload() {
+        return "store";
+    }
+
+    @Override
+    public Checker checker() {
+        return new Replay();
+    }
+
+    @Override
+    public Optional<Source> open(Path path) {
+        return EtcdReportFiles.at(path);
+    }
+}

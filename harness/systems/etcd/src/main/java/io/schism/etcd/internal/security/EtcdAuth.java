@@ -1,0 +1,173 @@
+package io.schism.etcd.internal.security;
+
+import com.google.protobuf.ByteString;
+import io.etcd.jetcd.api.AuthEnableRequest;
+import io.etcd.jetcd.api.AuthGrpc;
+import io.etcd.jetcd.api.AuthRoleAddRequest;
+import io.etcd.jetcd.api.AuthRoleGrantPermissionRequest;
+import io.etcd.jetcd.api.AuthUserAddRequest;
+import io.etcd.jetcd.api.AuthUserGrantRoleRequest;
+import io.etcd.jetcd.api.AuthenticateRequest;
+import io.etcd.jetcd.api.ClusterGrpc;
+import io.etcd.jetcd.api.KVGrpc;
+import io.etcd.jetcd.api.MaintenanceGrpc;
+import io.etcd.jetcd.api.Permission;
+import io.grpc.CallOptions;
+import io.grpc.Channel;
+import io.grpc.ClientCall;
+import io.grpc.ClientInterceptor;
+import io.grpc.Metadata;
+import io.grpc.MethodDescriptor;
+import io.grpc.stub.MetadataUtils;
+import io.schism.api.environment.Environment;
+import io.schism.api.environment.EnvironmentException;
+import io.schism.api.spi.admin.OperatorClient;
+import io.schism.etcd.internal.client.EtcdMembers;
+import io.schism.grpc.spi.PinnedChannel;
+import io.schism.nemesis.Polling;
+import io.schism.workloads.client.StoreException;
+import java.net.InetSocketAddress;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.UUID;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BiFunction;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Enables authentication on a cluster that Schism has started, and adds a token to every later call.
+ *
+ * <p>Workloads act as a user without the root role, so that each member checks permissions as it applies an entry.
+ * Administrative calls act as root. The tokens are JWTs, which stay valid when a member restarts. Thread-safe.
+ */
+public final class EtcdAuth implements ClientInterceptor {
+    private static final String ROOT = "root";
+    public static final String CLIENT = "client";
+    private static final Duration CALL_TIMEOUT = Duration.ofSeconds(3);
+    private static final Duration SETUP_TIMEOUT = Duration.ofSeconds(30);
+    private static final Duration RETRY_INTERVAL = Duration.ofMillis(100);
+
+    private final String password = UUID.randomUUID().toString();
+    private final Map<String, String> tokens = new ConcurrentHashMap<>();
+    private volatile @Nullable Path signingKey;
+
+    /** Writes the key that members sign tokens with, readable only by its owner. */
+    public void writeTo(Path directory) {
+        signingKey = EtcdCertificates.write(
+                directory.toAbsolutePath().resolve("jwt.key"), UUID.randomUUID().toString());
+    }
+
+    /** Returns the file that every member needs. */
+    public Path signingKey() {
+        return Objects.requireNonNull(signingKey, "writeTo() must be called before nodes are started");
+    }
+
+    /** Returns the flags of every member. */
+    public List<String> flags() {
+        return List.of("--auth-token=jwt,sign-method=HS256,ttl=8760h,priv-key=" + signingKey(), "--bcrypt-cost=4");
+    }
+
+    /**
+     * Creates both users, enables authentication and logs in. The revision does not change.
+     *
+     * @throws EnvironmentException if a step keeps failing
+     */
+    public void enable(
+            OperatorClient<PinnedChannel> operator, BiFunction<InetSocketAddress, Duration, PinnedChannel> channels) {
+        Environment cluster = operator.environment();
+        try (PinnedChannel channel =
+                channels.apply(cluster.clientAddress(cluster.nodes().get(0)), CALL_TIMEOUT)) {
+            enable(channel);
+        }
+        // A linearizable read waits until the member has enabled authentication too.
+        var unused = operator.queryAll(EtcdMembers::revision);
+    }
+
+    private void enable(PinnedChannel channel) {
+        for (String name : List.of(ROOT, CLIENT)) {
+            call(
+                    channel,
+                    AuthGrpc.getUserAddMethod(),
+                    AuthUserAddRequest.newBuilder()
+                            .setName(name)
+                            .setPassword(password)
+                            .build());
+            call(
+                    channel,
+                    AuthGrpc.getRoleAddMethod(),
+                    AuthRoleAddRequest.newBuilder().setName(name).build());
+            call(
+                    channel,
+                    AuthGrpc.getUserGrantRoleMethod(),
+                    AuthUserGrantRoleRequest.newBuilder()
+                            .setUser(name)
+                            .setRole(name)
+                            .build());
+        }
+        ByteString everything = ByteString.copyFrom(new byte[1]);
+        call(
+                channel,
+                AuthGrpc.getRoleGrantPermissionMethod(),
+                AuthRoleGrantPermissionRequest.newBuilder()
+                        .setName(CLIENT)
+                        .setPerm(Permission.newBuilder()
+                                .setPermType(Permission.Type.READWRITE)
+                                .setKey(everything)
+                                .setRangeEnd(everything))
+                        .build());
+        call(channel, AuthGrpc.getAuthEnableMethod(), AuthEnableRequest.getDefaultInstance());
+        for (String name : List.of(ROOT, CLIENT)) {
+            AuthenticateRequest login = AuthenticateRequest.newBuilder()
+                    .setName(name)
+                    .setPassword(password)
+                    .build();
+            tokens.put(
+                    name,
+                    Objects.requireNonNull(call(channel, AuthGrpc.getAuthenticateMethod(), login))
+                            .getToken());
+        }
+    }
+
+    /** Repeats a call until it succeeds. Returns null if an earlier attempt turns out to have been applied. */
+    private static <Q, A> @Nullable A call(PinnedChannel channel, MethodDescriptor<Q, A> method, Q request) {
+        long deadline = System.nanoTime() + SETUP_TIMEOUT.toNanos();
+        while (true) {
+            try {
+                return channel.call(method, request);
+            } catch (StoreException e) {
+                String message = String.valueOf(e.getMessage());
+                if (message.endsWith("already exists") || message.endsWith("user name is empty")) {
+                    return null;
+                }
+                if (System.nanoTime() > deadline || Thread.currentThread().isInterrupted()) {
+                    throw new EnvironmentException(
+                            "cannot enable authentication: " + method.getBareMethodName() + " failed (" + message
+                                    + "); use --set auth=off",
+                            e);
+                }
+                Polling.sleep(RETRY_INTERVAL);
+            }
+        }
+    }
+
+    @Override
+    public <Q, A> ClientCall<Q, A> interceptCall(MethodDescriptor<Q, A> method, CallOptions options, Channel next) {
+        String token = tokens.get(needsRoot(method) ? ROOT : CLIENT);
+        if (token == null) {
+            return next.newCall(method, options);
+        }
+        Metadata headers = new Metadata();
+        headers.put(EtcdLogin.TOKEN, token);
+        return MetadataUtils.newAttachHeadersInterceptor(headers).interceptCall(method, options, next);
+    }
+
+    private static boolean needsRoot(MethodDescriptor<?, ?> method) {
+        return MaintenanceGrpc.SERVICE_NAME.equals(method.getServiceName())
+                || AuthGrpc.SERVICE_NAME.equals(method.getServiceName())
+                || ClusterGrpc.SERVICE_NAME.equals(method.getServiceName())
+                || method.getFullMethodName().equals(KVGrpc.getCompactMethod().getFullMethodName());
+    }
+}

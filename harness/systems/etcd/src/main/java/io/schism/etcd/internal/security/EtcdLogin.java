@@ -1,0 +1,126 @@
+package io.schism.etcd.internal.security;
+
+import io.etcd.jetcd.api.AuthGrpc;
+import io.etcd.jetcd.api.AuthenticateRequest;
+import io.grpc.CallOptions;
+import io.grpc.Channel;
+import io.grpc.ClientCall;
+import io.grpc.ClientInterceptor;
+import io.grpc.ForwardingClientCall.SimpleForwardingClientCall;
+import io.grpc.ForwardingClientCallListener.SimpleForwardingClientCallListener;
+import io.grpc.Metadata;
+import io.grpc.MethodDescriptor;
+import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
+import io.grpc.stub.ClientCalls;
+import io.schism.grpc.spi.PinnedChannel;
+import io.schism.workloads.client.StoreException;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.Lock;
+import java.util.concurrent.locks.ReentrantLock;
+
+/**
+ * Adds the token of the user in {@code ETCDCTL_USER}, if any, to every call. A token expires, and a restarted member
+ * forgets it. The rejected call is not repeated, but a later one logs in again. Thread-safe.
+ */
+public final class EtcdLogin implements ClientInterceptor {
+    static final Metadata.Key<String> TOKEN = Metadata.Key.of("token", Metadata.ASCII_STRING_MARSHALLER);
+
+    /** The minimum time between logins, each of which costs the member a bcrypt hash. */
+    private static final long INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+    private final Optional<AuthenticateRequest> user;
+    private final Lock renewal = new ReentrantLock();
+    private long lastLoginNanos = System.nanoTime();
+    private volatile String token = "";
+    private volatile boolean rejected;
+
+    /**
+     * Reads the user and password as etcdctl does.
+     *
+     * @throws IllegalArgumentException if there is a user without a password
+     */
+    public EtcdLogin(Map<String, String> variables) {
+        String name = variables.getOrDefault("ETCDCTL_USER", "");
+        String password = variables.getOrDefault("ETCDCTL_PASSWORD", "");
+        String[] parts = password.isEmpty() ? name.split(":", 2) : new String[] {name, password};
+        if (!name.isEmpty() && parts.length < 2) {
+            throw new IllegalArgumentException("ETCDCTL_USER has no password; set ETCDCTL_PASSWORD");
+        }
+        user = name.isEmpty()
+                ? Optional.empty()
+                : Optional.of(AuthenticateRequest.newBuilder()
+                        .setName(parts[0])
+                        .setPassword(parts[1])
+                        .build());
+    }
+
+    /**
+     * Obtains the first token. Does nothing if there is no user, or if the cluster does not use authentication.
+     *
+     * @throws StoreException if the member is unreachable or rejects the user
+     */
+    public void logIn(PinnedChannel channel) {
+        try {
+            user.ifPresent(request -> token =
+                    channel.call(AuthGrpc.getAuthenticateMethod(), request).getToken());
+        } catch (StoreException e) {
+            if (!String.valueOf(e.getMessage()).endsWith("authentication is not enabled")) {
+                throw e;
+            }
+        }
+    }
+
+    @Override
+    public <Q, A> ClientCall<Q, A> interceptCall(MethodDescriptor<Q, A> method, CallOptions options, Channel next) {
+        if (rejected) {
+            user.ifPresent(request -> renew(request, next));
+        }
+        String sent = token;
+        if (sent.isEmpty()) {
+            return next.newCall(method, options);
+        }
+        return new SimpleForwardingClientCall<>(next.newCall(method, options)) {
+            @Override
+            public void start(Listener<A> listener, Metadata headers) {
+                headers.put(TOKEN, sent);
+                Listener<A> observing = new SimpleForwardingClientCallListener<>(listener) {
+                    @Override
+                    public void onClose(Status status, Metadata trailers) {
+                        if (rejectsToken(status) && sent.equals(token)) {
+                            rejected = true;
+                        }
+                        super.onClose(status, trailers);
+                    }
+                };
+                super.start(observing, headers);
+            }
+        };
+    }
+
+    private static boolean rejectsToken(Status status) {
+        return status.getCode() == Status.Code.UNAUTHENTICATED
+                || String.valueOf(status.getDescription()).endsWith("revision of auth store is old");
+    }
+
+    private void renew(AuthenticateRequest request, Channel channel) {
+        if (!renewal.tryLock()) {
+            return;
+        }
+        try {
+            if (rejected && System.nanoTime() - lastLoginNanos >= INTERVAL_NANOS) {
+                lastLoginNanos = System.nanoTime();
+                CallOptions options = CallOptions.DEFAULT.withDeadlineAfter(2, TimeUnit.SECONDS);
+                token = ClientCalls.blockingUnaryCall(channel, AuthGrpc.getAuthenticateMethod(), options, request)
+                        .getToken();
+                rejected = false;
+            }
+        } catch (StatusRuntimeException e) {
+            return; // the call goes out with the old token, and a later one tries again
+        } finally {
+            renewal.unlock();
+        }
+    }
+}

@@ -1,0 +1,235 @@
+package io.schism.etcd.internal.bugs;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.schism.api.bugs.Violation;
+import io.schism.checkers.Anomaly;
+import io.schism.checkers.Evidence;
+import io.schism.checkers.history.FaultPeriod;
+import io.schism.checkers.history.History;
+import io.schism.checkers.history.Operation;
+import io.schism.checkers.replay.Column;
+import io.schism.checkers.replay.Entry;
+import io.schism.checkers.replay.KeyRange;
+import io.schism.checkers.replay.Order;
+import io.schism.checkers.replay.StoreRequest;
+import io.schism.checkers.replay.StoreRequest.Get;
+import io.schism.checkers.replay.StoreRequest.Part;
+import io.schism.checkers.replay.StoreResponse.GetResult;
+import io.schism.etcd.internal.operator.MemberView;
+import io.schism.etcd.internal.operator.OperatorViolation;
+import io.schism.etcd.internal.operator.SurplusLearners;
+import io.schism.results.RunInfo;
+import io.schism.results.RunRecord;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Gives each of {@link EtcdBugs#OF_LONG_RUNS} its own violation, and others that look like it and must stay new. */
+class LongRunBugsTest {
+    private static final long SECOND = 1_000_000_000;
+    private static final String NEW = "";
+
+    private final List<Operation> operations = new ArrayList<>();
+    private final List<FaultPeriod> faults = new ArrayList<>();
+
+    @ParameterizedTest
+    @CsvSource(
+            quoteCharacter = '"',
+            value = {
+                "3.7.5,  rejected-request-applied, MemberUpdate with another member's peer URL, etcd-rejected-update-applied",
+                "3.6.18, rejected-request-applied, MemberUpdate with another member's peer URL, \"\"",
+                "3.7.5,  rejected-request-applied, MemberAdd with another member's peer URL,    \"\"",
+                "3.7.5,  invalid-request-accepted, MemberUpdate with another member's peer URL, \"\"",
+                "3.7.5,  corruption-alarm,         an empty store,                              etcd-false-corruption-alarm",
+                "3.7.5,  corruption-alarm,         a store with keys,                           \"\"",
+                "3.7.5,  quorum-lost,              MemberRemove of a running voter,             \"\""
+            })
+    void requiresTheRequestOrTheState(String version, String anomaly, String subject, String bug) {
+        assertThat(bug(version, anomaly, new OperatorViolation.Details(SECOND, subject, Map.of())))
+                .isEqualTo(bug);
+    }
+
+    @Test
+    void learnersMustFollowTheLimits() {
+        String learner = MemberView.state(true, List.of(SurplusLearners.SURPLUS_URL));
+        assertThat(diverged("absent", learner)).as("without a retune").isEqualTo(NEW);
+
+        faults.add(fault("retune", "revert", Map.of("max-learners", "2")));
+        assertThat(diverged("absent", learner)).isEqualTo("etcd-learner-limits-diverge");
+        assertThat(diverged(learner, "absent")).isEqualTo(NEW);
+        assertThat(diverged("absent", "granted")).isEqualTo(NEW);
+    }
+
+    @Test
+    void onlyALearnerMaySeemToReturn() {
+        faults.add(fault("retune", "revert", Map.of("max-learners", "2")));
+        assertThat(reverted("a, b")).as("without a second learner").isEqualTo(NEW);
+
+        faults.add(fault("operator", SurplusLearners.NAME, Map.of()));
+        assertThat(reverted("a, b")).isEqualTo("etcd-learner-limits-diverge");
+        assertThat(reverted("a, b, c")).isEqualTo(NEW);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"3, 6, etcd-learner-limits-diverge", "1, 3, ''", "6, 9, ''"})
+    void anAbortedAdditionCountsUntilItsRollback(long planned, long rolledBack, String bug) {
+        faults.add(fault("retune", "revert", Map.of("max-learners", "2")));
+        faults.add(aborted("operator", SurplusLearners.NAME, planned, rolledBack));
+
+        assertThat(reverted("a, b")).isEqualTo(bug);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"6, 5, etcd-lease-ends-early-in-retune", "1, 5, ''", "6, 3, ''"})
+    void anAbortedRetuneCountsUntilItsRollback(long rolledBack, long expiredAt, String bug) {
+        faults.add(aborted("retune", "revert", 0, rolledBack));
+        call(2, "grant", Map.of("seconds", 2L), Operation.Type.OK, Map.of("at", 1L, "lease", 7L, "seconds", 5L));
+        call(expiredAt, "changes", Map.of("from", 1L), Operation.Type.OK, Map.of());
+
+        assertThat(bug("3.7.5", "lease-expired-early", new NoDetails())).isEqualTo(bug);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "election-timeout, 5, 5, etcd-lease-ends-early-in-retune",
+        "election-timeout, 5, 3, ''",
+        "election-timeout, 2, 3, ''",
+        "max-learners,     5, 5, ''"
+    })
+    void aLeaseMustLastForTheTtlThatWasRequested(String setting, long granted, long expiredAt, String bug) {
+        faults.add(fault("retune", "revert", Map.of(setting, "3s")));
+        call(2, "grant", Map.of("seconds", 2L), Operation.Type.OK, Map.of("at", 1L, "lease", 7L, "seconds", granted));
+        call(expiredAt, "changes", Map.of("from", 1L), Operation.Type.OK, Map.of());
+
+        assertThat(bug("3.7.5", "lease-expired-early", new NoDetails())).isEqualTo(bug);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "true,   0, VERSION, false, 12, etcd-sorted-stream",
+        "false,  0, VERSION, false, 12, ''",
+        "true,   0, VERSION, true,  12, ''",
+        "true,   0, VERSION, false,  9, ''",
+        "true,   0, KEY,     false, 12, ''",
+        "true,  -1, KEY,     false, 12, etcd-unpinned-stream",
+        "true,  -1, KEY,     false,  9, ''",
+        "false, -1, KEY,     false, 12, ''"
+    })
+    void aWrongListNeedsAStreamOfSeveralChunks(
+            boolean streamed, long at, Column column, boolean descending, int keys, String bug) {
+        Get get = new Get(
+                KeyRange.prefix("k"), at, 0, new Order(column, descending), Part.ENTRIES, false, null, streamed);
+        List<Entry> entries = IntStream.range(0, keys)
+                .mapToObj(key -> new Entry("k" + key, 2, "v", 1, 2, 0))
+                .toList();
+        call(2, get.f(), get.json(), Operation.Type.OK, new GetResult(2, keys, false, entries).json());
+
+        assertThat(bug("3.7.5", "wrong-list", new NoDetails())).isEqualTo(bug);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"true, etcd-negative-revision-in-txn", "false, ''"})
+    void onlyATransactionMayRejectANegativeRevision(boolean inTransaction, String bug) {
+        Get get = new Get(KeyRange.one("k"), -1, 0, null, Part.ENTRIES, false);
+        StoreRequest request = inTransaction ? StoreRequest.Txn.of(get) : get;
+        call(2, request.f(), request.json(), Operation.Type.FAIL, request.json());
+
+        assertThat(bug("3.6.18", "latest-revision-rejected", new NoDetails())).isEqualTo(bug);
+    }
+
+    private record NoDetails() {}
+
+    private String diverged(String onN1, String onN2) {
+        return bug(
+                "3.7.5",
+                "views-diverged",
+                new OperatorViolation.Details(5 * SECOND, "member 9", Map.of("n1", onN1, "n2", onN2)));
+    }
+
+    private String reverted(String laterVoters) {
+        record Row(long responseMs, String voters) {}
+        record Rows(List<Row> responses) {}
+        return bug(
+                "3.7.5", "membership-reverted", new Rows(List.of(new Row(4000, "a, b"), new Row(5000, laterVoters))));
+    }
+
+    private void call(long second, String f, Object request, Operation.Type outcome, Object response) {
+        operations.add(
+                new Operation(operations.size(), second * SECOND, 0, Operation.Type.INVOKE, f, null, request, null));
+        operations.add(new Operation(operations.size(), second * SECOND + 1, 0, outcome, f, null, response, null));
+    }
+
+    /** Returns a fault on n2 from 1 s to 10 s. */
+    private static FaultPeriod fault(String family, String variant, Map<String, Object> measures) {
+        return new FaultPeriod(
+                1,
+                family,
+                variant,
+                "",
+                List.of("n2"),
+                null,
+                SECOND,
+                10 * SECOND,
+                true,
+                "",
+                "",
+                null,
+                List.of(),
+                List.of(),
+                measures,
+                0);
+    }
+
+    private static FaultPeriod aborted(String family, String variant, long plannedSecond, long rolledBackSecond) {
+        return new FaultPeriod(
+                2,
+                family,
+                variant,
+                "",
+                List.of(),
+                plannedSecond * SECOND,
+                null,
+                null,
+                null,
+                "",
+                "",
+                null,
+                List.of(),
+                List.of(),
+                Map.of(),
+                rolledBackSecond * SECOND);
+    }
+
+    private String bug(String version, String anomaly, Record details) {
+        RunInfo info = new RunInfo(
+                "store",
+                "etcd",
+                "local",
+                List.of("n1", "n2"),
+                2,
+                1,
+                Instant.EPOCH,
+                null,
+                null,
+                List.of(),
+                Map.of(),
+                Map.of("version", version));
+        RunRecord run = new RunRecord(info, History.of(operations), faults, null, List.of(), List.of());
+        Violation violation = new Violation(
+                run, new Evidence(Anomaly.of(anomaly), "", "", operations, details, null), Optional::empty);
+        return EtcdBugs.OF_LONG_RUNS.stream()
+                .filter(bug -> bug.signature().affects(info))
+                .filter(bug ->
+                        bug.signature().symptom().missingEvidence(violation, 1).isEmpty())
+                .map(bug -> bug.id())
+                .collect(Collectors.joining(" "));
+    }
+}

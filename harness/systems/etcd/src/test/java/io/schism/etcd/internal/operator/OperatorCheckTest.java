@@ -1,0 +1,144 @@
+package io.schism.etcd.internal.operator;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.etcd.jetcd.api.StatusResponse;
+import io.schism.api.event.RunEvent;
+import io.schism.api.event.RunEvent.OperationRecorded;
+import io.schism.checkers.CheckResult;
+import io.schism.checkers.Verdict;
+import io.schism.checkers.history.Operation;
+import io.schism.etcd.internal.operator.OperatorEvent.Alarmed;
+import io.schism.etcd.internal.operator.OperatorEvent.Rejected;
+import io.schism.etcd.internal.operator.OperatorEvent.Views;
+import io.schism.etcd.internal.operator.RecoveryDrill.Contents;
+import io.schism.nemesis.control.Node;
+import io.schism.workloads.client.Replica.Digest;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class OperatorCheckTest {
+    private static final long SECOND = 1_000_000_000;
+    private static final Node N1 = new Node("n1");
+    private static final Node N2 = new Node("n2");
+    private static final Map<String, String> HEALTHY = Map.of("member 1", "a voter at a", "lease 7", "granted");
+    private static final Map<String, String> WITHOUT_LEASE = Map.of("member 1", "a voter at a");
+    private static final Map<String, String> MOVED = Map.of("member 1", "a voter at b", "lease 7", "granted");
+    private static final Rejected MOVE = new Rejected(
+            SECOND,
+            "MemberUpdate",
+            view -> Optional.of("member 1").filter(item -> view.get(item).endsWith("b")));
+    private static final Alarmed ALARM = new Alarmed(40 * SECOND, N1, new EtcdAlarm(1, EtcdAlarm.Type.CORRUPT), false);
+
+    @Test
+    void acceptsEqualViewsAfterARejectedRequest() {
+        assertThat(check(MOVE, views(HEALTHY, HEALTHY)).verdict()).isEqualTo(Verdict.VALID);
+    }
+
+    @Test
+    void reportsALeaseThatOneMemberLacks() {
+        assertThat(check(views(HEALTHY, WITHOUT_LEASE)).reason())
+                .isEqualTo("Views diverged at 2.000 s: lease 7 is granted on n1, but absent on n2");
+    }
+
+    @Test
+    void ignoresALeaseThatEndedWhileTheViewsWereRead() {
+        Views racing = new Views(SECOND, both(HEALTHY, WITHOUT_LEASE), both(WITHOUT_LEASE, WITHOUT_LEASE));
+        Views lagging = new Views(SECOND, both(HEALTHY, HEALTHY), both(HEALTHY, WITHOUT_LEASE));
+
+        assertThat(check(racing, lagging).verdict()).isEqualTo(Verdict.VALID);
+    }
+
+    @Test
+    void reportsARejectedRequestOnceWhetherSomeOrAllMembersApplyIt() {
+        assertThat(check(MOVE, views(MOVED, MOVED)).verdict()).isEqualTo(Verdict.INVALID);
+        assertThat(check(MOVE, views(HEALTHY, MOVED), views(MOVED, MOVED)).evidence())
+                .map(found -> found.anomaly().id())
+                .containsExactly("rejected-request-applied");
+    }
+
+    @Test
+    void excusesAnAlarmOnlyAroundInjectedCorruption() {
+        assertThat(check(ALARM).reason()).startsWith("Corruption alarm: n1 reported alarm CORRUPT");
+        assertThat(check(corruption("begun", 30), ALARM, corruption("healed", 45))
+                        .verdict())
+                .isEqualTo(Verdict.VALID);
+        assertThat(check(corruption("begun", 5), corruption("healed", 10), ALARM)
+                        .verdict())
+                .isEqualTo(Verdict.INVALID);
+    }
+
+    @Test
+    void excusesOnlyTheViewOfTheCorruptedMember() {
+        MemberView healthy = new MemberView(new TreeMap<>(HEALTHY));
+        MemberView odd = new MemberView(new TreeMap<>(WITHOUT_LEASE));
+        Map<Node, MemberView> corruptDiffers = Map.of(N1, odd, N2, healthy, new Node("n3"), healthy);
+        Map<Node, MemberView> intactDiffers = Map.of(N1, healthy, N2, odd, new Node("n3"), healthy);
+        RunEvent corruption = corruption("begun", 1);
+
+        CheckResult excused = check(corruption, new Views(2 * SECOND, corruptDiffers, corruptDiffers));
+        assertThat(excused.verdict()).isEqualTo(Verdict.VALID);
+        assertThat(excused.reason()).startsWith("injected corruption explains");
+        assertThat(check(corruption, new Views(2 * SECOND, intactDiffers, intactDiffers))
+                        .verdict())
+                .isEqualTo(Verdict.INVALID);
+        assertThat(check(corruption, MOVE, views(MOVED, MOVED)).verdict()).isEqualTo(Verdict.INVALID);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "'memberID:18446744073709551615 alarm:CORRUPT ', alarm CORRUPT for member ffffffffffffffff",
+        "'memberID:10  alarm:NOSPACE', alarm NOSPACE for member a",
+        "alarm:CORRUPT, alarm CORRUPT for member 0"
+    })
+    void readsAlarmsFromAStatus(String error, String alarm) {
+        StatusResponse status = StatusResponse.newBuilder()
+                .addErrors("etcdserver: no leader")
+                .addErrors(error)
+                .build();
+
+        assertThat(EtcdAlarm.of(status)).map(EtcdAlarm::toString).containsExactly(alarm);
+    }
+
+    @Test
+    void aRecoveryMayLoseOnlyLaterWrites() {
+        Contents before = contents(5, Map.of("member 1", "", "member 2", "", "user root", "root"));
+        Map<String, String> alone = Map.of("member 1", "", "user root", "root");
+
+        assertThat(RecoveryDrill.lost(before, contents(5, alone), 10)).isEmpty();
+        assertThat(RecoveryDrill.lost(before, contents(5, alone), 9)).contains("it went back from revision 10 to 9");
+        assertThat(RecoveryDrill.lost(before, contents(6, alone), 10)).contains("the keys at revision 10 changed");
+        assertThat(RecoveryDrill.lost(before, contents(5, WITHOUT_LEASE), 10)).contains("the users or roles changed");
+        assertThat(RecoveryDrill.lost(before, before, 10).orElseThrow()).startsWith("the members are");
+    }
+
+    private static Contents contents(long hash, Map<String, String> items) {
+        return new Contents(10, Optional.of(new Digest(10, 0, hash)), new MemberView(new TreeMap<>(items)));
+    }
+
+    private static RunEvent corruption(String phase, long second) {
+        Map<String, Object> value = Map.of("id", 1L, "phase", phase, "targets", List.of("n1"));
+        return new OperationRecorded(new Operation(
+                0, second * SECOND, Operation.NEMESIS, Operation.Type.INFO, "corrupt-file", null, value, null));
+    }
+
+    private static Views views(Map<String, String> first, Map<String, String> second) {
+        return new Views(2 * SECOND, both(first, second), both(first, second));
+    }
+
+    private static Map<Node, MemberView> both(Map<String, String> first, Map<String, String> second) {
+        return Map.of(N1, new MemberView(new TreeMap<>(first)), N2, new MemberView(new TreeMap<>(second)));
+    }
+
+    private static CheckResult check(RunEvent... events) {
+        OperatorCheck check = new OperatorCheck();
+        Stream.of(events).forEach(check::accept);
+        return check.finish();
+    }
+}
