@@ -8,7 +8,7 @@ import io.schism.nemesis.control.Node;
 import io.schism.nemesis.family.FaultFamily;
 import io.schism.nemesis.family.FaultVariant;
 import io.schism.nemesis.family.SharedProcesses;
-import io.schism.nemesis.schedule.Target;
+import io.schism.nemesis.plan.Target;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;

@@ -21,7 +21,7 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Builds the {@link Evidence} for the calls that {@link Shrinker} selected. The operations are shown as recorded, and
+ * Builds the {@link Evidence} for the calls that {@link HistoryShrinker} selected. The operations are shown as recorded, and
  * the message is true of the whole history, not only of the selected calls.
  *
  * <p>The details are a {@link Linearizable.FailingCall} and a {@link Linearizable.Proof}.
@@ -54,7 +54,7 @@ final class EvidenceBuilder {
      * @param before the number of calls on the key up to that completion
      */
     Evidence of(
-            Shrinker.Counterexample counterexample,
+            HistoryShrinker.Counterexample counterexample,
             int failing,
             ViolationReason reason,
             int before,
@@ -108,7 +108,7 @@ final class EvidenceBuilder {
 
     /** Returns why the failing call {@code target} is illegal, as a clause that follows "but" in the message. */
     private String reasonClause(
-            int target, ViolationReason reason, Shrinker.Counterexample counterexample, List<@Nullable Object> states) {
+            int target, ViolationReason reason, HistoryShrinker.Counterexample counterexample, List<@Nullable Object> states) {
         Action action = counterexample.calls().actionOf(target);
         if (action.impossibleReason() != null) {
             return action.impossibleReason();

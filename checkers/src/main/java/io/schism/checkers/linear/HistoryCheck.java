@@ -102,7 +102,7 @@ final class HistoryCheck {
         SearchResult result = part.result;
         BudgetMeter share = meter.share(EVIDENCE_TIME_FRACTION);
         Calls before;
-        Shrinker.Counterexample counterexample;
+        HistoryShrinker.Counterexample counterexample;
         ViolationReason violationReason;
         int failing;
         long firstTime = -1;
@@ -112,7 +112,7 @@ final class HistoryCheck {
             before = calls.upTo(failing, firstFailure::pendingAction);
             SearchResult prefixResult = result.core() == null ? result : checkKey(before, initial, share);
             violationReason = new ViolationReason.Finder(history, model, initial, part.key, calls, failing).find();
-            counterexample = new Shrinker(before, failing, initial, share)
+            counterexample = new HistoryShrinker(before, failing, initial, share)
                     .shrink(violationReason, Objects.requireNonNullElse(prefixResult.core(), List.of()));
         } catch (BudgetExceededException e) {
             return dated(withoutCounterexample(part.key, String.valueOf(e.getMessage())), firstTime);

@@ -12,7 +12,7 @@ import io.schism.cli.spi.console.Subcommand;
 import io.schism.cli.spi.console.UsageException;
 import io.schism.core.spi.doctor.Doctor;
 import io.schism.core.spi.options.RunConfiguration;
-import io.schism.nemesis.schedule.FaultLabel;
+import io.schism.nemesis.plan.FaultLabel;
 import io.schism.results.spi.report.CommandLine;
 import io.schism.results.spi.store.Json;
 import java.io.PrintWriter;

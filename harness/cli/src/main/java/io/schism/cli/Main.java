@@ -9,7 +9,7 @@ import io.schism.cli.spi.console.UsageException;
 import io.schism.core.spi.doctor.Doctor;
 import io.schism.core.spi.jvm.Heap;
 import io.schism.core.spi.plugin.Plugins;
-import io.schism.nemesis.schedule.Durations;
+import io.schism.nemesis.plan.Durations;
 import io.schism.results.spi.store.RunStoreException;
 import java.io.OutputStream;
 import java.io.OutputStreamWriter;

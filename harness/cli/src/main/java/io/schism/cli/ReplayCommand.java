@@ -103,13 +103,13 @@ final class ReplayCommand extends Subcommand {
         }
         Replayer.Recording recording = UsageException.ifInvalid(() -> Replayer.open(path, options(given)));
         boolean once = repeat.isEmpty() && against.isEmpty();
-        Replays replays =
-                once ? Replays.untilFailure(recording, binary) : new Replays(recording, binary, against, times);
+        ReplaySeries replays =
+                once ? ReplaySeries.untilFailure(recording, binary) : new ReplaySeries(recording, binary, against, times);
         try (Interrupts interrupts = Interrupts.handledBy(replays::stop)) {
             Consumer<String> progress = json || (times == 1 && against.isEmpty() && recording.attempts() == 1)
                     ? line -> {}
                     : out()::println;
-            Replays.Result result = UsageException.ifInvalid(() -> replays.run(progress));
+            ReplaySeries.Result result = UsageException.ifInvalid(() -> replays.run(progress));
             (json ? List.of(Json.line(result.json())) : result.lines()).forEach(out()::println);
             out().flush();
             return ExitCode.of(result.verdict()).number();

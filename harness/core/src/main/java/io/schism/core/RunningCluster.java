@@ -7,7 +7,7 @@ import io.schism.core.spi.run.LiveCluster;
 import io.schism.core.spi.verdict.RunOutcome;
 import io.schism.nemesis.Polling;
 import io.schism.nemesis.control.Node;
-import io.schism.nemesis.schedule.PlannedFault;
+import io.schism.nemesis.plan.PlannedFault;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;

@@ -7,7 +7,7 @@ import io.schism.api.system.DatabaseProvider;
 import io.schism.checkers.Verdict;
 import io.schism.core.ClusterTest;
 import io.schism.core.RunningCluster;
-import io.schism.nemesis.schedule.Durations;
+import io.schism.nemesis.plan.Durations;
 import java.lang.reflect.Field;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;

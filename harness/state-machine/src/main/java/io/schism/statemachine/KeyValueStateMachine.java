@@ -1,8 +1,8 @@
 package io.schism.statemachine;
 
-import io.schism.checkers.replay.StoreRequest;
-import io.schism.checkers.replay.StoreRequest.Changes;
-import io.schism.checkers.replay.StoreRequest.Get;
+import io.schism.checkers.store.StoreRequest;
+import io.schism.checkers.store.StoreRequest.Changes;
+import io.schism.checkers.store.StoreRequest.Get;
 import io.schism.workloads.client.StoreException;
 import io.schism.workloads.client.StoreException.Kind;
 import java.io.BufferedInputStream;

@@ -1,10 +1,10 @@
 package io.schism.statemachine;
 
-import io.schism.checkers.replay.Entry;
-import io.schism.checkers.replay.KeyRange;
-import io.schism.checkers.replay.StoreRequest;
-import io.schism.checkers.replay.StoreResponse;
-import io.schism.checkers.replay.StoreResponse.WatchResponse;
+import io.schism.checkers.store.Entry;
+import io.schism.checkers.store.KeyRange;
+import io.schism.checkers.store.StoreRequest;
+import io.schism.checkers.store.StoreResponse;
+import io.schism.checkers.store.StoreResponse.WatchResponse;
 import io.schism.workloads.client.RequestInterpreter;
 import io.schism.workloads.client.RequestInterpreter.Keyspace;
 import java.io.DataInputStream;

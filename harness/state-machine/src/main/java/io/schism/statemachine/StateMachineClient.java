@@ -1,14 +1,14 @@
 package io.schism.statemachine;
 
-import io.schism.checkers.replay.StoreRequest;
-import io.schism.checkers.replay.StoreRequest.Append;
-import io.schism.checkers.replay.StoreRequest.Changes;
-import io.schism.checkers.replay.StoreRequest.Delete;
-import io.schism.checkers.replay.StoreRequest.Get;
-import io.schism.checkers.replay.StoreRequest.Put;
-import io.schism.checkers.replay.StoreRequest.Txn;
-import io.schism.checkers.replay.StoreResponse;
-import io.schism.checkers.replay.StoreResponse.WatchResponse;
+import io.schism.checkers.store.StoreRequest;
+import io.schism.checkers.store.StoreRequest.Append;
+import io.schism.checkers.store.StoreRequest.Changes;
+import io.schism.checkers.store.StoreRequest.Delete;
+import io.schism.checkers.store.StoreRequest.Get;
+import io.schism.checkers.store.StoreRequest.Put;
+import io.schism.checkers.store.StoreRequest.Txn;
+import io.schism.checkers.store.StoreResponse;
+import io.schism.checkers.store.StoreResponse.WatchResponse;
 import io.schism.workloads.client.KeyValue;
 import io.schism.workloads.client.Locks;
 import io.schism.workloads.client.Pipeline;

@@ -2,9 +2,9 @@ package io.schism.nemesis.catalog;
 
 import io.schism.nemesis.family.FaultFamily;
 import io.schism.nemesis.family.FaultVariant;
-import io.schism.nemesis.schedule.FaultLabel;
-import io.schism.nemesis.schedule.PlannedFault;
-import io.schism.nemesis.schedule.Target;
+import io.schism.nemesis.plan.FaultLabel;
+import io.schism.nemesis.plan.PlannedFault;
+import io.schism.nemesis.plan.Target;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;

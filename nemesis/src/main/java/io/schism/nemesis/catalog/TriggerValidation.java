@@ -1,9 +1,9 @@
 package io.schism.nemesis.catalog;
 
 import io.schism.nemesis.family.Controls;
-import io.schism.nemesis.schedule.Parameter;
-import io.schism.nemesis.schedule.PlannedFault;
-import io.schism.nemesis.schedule.PlannedFault.Trigger;
+import io.schism.nemesis.plan.Parameter;
+import io.schism.nemesis.plan.PlannedFault;
+import io.schism.nemesis.plan.PlannedFault.Trigger;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;

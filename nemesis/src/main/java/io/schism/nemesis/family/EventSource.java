@@ -2,8 +2,8 @@ package io.schism.nemesis.family;
 
 import io.schism.nemesis.control.Control;
 import io.schism.nemesis.control.Node;
-import io.schism.nemesis.schedule.Parameter;
-import io.schism.nemesis.schedule.PlannedFault.Trigger;
+import io.schism.nemesis.plan.Parameter;
+import io.schism.nemesis.plan.PlannedFault.Trigger;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;

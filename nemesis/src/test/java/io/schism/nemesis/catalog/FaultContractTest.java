@@ -15,7 +15,7 @@ import io.schism.nemesis.control.MessageControl.Message;
 import io.schism.nemesis.control.Node;
 import io.schism.nemesis.family.Controls;
 import io.schism.nemesis.family.FaultVariant;
-import io.schism.nemesis.schedule.PlannedFault;
+import io.schism.nemesis.plan.PlannedFault;
 import io.schism.nemesis.simulated.NoOpPorts;
 import io.schism.nemesis.simulated.SimulatedCluster;
 import java.nio.ByteBuffer;

@@ -1,7 +1,7 @@
 package io.schism.results.spec;
 
-import io.schism.nemesis.schedule.Plan;
-import io.schism.nemesis.schedule.PlannedFault;
+import io.schism.nemesis.plan.Plan;
+import io.schism.nemesis.plan.PlannedFault;
 import java.util.List;
 
 /** The value of {@link TestKey#PLAN}: the faults of a test, or where to find them. Immutable. */

@@ -1,8 +1,8 @@
 package io.schism.results.spec;
 
-import io.schism.nemesis.schedule.Durations;
-import io.schism.nemesis.schedule.FaultLabel;
-import io.schism.nemesis.schedule.PlannedFault;
+import io.schism.nemesis.plan.Durations;
+import io.schism.nemesis.plan.FaultLabel;
+import io.schism.nemesis.plan.PlannedFault;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;

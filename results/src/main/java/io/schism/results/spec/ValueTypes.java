@@ -1,7 +1,7 @@
 package io.schism.results.spec;
 
 import io.schism.checkers.spi.Formats;
-import io.schism.nemesis.schedule.Durations;
+import io.schism.nemesis.plan.Durations;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Collections;

@@ -1,9 +1,9 @@
 package io.schism.workloads.client;
 
-import io.schism.checkers.replay.Entry;
-import io.schism.checkers.replay.KeyRange;
-import io.schism.checkers.replay.StoreRequest;
-import io.schism.checkers.replay.StoreResponse;
+import io.schism.checkers.store.Entry;
+import io.schism.checkers.store.KeyRange;
+import io.schism.checkers.store.StoreRequest;
+import io.schism.checkers.store.StoreResponse;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;

@@ -1,6 +1,6 @@
 package io.schism.workloads.client;
 
-import io.schism.checkers.replay.WatchOptions;
+import io.schism.checkers.store.WatchOptions;
 
 /** A store that can watch a key or a range, with prev_kv and with other watches on the same connection. */
 public interface FilteredWatchStore extends WatchableStore {

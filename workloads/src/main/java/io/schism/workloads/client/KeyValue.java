@@ -1,9 +1,9 @@
 package io.schism.workloads.client;
 
-import io.schism.checkers.replay.Entry;
-import io.schism.checkers.replay.StoreRequest;
-import io.schism.checkers.replay.StoreResponse;
-import io.schism.checkers.replay.StoreResponse.GetResult;
+import io.schism.checkers.store.Entry;
+import io.schism.checkers.store.StoreRequest;
+import io.schism.checkers.store.StoreResponse;
+import io.schism.checkers.store.StoreResponse.GetResult;
 import java.util.Objects;
 import java.util.Optional;
 

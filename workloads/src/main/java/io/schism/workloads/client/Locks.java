@@ -1,10 +1,10 @@
 package io.schism.workloads.client;
 
-import io.schism.checkers.replay.Comparison;
-import io.schism.checkers.replay.StoreRequest.Delete;
-import io.schism.checkers.replay.StoreRequest.Put;
-import io.schism.checkers.replay.StoreRequest.Txn;
-import io.schism.checkers.replay.StoreResponse.TxnResult;
+import io.schism.checkers.store.Comparison;
+import io.schism.checkers.store.StoreRequest.Delete;
+import io.schism.checkers.store.StoreRequest.Put;
+import io.schism.checkers.store.StoreRequest.Txn;
+import io.schism.checkers.store.StoreResponse.TxnResult;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;

@@ -1,7 +1,7 @@
 package io.schism.workloads.client;
 
-import io.schism.checkers.replay.StoreRequest;
-import io.schism.checkers.replay.StoreResponse;
+import io.schism.checkers.store.StoreRequest;
+import io.schism.checkers.store.StoreResponse;
 import java.util.function.Supplier;
 
 /**

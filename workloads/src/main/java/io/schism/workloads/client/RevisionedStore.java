@@ -1,11 +1,11 @@
 package io.schism.workloads.client;
 
-import io.schism.checkers.replay.KeyRange;
-import io.schism.checkers.replay.StoreRequest;
-import io.schism.checkers.replay.StoreRequest.Get;
-import io.schism.checkers.replay.StoreResponse;
-import io.schism.checkers.replay.StoreResponse.GetResult;
-import io.schism.checkers.replay.WatchOptions;
+import io.schism.checkers.store.KeyRange;
+import io.schism.checkers.store.StoreRequest;
+import io.schism.checkers.store.StoreRequest.Get;
+import io.schism.checkers.store.StoreResponse;
+import io.schism.checkers.store.StoreResponse.GetResult;
+import io.schism.checkers.store.WatchOptions;
 
 /**
  * A key-value store that reports a revision, such as a Raft log index, in every response. Revisions start at 1 and
@@ -34,11 +34,11 @@ public interface RevisionedStore {
         RANGE_COMPARISONS,
         /** Transaction comparisons of a key's lease. */
         LEASE_COMPARISONS,
-        /** Range reads with a {@link io.schism.checkers.replay.RevisionFilter}. */
+        /** Range reads with a {@link io.schism.checkers.store.RevisionFilter}. */
         REVISION_FILTERS,
-        /** Watches with an {@link io.schism.checkers.replay.EventFilter}. */
+        /** Watches with an {@link io.schism.checkers.store.EventFilter}. */
         EVENT_FILTERS,
-        /** Puts that {@linkplain io.schism.checkers.replay.Keep keep} the key's value or lease. */
+        /** Puts that {@linkplain io.schism.checkers.store.Keep keep} the key's value or lease. */
         PARTIAL_PUTS,
         /** {@link StoreRequest.Leader}, {@link StoreRequest.Proclaim}, and locking a lock again while holding it. */
         LEADER_REQUESTS,

@@ -1,11 +1,11 @@
 package io.schism.workloads.client;
 
-import io.schism.checkers.replay.Comparison;
-import io.schism.checkers.replay.StoreRequest;
-import io.schism.checkers.replay.StoreRequest.Get;
-import io.schism.checkers.replay.StoreRequest.Put;
-import io.schism.checkers.replay.StoreRequest.Txn;
-import io.schism.checkers.replay.StoreResponse.TxnResult;
+import io.schism.checkers.store.Comparison;
+import io.schism.checkers.store.StoreRequest;
+import io.schism.checkers.store.StoreRequest.Get;
+import io.schism.checkers.store.StoreRequest.Put;
+import io.schism.checkers.store.StoreRequest.Txn;
+import io.schism.checkers.store.StoreResponse.TxnResult;
 import java.util.List;
 import java.util.Optional;
 

@@ -1,6 +1,6 @@
 package io.schism.workloads.client;
 
-import io.schism.checkers.replay.StoreResponse.WatchResponse;
+import io.schism.checkers.store.StoreResponse.WatchResponse;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.function.UnaryOperator;

@@ -2,15 +2,15 @@ package io.schism.workloads.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.schism.checkers.replay.Comparison;
-import io.schism.checkers.replay.Entry;
-import io.schism.checkers.replay.KeyRange;
-import io.schism.checkers.replay.StoreRequest;
-import io.schism.checkers.replay.StoreRequest.Delete;
-import io.schism.checkers.replay.StoreRequest.Get;
-import io.schism.checkers.replay.StoreRequest.Put;
-import io.schism.checkers.replay.StoreRequest.Txn;
-import io.schism.checkers.replay.StoreResponse;
+import io.schism.checkers.store.Comparison;
+import io.schism.checkers.store.Entry;
+import io.schism.checkers.store.KeyRange;
+import io.schism.checkers.store.StoreRequest;
+import io.schism.checkers.store.StoreRequest.Delete;
+import io.schism.checkers.store.StoreRequest.Get;
+import io.schism.checkers.store.StoreRequest.Put;
+import io.schism.checkers.store.StoreRequest.Txn;
+import io.schism.checkers.store.StoreResponse;
 import io.schism.workloads.client.KeyValue.Versioned;
 import io.schism.workloads.client.RequestInterpreter.Keyspace;
 import java.util.HashSet;

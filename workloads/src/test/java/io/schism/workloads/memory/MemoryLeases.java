@@ -1,7 +1,7 @@
 package io.schism.workloads.memory;
 
-import io.schism.checkers.replay.StoreRequest.Put;
-import io.schism.checkers.replay.StoreRequest.Txn;
+import io.schism.checkers.store.StoreRequest.Put;
+import io.schism.checkers.store.StoreRequest.Txn;
 import io.schism.workloads.client.Leases;
 import io.schism.workloads.client.StoreException;
 import java.time.Duration;

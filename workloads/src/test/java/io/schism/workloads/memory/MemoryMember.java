@@ -1,11 +1,11 @@
 package io.schism.workloads.memory;
 
-import io.schism.checkers.replay.StoreRequest;
-import io.schism.checkers.replay.StoreRequest.Txn;
-import io.schism.checkers.replay.StoreResponse;
-import io.schism.checkers.replay.StoreResponse.GetResult;
-import io.schism.checkers.replay.StoreResponse.TxnResult;
-import io.schism.checkers.replay.StoreResponse.WatchResponse;
+import io.schism.checkers.store.StoreRequest;
+import io.schism.checkers.store.StoreRequest.Txn;
+import io.schism.checkers.store.StoreResponse;
+import io.schism.checkers.store.StoreResponse.GetResult;
+import io.schism.checkers.store.StoreResponse.TxnResult;
+import io.schism.checkers.store.StoreResponse.WatchResponse;
 import io.schism.workloads.client.RevisionedStore.LeaseStore;
 import io.schism.workloads.client.Transactions;
 import io.schism.workloads.client.WatchableStore.WatchStream;

@@ -1,12 +1,12 @@
 package io.schism.workloads.memory;
 
-import io.schism.checkers.replay.Comparison;
-import io.schism.checkers.replay.Entry;
-import io.schism.checkers.replay.KeyRange;
-import io.schism.checkers.replay.StoreRequest.Delete;
-import io.schism.checkers.replay.StoreRequest.Txn;
-import io.schism.checkers.replay.StoreResponse.GetResult;
-import io.schism.checkers.replay.StoreResponse.TxnResult;
+import io.schism.checkers.store.Comparison;
+import io.schism.checkers.store.Entry;
+import io.schism.checkers.store.KeyRange;
+import io.schism.checkers.store.StoreRequest.Delete;
+import io.schism.checkers.store.StoreRequest.Txn;
+import io.schism.checkers.store.StoreResponse.GetResult;
+import io.schism.checkers.store.StoreResponse.TxnResult;
 import io.schism.workloads.client.Leases.Lease;
 import io.schism.workloads.client.RequestInterpreter;
 import io.schism.workloads.client.RequestInterpreter.Keyspace;

@@ -1,6 +1,6 @@
 package io.schism.workloads.memory;
 
-import io.schism.checkers.replay.StoreResponse.WatchResponse;
+import io.schism.checkers.store.StoreResponse.WatchResponse;
 import io.schism.workloads.client.WatchableStore.WatchStream;
 import java.time.Duration;
 import java.util.ArrayDeque;

@@ -27,7 +27,7 @@ import io.schism.api.system.TestDefaults;
 import io.schism.nemesis.control.AdminControl;
 import io.schism.nemesis.control.MembershipControl;
 import io.schism.nemesis.control.Node;
-import io.schism.nemesis.schedule.Parameter;
+import io.schism.nemesis.plan.Parameter;
 import io.schism.workloads.SessionWorkload;
 import io.schism.workloads.client.Replica;
 import io.schism.workloads.client.Session;

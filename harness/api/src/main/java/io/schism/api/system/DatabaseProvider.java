@@ -1,6 +1,6 @@
 package io.schism.api.system;
 
-import io.schism.nemesis.schedule.Parameter;
+import io.schism.nemesis.plan.Parameter;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;

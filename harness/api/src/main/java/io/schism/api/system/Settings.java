@@ -1,7 +1,7 @@
 package io.schism.api.system;
 
 import io.schism.checkers.spi.Spelling;
-import io.schism.nemesis.schedule.Parameter;
+import io.schism.nemesis.plan.Parameter;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;

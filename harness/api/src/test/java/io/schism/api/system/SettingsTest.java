@@ -3,7 +3,7 @@ package io.schism.api.system;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.schism.nemesis.schedule.Parameter;
+import io.schism.nemesis.plan.Parameter;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;

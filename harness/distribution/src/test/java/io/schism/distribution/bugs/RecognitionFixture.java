@@ -14,7 +14,7 @@ import io.schism.checkers.history.Operation;
 import io.schism.checkers.history.Operation.Type;
 import io.schism.checkers.linear.Linearizable;
 import io.schism.checkers.model.Models;
-import io.schism.checkers.replay.Replay;
+import io.schism.checkers.store.StoreChecker;
 import io.schism.core.internal.recognition.Excerpt;
 import io.schism.core.internal.recognition.Recognition;
 import io.schism.core.spi.plugin.Plugins;
@@ -110,7 +110,7 @@ abstract class RecognitionFixture {
 
     /** Adds a grant through n1, by the leader of a term, which is 0 if the store reports none. */
     void grant(String name, double from, double to, long ttlSeconds, long term) {
-        checker = new Replay();
+        checker = new StoreChecker();
         leaseCalls.add(new LeaseCall(
                 0, from, to, "grant", false, at -> Map.of("seconds", ttlSeconds), lease(name, ttlSeconds, term)));
     }
@@ -181,7 +181,7 @@ abstract class RecognitionFixture {
 
     /** Adds a write of key a that a power failure at second 40 loses, and a write of key b that reuses its revision. */
     void reuseRevision(long revision) {
-        checker = new Replay();
+        checker = new StoreChecker();
         create("a", 39, revision + 1);
         for (String phase : List.of("begun", "healed")) {
             Map<String, Object> value = Map.of("id", 1L, "phase", phase, "targets", NODES);

@@ -18,8 +18,8 @@ import io.schism.checkers.catalog.CheckerCatalog;
 import io.schism.checkers.history.History;
 import io.schism.checkers.history.HistoryArchive;
 import io.schism.checkers.history.Operation;
-import io.schism.checkers.replay.Replay;
 import io.schism.checkers.set.SetFull;
+import io.schism.checkers.store.StoreChecker;
 import io.schism.core.internal.recognition.Recognition;
 import io.schism.core.spi.plugin.Plugins;
 import io.schism.core.spi.verdict.Baseline;
@@ -295,7 +295,7 @@ class RecognitionTest extends RecognitionFixture {
     @Test
     void confirmsMissingPreviousValuesOnlyInTheFirstEventsOfAFewWatches() {
         String bug = "etcd-first-event-lacks-previous-value";
-        checker = new Replay();
+        checker = new StoreChecker();
         List<Object> x = List.of("a", 2L, "x", 1L, 2L);
         List<Object> y = List.of("a", 3L, "y", 2L, 2L);
         List<Object> z = List.of("a", 4L, "z", 3L, 2L);
@@ -633,7 +633,7 @@ class RecognitionTest extends RecognitionFixture {
                 run,
                 HistoryArchive.of(run.history()),
                 KnownBugs.of(PLUGINS.system("etcd")),
-                List.of(new Replay(), checker),
+                List.of(new StoreChecker(), checker),
                 budget);
     }
 }

@@ -11,7 +11,7 @@ import io.schism.checkers.Checker;
 import io.schism.checkers.history.History;
 import io.schism.checkers.history.HistoryArchive;
 import io.schism.checkers.history.Operation;
-import io.schism.checkers.replay.Replay;
+import io.schism.checkers.store.StoreChecker;
 import io.schism.core.internal.recognition.Recognition;
 import io.schism.core.spi.plugin.Plugins;
 import io.schism.results.Failure;
@@ -141,7 +141,7 @@ class ServerRecognitionTest {
                     null));
         }
         History history = History.of(operations);
-        Checker checker = new Replay();
+        Checker checker = new StoreChecker();
         CheckResult result = CheckResult.compose("run", List.of(checker.check(history, Budget.ofDefaults())));
         RunInfo info = new RunInfo(
                 "store",

@@ -8,9 +8,9 @@ import io.schism.checkers.Anomaly;
 import io.schism.checkers.Evidence;
 import io.schism.checkers.Verdict;
 import io.schism.checkers.history.FaultPeriod;
-import io.schism.checkers.replay.Replay;
 import io.schism.checkers.spi.replica.ReplicaStates;
 import io.schism.checkers.spi.replica.ReplicaStates.Reported;
+import io.schism.checkers.store.StoreChecker;
 import io.schism.core.spi.verdict.CheckedRun;
 import io.schism.core.spi.verdict.RunVerdict;
 import io.schism.nemesis.Verification;
@@ -75,7 +75,7 @@ class SkippedSnapshotTest extends RecognitionFixture {
     @CsvSource({"1, 1 wrong-response etcd-skipped-snapshot", "0, 1 wrong-response"})
     void explainsOnlyTheDamagedMembersResponsesIfTheHistoryCannotBeLoaded(int reader, String expected) {
         powerFailure(SNAPSHOT, 29);
-        checker = new Replay();
+        checker = new StoreChecker();
         create("a", 25, 2);
         call(null, reader, 41, "get", Map.of("key", "a"), Map.of("at", 2L, "count", 0L, "entries", List.of()));
         excerpt = true;

@@ -13,7 +13,7 @@ import io.schism.cli.Main;
 import io.schism.core.internal.faults.BugPlans;
 import io.schism.core.spi.plugin.Plugins;
 import io.schism.nemesis.catalog.FaultCatalog;
-import io.schism.nemesis.schedule.Plan;
+import io.schism.nemesis.plan.Plan;
 import io.schism.nightly.internal.campaign.BugCatalog;
 import io.schism.results.BugLabel;
 import io.schism.workloads.catalog.Workloads;

@@ -3,7 +3,7 @@ package io.schism.distribution.reference;
 import io.schism.api.system.DatabaseProvider;
 import io.schism.api.system.Documented;
 import io.schism.core.spi.plugin.Plugins;
-import io.schism.nemesis.schedule.Parameter;
+import io.schism.nemesis.plan.Parameter;
 import java.util.List;
 
 /** Generates {@code systems.md}, which describes the built-in systems. */

@@ -15,7 +15,7 @@ import io.schism.nemesis.control.Control;
 import io.schism.nemesis.control.FreezeControl;
 import io.schism.nemesis.control.Node;
 import io.schism.nemesis.family.Controls;
-import io.schism.nemesis.schedule.PlannedFault;
+import io.schism.nemesis.plan.PlannedFault;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.Files;

@@ -8,9 +8,9 @@ import io.schism.core.spi.verdict.RunOutcome;
 import io.schism.explore.internal.run.Exploration;
 import io.schism.explore.internal.run.FailureStory;
 import io.schism.explore.internal.run.LockStepTarget;
-import io.schism.explore.internal.run.Replaying;
+import io.schism.explore.internal.run.ScheduleReplay;
 import io.schism.explore.internal.schedule.ClusterShape;
-import io.schism.explore.internal.schedule.Reproducer;
+import io.schism.explore.internal.schedule.ScheduleFile;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -131,12 +131,12 @@ public final class Explorer {
      */
     public Path replay(Path schedule) {
         try {
-            Reproducer steps = Reproducer.parse(Files.readString(schedule));
+            ScheduleFile steps = ScheduleFile.parse(Files.readString(schedule));
             if (!steps.system().equals(system.name())) {
                 throw new IllegalArgumentException(
                         schedule + " is a schedule of " + steps.system() + ", not of " + system.name());
             }
-            Replaying.Result result = new Replaying(target(), steps).execute(1);
+            ScheduleReplay.Result result = new ScheduleReplay(target(), steps).execute(1);
             return requireValid(result.outcome(), "", result.story(), Optional.of(schedule));
         } catch (IOException e) {
             throw new UncheckedIOException(e);

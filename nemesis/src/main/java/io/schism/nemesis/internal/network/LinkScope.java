@@ -2,7 +2,7 @@ package io.schism.nemesis.internal.network;
 
 import io.schism.nemesis.control.Link;
 import io.schism.nemesis.control.Node;
-import io.schism.nemesis.schedule.Parameter;
+import io.schism.nemesis.plan.Parameter;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;

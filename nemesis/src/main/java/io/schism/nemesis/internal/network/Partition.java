@@ -13,7 +13,7 @@ import io.schism.nemesis.family.Controls;
 import io.schism.nemesis.family.FaultFamily;
 import io.schism.nemesis.family.FaultVariant;
 import io.schism.nemesis.internal.network.Shape.Order;
-import io.schism.nemesis.schedule.PlannedFault;
+import io.schism.nemesis.plan.PlannedFault;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;

@@ -10,7 +10,7 @@ import io.schism.nemesis.control.Node;
 import io.schism.nemesis.control.ProcessControl.State;
 import io.schism.nemesis.family.Controls;
 import io.schism.nemesis.family.FaultVariant;
-import io.schism.nemesis.schedule.Target;
+import io.schism.nemesis.plan.Target;
 import java.util.List;
 
 /**

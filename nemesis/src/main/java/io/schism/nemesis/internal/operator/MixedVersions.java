@@ -10,8 +10,8 @@ import io.schism.nemesis.control.UpgradeControl;
 import io.schism.nemesis.family.Controls;
 import io.schism.nemesis.family.FaultVariant;
 import io.schism.nemesis.family.PerNode;
-import io.schism.nemesis.schedule.Intensity;
-import io.schism.nemesis.schedule.Target;
+import io.schism.nemesis.plan.Intensity;
+import io.schism.nemesis.plan.Target;
 import java.util.List;
 
 /**

@@ -18,7 +18,7 @@ import io.schism.nemesis.family.FaultVariant;
 import io.schism.nemesis.family.PerNode;
 import io.schism.nemesis.family.Recovery;
 import io.schism.nemesis.family.SharedProcesses.Hold;
-import io.schism.nemesis.schedule.Parameter;
+import io.schism.nemesis.plan.Parameter;
 import io.schism.nemesis.spi.thread.Uninterrupted;
 import java.time.Duration;
 import java.util.ArrayList;

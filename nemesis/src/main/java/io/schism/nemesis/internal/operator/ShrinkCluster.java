@@ -11,8 +11,8 @@ import io.schism.nemesis.control.MembershipControl;
 import io.schism.nemesis.control.Node;
 import io.schism.nemesis.family.Controls;
 import io.schism.nemesis.family.FaultVariant;
-import io.schism.nemesis.schedule.Intensity;
-import io.schism.nemesis.schedule.Target;
+import io.schism.nemesis.plan.Intensity;
+import io.schism.nemesis.plan.Target;
 import java.util.List;
 import java.util.Optional;
 

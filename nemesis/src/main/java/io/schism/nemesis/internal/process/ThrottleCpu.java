@@ -14,7 +14,7 @@ import io.schism.nemesis.family.Readings;
 import io.schism.nemesis.family.Readings.Reading;
 import io.schism.nemesis.family.SharedProcesses;
 import io.schism.nemesis.internal.Plurals;
-import io.schism.nemesis.schedule.Parameter;
+import io.schism.nemesis.plan.Parameter;
 import java.util.List;
 import java.util.Locale;
 

@@ -2,8 +2,8 @@ package io.schism.nemesis.spi.event;
 
 import io.schism.nemesis.family.Controls;
 import io.schism.nemesis.family.EventSource;
-import io.schism.nemesis.schedule.Parameter;
-import io.schism.nemesis.schedule.PlannedFault.Trigger;
+import io.schism.nemesis.plan.Parameter;
+import io.schism.nemesis.plan.PlannedFault.Trigger;
 import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;

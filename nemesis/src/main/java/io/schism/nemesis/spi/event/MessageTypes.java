@@ -1,7 +1,7 @@
 package io.schism.nemesis.spi.event;
 
 import io.schism.nemesis.control.MessageControl;
-import io.schism.nemesis.schedule.Parameter;
+import io.schism.nemesis.plan.Parameter;
 import java.util.List;
 import java.util.Optional;
 

@@ -4,7 +4,7 @@ import io.schism.nemesis.control.Node;
 import io.schism.nemesis.family.Controls;
 import io.schism.nemesis.family.EventSource;
 import io.schism.nemesis.family.EventSource.Occurrence;
-import io.schism.nemesis.schedule.PlannedFault.Trigger;
+import io.schism.nemesis.plan.PlannedFault.Trigger;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;

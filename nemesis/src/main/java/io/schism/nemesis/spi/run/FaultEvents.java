@@ -8,7 +8,7 @@ import io.schism.nemesis.event.FaultEvent.Healed;
 import io.schism.nemesis.event.FaultEvent.Planned;
 import io.schism.nemesis.event.FaultEvent.Skipped;
 import io.schism.nemesis.event.Problem;
-import io.schism.nemesis.schedule.PlannedFault;
+import io.schism.nemesis.plan.PlannedFault;
 import io.schism.nemesis.spi.run.NemesisSummary.Missed;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -2,7 +2,7 @@ package io.schism.nemesis.spi.run;
 
 import io.schism.nemesis.event.Problem;
 import io.schism.nemesis.internal.Plurals;
-import io.schism.nemesis.schedule.PlannedFault;
+import io.schism.nemesis.plan.PlannedFault;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.LinkedHashMap;

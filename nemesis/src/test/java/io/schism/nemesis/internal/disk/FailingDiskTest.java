@@ -7,7 +7,7 @@ import io.schism.nemesis.Hazard;
 import io.schism.nemesis.control.DiskImpairment;
 import io.schism.nemesis.family.Controls;
 import io.schism.nemesis.family.FaultFamily;
-import io.schism.nemesis.schedule.PlannedFault;
+import io.schism.nemesis.plan.PlannedFault;
 import io.schism.nemesis.simulated.SimulatedCluster;
 import java.time.Duration;
 import java.util.Map;

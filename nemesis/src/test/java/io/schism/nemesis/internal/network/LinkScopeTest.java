@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.schism.nemesis.control.Link;
 import io.schism.nemesis.control.Node;
-import io.schism.nemesis.schedule.PlannedFault;
+import io.schism.nemesis.plan.PlannedFault;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;

@@ -7,7 +7,7 @@ import io.schism.nemesis.ActiveFault;
 import io.schism.nemesis.FaultSkippedException;
 import io.schism.nemesis.catalog.FaultCatalog;
 import io.schism.nemesis.family.Controls;
-import io.schism.nemesis.schedule.PlannedFault;
+import io.schism.nemesis.plan.PlannedFault;
 import io.schism.nemesis.simulated.SimulatedCluster;
 import java.time.Duration;
 import java.util.List;

@@ -14,7 +14,7 @@ import io.schism.nemesis.control.ProcessControl;
 import io.schism.nemesis.control.ProcessControl.State;
 import io.schism.nemesis.family.FaultFamily;
 import io.schism.nemesis.family.SharedProcesses;
-import io.schism.nemesis.schedule.PlannedFault;
+import io.schism.nemesis.plan.PlannedFault;
 import io.schism.nemesis.simulated.SimulatedCluster;
 import java.lang.reflect.Proxy;
 import java.time.Duration;

@@ -11,7 +11,7 @@ import io.schism.nemesis.event.FaultEvent;
 import io.schism.nemesis.event.FaultEvent.Evidence;
 import io.schism.nemesis.event.FaultEvent.Planned;
 import io.schism.nemesis.family.Controls;
-import io.schism.nemesis.schedule.PlannedFault;
+import io.schism.nemesis.plan.PlannedFault;
 import io.schism.nemesis.simulated.SimulatedCluster;
 import java.time.Duration;
 import java.util.List;

@@ -6,10 +6,10 @@ import io.schism.nemesis.Polling;
 import io.schism.nemesis.catalog.FaultCatalog;
 import io.schism.nemesis.event.FaultEvent;
 import io.schism.nemesis.family.Controls;
-import io.schism.nemesis.schedule.Intensity;
-import io.schism.nemesis.schedule.Plan;
-import io.schism.nemesis.schedule.Schedule;
-import io.schism.nemesis.schedule.ScheduleOptions;
+import io.schism.nemesis.plan.FaultDistribution;
+import io.schism.nemesis.plan.Intensity;
+import io.schism.nemesis.plan.Plan;
+import io.schism.nemesis.plan.PlanGenerator;
 import io.schism.nemesis.simulated.SimulatedCluster;
 import java.time.Duration;
 import java.util.List;
@@ -63,7 +63,7 @@ class NemesisStressTest {
         FaultCatalog catalog = FaultCatalog.standard();
         Controls controls = cluster.allControls();
         cluster.messages().simulateTraffic(cluster.nodes());
-        ScheduleOptions options = new ScheduleOptions(
+        FaultDistribution options = new FaultDistribution(
                 Duration.ofSeconds(3),
                 Duration.ofMillis(40),
                 Duration.ofMillis(10),
@@ -72,7 +72,7 @@ class NemesisStressTest {
                 Duration.ZERO,
                 true,
                 keepQuorum);
-        Plan plan = Schedule.plan(
+        Plan plan = PlanGenerator.plan(
                 catalog.availableFaults(catalog.parse("all"), controls, Intensity.HIGH, keepQuorum),
                 options,
                 seed,

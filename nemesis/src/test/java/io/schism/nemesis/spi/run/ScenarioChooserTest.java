@@ -6,8 +6,8 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 import io.schism.nemesis.Coverage;
 import io.schism.nemesis.catalog.FaultCatalog;
 import io.schism.nemesis.family.Controls;
-import io.schism.nemesis.schedule.Plan;
-import io.schism.nemesis.schedule.PlannedFault;
+import io.schism.nemesis.plan.Plan;
+import io.schism.nemesis.plan.PlannedFault;
 import io.schism.nemesis.simulated.SimulatedCluster;
 import io.schism.nemesis.spi.run.ScenarioChooser.Attempt;
 import io.schism.nemesis.spi.run.ScenarioChooser.Timing;

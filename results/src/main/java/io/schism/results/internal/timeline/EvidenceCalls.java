@@ -3,7 +3,7 @@ package io.schism.results.internal.timeline;
 import io.schism.checkers.Evidence;
 import io.schism.checkers.history.History;
 import io.schism.checkers.history.Operation;
-import io.schism.checkers.replay.StoreRequest;
+import io.schism.checkers.store.StoreRequest;
 import io.schism.checkers.txn.IsolationDetails;
 import io.schism.results.RecordedCall;
 import java.util.ArrayList;

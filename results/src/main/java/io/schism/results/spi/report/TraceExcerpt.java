@@ -6,9 +6,9 @@ import io.schism.checkers.spi.raft.RaftChecker;
 import io.schism.checkers.spi.raft.RaftTraceReader;
 import io.schism.results.RoleChange;
 import io.schism.results.RunRecord;
-import io.schism.results.spi.replay.ReplayRecorder;
-import io.schism.results.spi.replay.ViewerRecording;
-import io.schism.results.spi.replay.ViewerRecording.Note;
+import io.schism.results.spi.viewer.ViewerRecorder;
+import io.schism.results.spi.viewer.ViewerRecording;
+import io.schism.results.spi.viewer.ViewerRecording.Note;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -27,7 +27,7 @@ public final class TraceExcerpt implements Consumer<RaftEvent> {
     private static final int STEPS = 1_500;
     private static final int STEPS_AFTER_FOCUS = 300;
 
-    private final ReplayRecorder recorder = new ReplayRecorder(STEPS);
+    private final ViewerRecorder recorder = new ViewerRecorder(STEPS);
     private long focus;
     private int afterFocus;
     private boolean cut;

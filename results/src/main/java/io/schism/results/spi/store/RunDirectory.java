@@ -7,7 +7,7 @@ import io.schism.checkers.history.FaultPeriod;
 import io.schism.checkers.history.History;
 import io.schism.checkers.history.MalformedHistoryException;
 import io.schism.checkers.replica.Observation;
-import io.schism.nemesis.schedule.Plan;
+import io.schism.nemesis.plan.Plan;
 import io.schism.results.Activity;
 import io.schism.results.BugLabel;
 import io.schism.results.Classification;

@@ -1,4 +1,4 @@
-// Describes Raft messages and members in words, and draws their logs. See io.schism.results.spi.replay.ViewerRecording.
+// Describes Raft messages and members in words, and draws their logs. See io.schism.results.spi.viewer.ViewerRecording.
 'use strict';
 
 const linkOf = ({ from, to }) => from + '→' + to;

@@ -1,4 +1,4 @@
-// Turns the recording of a run into events, and those into frames. See io.schism.results.spi.replay.ViewerRecording.
+// Turns the recording of a run into events, and those into frames. See io.schism.results.spi.viewer.ViewerRecording.
 'use strict';
 
 const STEP_NANOS = 1e9;

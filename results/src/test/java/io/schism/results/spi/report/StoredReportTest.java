@@ -6,7 +6,7 @@ import io.schism.checkers.Anomaly;
 import io.schism.checkers.ViolationCollector;
 import io.schism.checkers.history.History;
 import io.schism.checkers.history.Operation;
-import io.schism.checkers.replay.StoreRequest;
+import io.schism.checkers.store.StoreRequest;
 import io.schism.results.BugLabel;
 import io.schism.results.Classification;
 import io.schism.results.Failure;

@@ -16,7 +16,7 @@ import io.schism.nemesis.event.FaultEvent.Evidence;
 import io.schism.nemesis.event.FaultEvent.Healed;
 import io.schism.nemesis.event.FaultEvent.Planned;
 import io.schism.nemesis.event.Problem;
-import io.schism.nemesis.schedule.PlannedFault;
+import io.schism.nemesis.plan.PlannedFault;
 import io.schism.results.Classification;
 import io.schism.results.RunInfo;
 import io.schism.results.RunRecord;

@@ -1,17 +1,17 @@
 package io.schism.workloads.internal.application;
 
 import io.schism.checkers.history.Operation;
-import io.schism.checkers.replay.Entry;
-import io.schism.checkers.replay.KeyRange;
-import io.schism.checkers.replay.StoreRequest;
-import io.schism.checkers.replay.StoreRequest.Acquire;
-import io.schism.checkers.replay.StoreRequest.Get;
-import io.schism.checkers.replay.StoreRequest.Put;
-import io.schism.checkers.replay.StoreRequest.Release;
-import io.schism.checkers.replay.StoreRequest.Txn;
-import io.schism.checkers.replay.StoreResponse.GetResult;
-import io.schism.checkers.replay.StoreResponse.TxnResult;
 import io.schism.checkers.spi.Records;
+import io.schism.checkers.store.Entry;
+import io.schism.checkers.store.KeyRange;
+import io.schism.checkers.store.StoreRequest;
+import io.schism.checkers.store.StoreRequest.Acquire;
+import io.schism.checkers.store.StoreRequest.Get;
+import io.schism.checkers.store.StoreRequest.Put;
+import io.schism.checkers.store.StoreRequest.Release;
+import io.schism.checkers.store.StoreRequest.Txn;
+import io.schism.checkers.store.StoreResponse.GetResult;
+import io.schism.checkers.store.StoreResponse.TxnResult;
 import io.schism.workloads.client.Client;
 import io.schism.workloads.client.ClientLibrary;
 import io.schism.workloads.client.ClientLibrary.Subscription;

@@ -1,10 +1,10 @@
 package io.schism.workloads.internal.application;
 
-import io.schism.checkers.replay.Entry;
-import io.schism.checkers.replay.StoreRequest.Acquire;
-import io.schism.checkers.replay.StoreRequest.Grant;
-import io.schism.checkers.replay.StoreRequest.Release;
-import io.schism.checkers.replay.StoreRequest.Revoke;
+import io.schism.checkers.store.Entry;
+import io.schism.checkers.store.StoreRequest.Acquire;
+import io.schism.checkers.store.StoreRequest.Grant;
+import io.schism.checkers.store.StoreRequest.Release;
+import io.schism.checkers.store.StoreRequest.Revoke;
 import io.schism.workloads.client.Outcome;
 import io.schism.workloads.client.StoreException.Kind;
 import io.schism.workloads.internal.application.ProgramStep.Reply;

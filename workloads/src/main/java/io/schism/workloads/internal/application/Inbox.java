@@ -1,7 +1,7 @@
 package io.schism.workloads.internal.application;
 
-import io.schism.checkers.replay.Entry;
 import io.schism.checkers.spi.Records;
+import io.schism.checkers.store.Entry;
 import io.schism.workloads.client.ClientLibrary.Listener;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,7 +1,7 @@
 package io.schism.workloads.internal.application;
 
-import io.schism.checkers.replay.StoreRequest.Grant;
-import io.schism.checkers.replay.StoreRequest.Revoke;
+import io.schism.checkers.store.StoreRequest.Grant;
+import io.schism.checkers.store.StoreRequest.Revoke;
 import io.schism.workloads.internal.application.ProgramStep.Reply;
 import java.util.Map;
 import java.util.function.Function;

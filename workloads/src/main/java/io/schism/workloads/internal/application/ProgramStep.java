@@ -1,8 +1,8 @@
 package io.schism.workloads.internal.application;
 
 import io.schism.checkers.history.Operation;
-import io.schism.checkers.replay.StoreRequest;
 import io.schism.checkers.spi.Records;
+import io.schism.checkers.store.StoreRequest;
 import io.schism.workloads.generate.Task;
 import java.util.List;
 import java.util.Map;

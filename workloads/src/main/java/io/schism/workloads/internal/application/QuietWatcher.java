@@ -1,7 +1,7 @@
 package io.schism.workloads.internal.application;
 
-import io.schism.checkers.replay.KeyRange;
-import io.schism.checkers.replay.StoreRequest.Put;
+import io.schism.checkers.store.KeyRange;
+import io.schism.checkers.store.StoreRequest.Put;
 import io.schism.workloads.internal.application.ProgramStep.Reply;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;

@@ -1,7 +1,7 @@
 package io.schism.workloads.internal.application;
 
 import io.schism.checkers.history.Operation;
-import io.schism.checkers.replay.Entry;
+import io.schism.checkers.store.Entry;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;

@@ -1,6 +1,6 @@
 package io.schism.workloads.internal.application;
 
-import io.schism.checkers.replay.KeyRange;
+import io.schism.checkers.store.KeyRange;
 import io.schism.workloads.client.ClientLibrary.WatchRequest;
 import java.util.Optional;
 

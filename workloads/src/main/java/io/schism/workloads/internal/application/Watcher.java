@@ -1,10 +1,10 @@
 package io.schism.workloads.internal.application;
 
-import io.schism.checkers.replay.Entry;
-import io.schism.checkers.replay.KeyRange;
-import io.schism.checkers.replay.StoreRequest.Delete;
-import io.schism.checkers.replay.StoreRequest.Get;
-import io.schism.checkers.replay.StoreRequest.Put;
+import io.schism.checkers.store.Entry;
+import io.schism.checkers.store.KeyRange;
+import io.schism.checkers.store.StoreRequest.Delete;
+import io.schism.checkers.store.StoreRequest.Get;
+import io.schism.checkers.store.StoreRequest.Put;
 import io.schism.workloads.client.RevisionedStore.Feature;
 import io.schism.workloads.internal.application.ProgramStep.Reply;
 import java.util.List;

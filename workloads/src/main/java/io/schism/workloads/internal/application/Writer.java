@@ -1,10 +1,10 @@
 package io.schism.workloads.internal.application;
 
-import io.schism.checkers.replay.StoreRequest;
-import io.schism.checkers.replay.StoreRequest.Compact;
-import io.schism.checkers.replay.StoreRequest.Delete;
-import io.schism.checkers.replay.StoreRequest.Get;
-import io.schism.checkers.replay.StoreRequest.Put;
+import io.schism.checkers.store.StoreRequest;
+import io.schism.checkers.store.StoreRequest.Compact;
+import io.schism.checkers.store.StoreRequest.Delete;
+import io.schism.checkers.store.StoreRequest.Get;
+import io.schism.checkers.store.StoreRequest.Put;
 import io.schism.workloads.internal.application.ProgramStep.Reply;
 import org.jspecify.annotations.Nullable;
 

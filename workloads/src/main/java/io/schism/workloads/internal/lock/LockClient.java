@@ -1,8 +1,8 @@
 package io.schism.workloads.internal.lock;
 
 import io.schism.checkers.history.Operation;
-import io.schism.checkers.replay.StoreRequest.Put;
-import io.schism.checkers.replay.StoreRequest.Txn;
+import io.schism.checkers.store.StoreRequest.Put;
+import io.schism.checkers.store.StoreRequest.Txn;
 import io.schism.workloads.client.Client;
 import io.schism.workloads.client.KeyValue.Versioned;
 import io.schism.workloads.client.Outcome;

@@ -1,10 +1,10 @@
 package io.schism.workloads.internal.saga;
 
-import io.schism.checkers.replay.Comparison;
-import io.schism.checkers.replay.StoreRequest;
-import io.schism.checkers.replay.StoreRequest.Delete;
-import io.schism.checkers.replay.StoreRequest.Put;
-import io.schism.checkers.replay.StoreRequest.Txn;
+import io.schism.checkers.store.Comparison;
+import io.schism.checkers.store.StoreRequest;
+import io.schism.checkers.store.StoreRequest.Delete;
+import io.schism.checkers.store.StoreRequest.Put;
+import io.schism.checkers.store.StoreRequest.Txn;
 import io.schism.workloads.client.KeyValue.Versioned;
 import io.schism.workloads.client.StoreException;
 import io.schism.workloads.client.StoreException.Kind;

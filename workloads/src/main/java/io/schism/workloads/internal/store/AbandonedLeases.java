@@ -1,15 +1,15 @@
 package io.schism.workloads.internal.store;
 
 import io.schism.checkers.history.Operation;
-import io.schism.checkers.replay.KeyRange;
-import io.schism.checkers.replay.Replay;
-import io.schism.checkers.replay.StoreRequest;
-import io.schism.checkers.replay.StoreRequest.Get;
-import io.schism.checkers.replay.StoreRequest.Grant;
-import io.schism.checkers.replay.StoreRequest.Put;
-import io.schism.checkers.replay.StoreResponse;
-import io.schism.checkers.replay.StoreResponse.GetResult;
-import io.schism.checkers.replay.StoreResponse.LeaseResponse;
+import io.schism.checkers.store.KeyRange;
+import io.schism.checkers.store.StoreChecker;
+import io.schism.checkers.store.StoreRequest;
+import io.schism.checkers.store.StoreRequest.Get;
+import io.schism.checkers.store.StoreRequest.Grant;
+import io.schism.checkers.store.StoreRequest.Put;
+import io.schism.checkers.store.StoreResponse;
+import io.schism.checkers.store.StoreResponse.GetResult;
+import io.schism.checkers.store.StoreResponse.LeaseResponse;
 import io.schism.workloads.FinalPhase;
 import io.schism.workloads.generate.Generator;
 import io.schism.workloads.generate.Generators;
@@ -31,10 +31,10 @@ final class AbandonedLeases implements FinalPhase {
     private static final Duration POLL_INTERVAL = Duration.ofMillis(200);
 
     /**
-     * How long to poll for the keys to disappear: slightly longer than the {@link Replay} checker allows for a
+     * How long to poll for the keys to disappear: slightly longer than the {@link StoreChecker} checker allows for a
      * lease to expire.
      */
-    private static final Duration EXPIRY_TIMEOUT = Replay.LEASE_SLACK.plusSeconds(2 * SHORT.seconds() + 2);
+    private static final Duration EXPIRY_TIMEOUT = StoreChecker.LEASE_SLACK.plusSeconds(2 * SHORT.seconds() + 2);
 
     /** The number of recent grants to remember. A lease that is older than all of them is long overdue. */
     private static final int MAX_GRANTS = 4096;

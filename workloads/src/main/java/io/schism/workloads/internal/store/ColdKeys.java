@@ -1,16 +1,16 @@
 package io.schism.workloads.internal.store;
 
 import io.schism.checkers.history.Operation;
-import io.schism.checkers.replay.KeyRange;
-import io.schism.checkers.replay.StoreRequest;
-import io.schism.checkers.replay.StoreRequest.Delete;
-import io.schism.checkers.replay.StoreRequest.Get;
-import io.schism.checkers.replay.StoreRequest.Grant;
-import io.schism.checkers.replay.StoreRequest.ListLeases;
-import io.schism.checkers.replay.StoreRequest.Part;
-import io.schism.checkers.replay.StoreRequest.Put;
-import io.schism.checkers.replay.StoreRequest.Revoke;
-import io.schism.checkers.replay.StoreRequest.Txn;
+import io.schism.checkers.store.KeyRange;
+import io.schism.checkers.store.StoreRequest;
+import io.schism.checkers.store.StoreRequest.Delete;
+import io.schism.checkers.store.StoreRequest.Get;
+import io.schism.checkers.store.StoreRequest.Grant;
+import io.schism.checkers.store.StoreRequest.ListLeases;
+import io.schism.checkers.store.StoreRequest.Part;
+import io.schism.checkers.store.StoreRequest.Put;
+import io.schism.checkers.store.StoreRequest.Revoke;
+import io.schism.checkers.store.StoreRequest.Txn;
 import io.schism.workloads.WorkloadOptions;
 import io.schism.workloads.client.RevisionedStore.Feature;
 import io.schism.workloads.internal.store.KnownState.LeasePool;

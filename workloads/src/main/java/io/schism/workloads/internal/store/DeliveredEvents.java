@@ -1,9 +1,9 @@
 package io.schism.workloads.internal.store;
 
 import io.schism.checkers.history.Operation;
-import io.schism.checkers.replay.StoreRequest;
-import io.schism.checkers.replay.StoreRequest.Changes;
-import io.schism.checkers.replay.StoreResponse;
+import io.schism.checkers.store.StoreRequest;
+import io.schism.checkers.store.StoreRequest.Changes;
+import io.schism.checkers.store.StoreResponse;
 import java.util.HashMap;
 import java.util.Map;
 

@@ -1,14 +1,14 @@
 package io.schism.workloads.internal.store;
 
 import io.schism.checkers.history.Operation;
-import io.schism.checkers.replay.KeyRange;
-import io.schism.checkers.replay.Replay;
-import io.schism.checkers.replay.StoreRequest;
-import io.schism.checkers.replay.StoreRequest.Changes;
-import io.schism.checkers.replay.StoreRequest.Get;
-import io.schism.checkers.replay.StoreRequest.Part;
-import io.schism.checkers.replay.StoreRequest.Put;
-import io.schism.checkers.replay.StoreResponse;
+import io.schism.checkers.store.KeyRange;
+import io.schism.checkers.store.StoreChecker;
+import io.schism.checkers.store.StoreRequest;
+import io.schism.checkers.store.StoreRequest.Changes;
+import io.schism.checkers.store.StoreRequest.Get;
+import io.schism.checkers.store.StoreRequest.Part;
+import io.schism.checkers.store.StoreRequest.Put;
+import io.schism.checkers.store.StoreResponse;
 import io.schism.workloads.FinalReads;
 import io.schism.workloads.client.Outcome;
 import io.schism.workloads.client.StoreException;
@@ -39,7 +39,7 @@ final class FinalWatchGenerator implements Generator {
 
     /** How long an idle watch is polled at least: longer than the checker tolerates. */
     private static final long IDLE_TIMEOUT_NANOS =
-            Replay.EVENT_TIMEOUT.plusSeconds(2).toNanos();
+            StoreChecker.EVENT_TIMEOUT.plusSeconds(2).toNanos();
 
     private final int nodes;
     private final StoreCapabilities store;

@@ -1,17 +1,17 @@
 package io.schism.workloads.internal.store;
 
-import io.schism.checkers.replay.Entry;
-import io.schism.checkers.replay.Replay;
-import io.schism.checkers.replay.StoreRequest;
-import io.schism.checkers.replay.StoreRequest.Changes;
-import io.schism.checkers.replay.StoreRequest.Delete;
-import io.schism.checkers.replay.StoreRequest.Put;
-import io.schism.checkers.replay.StoreRequest.Txn;
-import io.schism.checkers.replay.StoreResponse;
-import io.schism.checkers.replay.StoreResponse.AcquireResponse;
-import io.schism.checkers.replay.StoreResponse.GetResult;
-import io.schism.checkers.replay.StoreResponse.TxnResult;
-import io.schism.checkers.replay.StoreResponse.WatchResponse;
+import io.schism.checkers.store.Entry;
+import io.schism.checkers.store.StoreChecker;
+import io.schism.checkers.store.StoreRequest;
+import io.schism.checkers.store.StoreRequest.Changes;
+import io.schism.checkers.store.StoreRequest.Delete;
+import io.schism.checkers.store.StoreRequest.Put;
+import io.schism.checkers.store.StoreRequest.Txn;
+import io.schism.checkers.store.StoreResponse;
+import io.schism.checkers.store.StoreResponse.AcquireResponse;
+import io.schism.checkers.store.StoreResponse.GetResult;
+import io.schism.checkers.store.StoreResponse.TxnResult;
+import io.schism.checkers.store.StoreResponse.WatchResponse;
 import io.schism.workloads.WorkloadOptions;
 import java.util.Arrays;
 import java.util.List;
@@ -27,7 +27,7 @@ final class KnownState {
     static final int KEYS = 12;
 
     /** How many revisions a watch may start behind the latest delivered one, so that the checker still holds them. */
-    static final int MAX_LOOKBACK = Replay.WINDOW_REVISIONS * 4 / 5;
+    static final int MAX_LOOKBACK = StoreChecker.WINDOW_REVISIONS * 4 / 5;
 
     final StoreCapabilities store;
 

@@ -1,11 +1,11 @@
 package io.schism.workloads.internal.store;
 
-import io.schism.checkers.replay.StoreRequest;
-import io.schism.checkers.replay.StoreRequest.Grant;
-import io.schism.checkers.replay.StoreRequest.KeepAlive;
-import io.schism.checkers.replay.StoreRequest.Put;
-import io.schism.checkers.replay.StoreRequest.Revoke;
-import io.schism.checkers.replay.StoreRequest.Txn;
+import io.schism.checkers.store.StoreRequest;
+import io.schism.checkers.store.StoreRequest.Grant;
+import io.schism.checkers.store.StoreRequest.KeepAlive;
+import io.schism.checkers.store.StoreRequest.Put;
+import io.schism.checkers.store.StoreRequest.Revoke;
+import io.schism.checkers.store.StoreRequest.Txn;
 import io.schism.workloads.internal.store.KnownState.ClientState;
 import java.util.ArrayList;
 import java.util.List;

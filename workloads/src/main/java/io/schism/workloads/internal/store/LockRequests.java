@@ -1,14 +1,14 @@
 package io.schism.workloads.internal.store;
 
-import io.schism.checkers.replay.StoreRequest;
-import io.schism.checkers.replay.StoreRequest.Acquire;
-import io.schism.checkers.replay.StoreRequest.Get;
-import io.schism.checkers.replay.StoreRequest.Grant;
-import io.schism.checkers.replay.StoreRequest.Leader;
-import io.schism.checkers.replay.StoreRequest.Proclaim;
-import io.schism.checkers.replay.StoreRequest.Release;
-import io.schism.checkers.replay.StoreRequest.Revoke;
-import io.schism.checkers.replay.StoreResponse.AcquireResponse;
+import io.schism.checkers.store.StoreRequest;
+import io.schism.checkers.store.StoreRequest.Acquire;
+import io.schism.checkers.store.StoreRequest.Get;
+import io.schism.checkers.store.StoreRequest.Grant;
+import io.schism.checkers.store.StoreRequest.Leader;
+import io.schism.checkers.store.StoreRequest.Proclaim;
+import io.schism.checkers.store.StoreRequest.Release;
+import io.schism.checkers.store.StoreRequest.Revoke;
+import io.schism.checkers.store.StoreResponse.AcquireResponse;
 import io.schism.workloads.WorkloadOptions;
 import io.schism.workloads.client.RevisionedStore.Feature;
 import io.schism.workloads.internal.store.KnownState.ClientState;

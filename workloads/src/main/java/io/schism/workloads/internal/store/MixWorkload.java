@@ -3,7 +3,7 @@ package io.schism.workloads.internal.store;
 import io.schism.checkers.Checker;
 import io.schism.checkers.catalog.CheckerOptions;
 import io.schism.checkers.history.Operation;
-import io.schism.checkers.replay.Replay;
+import io.schism.checkers.store.StoreChecker;
 import io.schism.workloads.FinalPhase;
 import io.schism.workloads.FinalReads;
 import io.schism.workloads.SessionWorkload;
@@ -208,6 +208,6 @@ public final class MixWorkload implements SessionWorkload {
 
     @Override
     public List<Checker> checkers(CheckerOptions options) {
-        return List.of(mix.sharesLeases() ? new Replay(LEASE_SLACK) : new Replay());
+        return List.of(mix.sharesLeases() ? new StoreChecker(LEASE_SLACK) : new StoreChecker());
     }
 }

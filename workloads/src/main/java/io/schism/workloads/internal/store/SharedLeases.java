@@ -1,15 +1,15 @@
 package io.schism.workloads.internal.store;
 
 import io.schism.checkers.history.Operation;
-import io.schism.checkers.replay.KeyRange;
-import io.schism.checkers.replay.StoreRequest;
-import io.schism.checkers.replay.StoreRequest.Get;
-import io.schism.checkers.replay.StoreRequest.Grant;
-import io.schism.checkers.replay.StoreRequest.KeepAlive;
-import io.schism.checkers.replay.StoreRequest.Put;
-import io.schism.checkers.replay.StoreRequest.Revoke;
-import io.schism.checkers.replay.StoreResponse;
-import io.schism.checkers.replay.StoreResponse.LeaseResponse;
+import io.schism.checkers.store.KeyRange;
+import io.schism.checkers.store.StoreRequest;
+import io.schism.checkers.store.StoreRequest.Get;
+import io.schism.checkers.store.StoreRequest.Grant;
+import io.schism.checkers.store.StoreRequest.KeepAlive;
+import io.schism.checkers.store.StoreRequest.Put;
+import io.schism.checkers.store.StoreRequest.Revoke;
+import io.schism.checkers.store.StoreResponse;
+import io.schism.checkers.store.StoreResponse.LeaseResponse;
 import io.schism.workloads.WorkloadOptions;
 import io.schism.workloads.client.Outcome;
 import io.schism.workloads.client.StoreException;

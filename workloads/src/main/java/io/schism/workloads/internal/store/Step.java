@@ -1,8 +1,8 @@
 package io.schism.workloads.internal.store;
 
 import io.schism.checkers.history.Operation;
-import io.schism.checkers.replay.StoreRequest;
-import io.schism.checkers.replay.StoreResponse;
+import io.schism.checkers.store.StoreRequest;
+import io.schism.checkers.store.StoreResponse;
 import io.schism.workloads.generate.Context;
 import io.schism.workloads.generate.Generator;
 import io.schism.workloads.generate.Generator.Emit;

@@ -2,18 +2,18 @@ package io.schism.workloads.internal.store;
 
 import io.schism.checkers.history.ErrorKind;
 import io.schism.checkers.history.Operation;
-import io.schism.checkers.replay.Entry;
-import io.schism.checkers.replay.Replay;
-import io.schism.checkers.replay.StoreRequest;
-import io.schism.checkers.replay.StoreRequest.Changes;
-import io.schism.checkers.replay.StoreRequest.Get;
-import io.schism.checkers.replay.StoreRequest.Put;
-import io.schism.checkers.replay.StoreRequest.Txn;
-import io.schism.checkers.replay.StoreResponse;
-import io.schism.checkers.replay.StoreResponse.TxnResult;
-import io.schism.checkers.replay.StoreResponse.WatchResponse;
-import io.schism.checkers.replay.WatchOptions;
 import io.schism.checkers.spi.Formats;
+import io.schism.checkers.store.Entry;
+import io.schism.checkers.store.StoreChecker;
+import io.schism.checkers.store.StoreRequest;
+import io.schism.checkers.store.StoreRequest.Changes;
+import io.schism.checkers.store.StoreRequest.Get;
+import io.schism.checkers.store.StoreRequest.Put;
+import io.schism.checkers.store.StoreRequest.Txn;
+import io.schism.checkers.store.StoreResponse;
+import io.schism.checkers.store.StoreResponse.TxnResult;
+import io.schism.checkers.store.StoreResponse.WatchResponse;
+import io.schism.checkers.store.WatchOptions;
 import io.schism.workloads.client.Client;
 import io.schism.workloads.client.FilteredWatchStore;
 import io.schism.workloads.client.Outcome;
@@ -193,7 +193,7 @@ final class StoreClient implements Client {
             closeStream();
             if (changes.isEmpty() && e.compactRevision() > 0) {
                 Map<String, Object> value = new LinkedHashMap<>(request.json());
-                value.put(Replay.COMPACT_REVISION, e.compactRevision());
+                value.put(StoreChecker.COMPACT_REVISION, e.compactRevision());
                 return Outcome.of(e, true).withValue(value);
             } else if (changes.isEmpty()) {
                 throw e;
@@ -206,11 +206,11 @@ final class StoreClient implements Client {
         Map<String, Object> value = new WatchResponse(revision, changes, previous).json();
         if (notified > 0 && revision < request.until()) {
             value = new LinkedHashMap<>(value);
-            value.put(Replay.NOTIFIED, notified);
+            value.put(StoreChecker.NOTIFIED, notified);
         }
         if (late != null) {
             value = new LinkedHashMap<>(value);
-            value.put(Replay.LATE, late.json());
+            value.put(StoreChecker.LATE, late.json());
         }
         return Outcome.ok(value);
     }
@@ -237,7 +237,7 @@ final class StoreClient implements Client {
     }
 
     private static Outcome wrongResponse(String problem) {
-        return Outcome.info(ErrorKind.OTHER, problem).withValue(Map.of(Replay.MALFORMED, problem));
+        return Outcome.info(ErrorKind.OTHER, problem).withValue(Map.of(StoreChecker.MALFORMED, problem));
     }
 
     private static Duration timeUntil(long deadline, WatchStream stream) {

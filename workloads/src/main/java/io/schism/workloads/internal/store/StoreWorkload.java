@@ -3,7 +3,7 @@ package io.schism.workloads.internal.store;
 import io.schism.checkers.Checker;
 import io.schism.checkers.catalog.CheckerOptions;
 import io.schism.checkers.history.Operation;
-import io.schism.checkers.replay.Replay;
+import io.schism.checkers.store.StoreChecker;
 import io.schism.workloads.FinalPhase;
 import io.schism.workloads.SessionWorkload;
 import io.schism.workloads.WorkloadOptions;
@@ -193,6 +193,6 @@ public final class StoreWorkload implements SessionWorkload {
 
     @Override
     public List<Checker> checkers(CheckerOptions options) {
-        return List.of(new Replay());
+        return List.of(new StoreChecker());
     }
 }

@@ -1,9 +1,9 @@
 package io.schism.workloads.internal.store;
 
-import io.schism.checkers.replay.EventFilter;
-import io.schism.checkers.replay.KeyRange;
-import io.schism.checkers.replay.StoreRequest.Changes;
-import io.schism.checkers.replay.WatchOptions;
+import io.schism.checkers.store.EventFilter;
+import io.schism.checkers.store.KeyRange;
+import io.schism.checkers.store.StoreRequest.Changes;
+import io.schism.checkers.store.WatchOptions;
 import io.schism.workloads.WorkloadOptions;
 import io.schism.workloads.client.RevisionedStore.Feature;
 import io.schism.workloads.internal.store.Swarm.Trait;

@@ -1,14 +1,14 @@
 package io.schism.workloads.internal.store;
 
 import io.schism.checkers.history.Operation;
-import io.schism.checkers.replay.KeyRange;
-import io.schism.checkers.replay.Replay;
-import io.schism.checkers.replay.StoreRequest;
-import io.schism.checkers.replay.StoreRequest.Changes;
-import io.schism.checkers.replay.StoreRequest.Compact;
-import io.schism.checkers.replay.StoreRequest.Get;
-import io.schism.checkers.replay.StoreRequest.Put;
-import io.schism.checkers.replay.WatchOptions;
+import io.schism.checkers.store.KeyRange;
+import io.schism.checkers.store.StoreChecker;
+import io.schism.checkers.store.StoreRequest;
+import io.schism.checkers.store.StoreRequest.Changes;
+import io.schism.checkers.store.StoreRequest.Compact;
+import io.schism.checkers.store.StoreRequest.Get;
+import io.schism.checkers.store.StoreRequest.Put;
+import io.schism.checkers.store.WatchOptions;
 import io.schism.workloads.FinalPhase;
 import io.schism.workloads.WorkloadOptions;
 import io.schism.workloads.client.RevisionedStore.Feature;
@@ -308,7 +308,7 @@ final class WatchSituations {
             }
             Idle idle = before.after(poll);
             Duration timeout =
-                    (watch.watched() == null ? Replay.EVENT_TIMEOUT : Replay.PROGRESS_TIMEOUT).plusSeconds(1);
+                    (watch.watched() == null ? StoreChecker.EVENT_TIMEOUT : StoreChecker.PROGRESS_TIMEOUT).plusSeconds(1);
             if (idle.failures > 1 || (idle.polls >= STUCK_POLLS && poll.time() - idle.since > timeout.toNanos())) {
                 return then.apply(new Position(watch.from() - 1, false));
             }

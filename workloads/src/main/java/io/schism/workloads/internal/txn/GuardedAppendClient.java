@@ -1,10 +1,10 @@
 package io.schism.workloads.internal.txn;
 
 import io.schism.checkers.history.Operation;
-import io.schism.checkers.replay.Comparison;
-import io.schism.checkers.replay.StoreRequest;
-import io.schism.checkers.replay.StoreRequest.Put;
-import io.schism.checkers.replay.StoreRequest.Txn;
+import io.schism.checkers.store.Comparison;
+import io.schism.checkers.store.StoreRequest;
+import io.schism.checkers.store.StoreRequest.Put;
+import io.schism.checkers.store.StoreRequest.Txn;
 import io.schism.workloads.client.Client;
 import io.schism.workloads.client.KeyValue.Versioned;
 import io.schism.workloads.client.Outcome;

@@ -1,12 +1,12 @@
 package io.schism.workloads.internal.txn;
 
 import io.schism.checkers.history.Operation;
-import io.schism.checkers.replay.StoreRequest;
-import io.schism.checkers.replay.StoreRequest.Append;
-import io.schism.checkers.replay.StoreRequest.Get;
-import io.schism.checkers.replay.StoreRequest.Put;
-import io.schism.checkers.replay.StoreRequest.Txn;
-import io.schism.checkers.replay.StoreResponse;
+import io.schism.checkers.store.StoreRequest;
+import io.schism.checkers.store.StoreRequest.Append;
+import io.schism.checkers.store.StoreRequest.Get;
+import io.schism.checkers.store.StoreRequest.Put;
+import io.schism.checkers.store.StoreRequest.Txn;
+import io.schism.checkers.store.StoreResponse;
 import io.schism.workloads.client.Client;
 import io.schism.workloads.client.KeyValue.Versioned;
 import io.schism.workloads.client.Outcome;

@@ -7,14 +7,14 @@ import io.schism.checkers.CheckResult;
 import io.schism.checkers.Verdict;
 import io.schism.checkers.history.History;
 import io.schism.checkers.history.Operation;
-import io.schism.checkers.replay.Entry;
-import io.schism.checkers.replay.Replay;
-import io.schism.checkers.replay.StoreRequest;
-import io.schism.checkers.replay.StoreRequest.Changes;
-import io.schism.checkers.replay.StoreRequest.Put;
-import io.schism.checkers.replay.StoreResponse.GetResult;
-import io.schism.checkers.replay.StoreResponse.PutResult;
-import io.schism.checkers.replay.StoreResponse.WatchResponse;
+import io.schism.checkers.store.Entry;
+import io.schism.checkers.store.StoreChecker;
+import io.schism.checkers.store.StoreRequest;
+import io.schism.checkers.store.StoreRequest.Changes;
+import io.schism.checkers.store.StoreRequest.Put;
+import io.schism.checkers.store.StoreResponse.GetResult;
+import io.schism.checkers.store.StoreResponse.PutResult;
+import io.schism.checkers.store.StoreResponse.WatchResponse;
 import io.schism.workloads.WorkloadOptions;
 import io.schism.workloads.client.FilteredWatchStore;
 import io.schism.workloads.client.RevisionedStore.Feature;
@@ -109,7 +109,7 @@ class FinalSituationsTest {
             Object response = serve(bug, call.process(), StoreRequest.of(call.f(), call.value()));
             generator = emit.rest().update(context, record(call, context, Operation.Type.OK, response));
         }
-        return new Replay().check(History.of(history), Budget.ofDefaults());
+        return new StoreChecker().check(History.of(history), Budget.ofDefaults());
     }
 
     private Operation record(Operation call, Context context, Operation.Type type, Object value) {
@@ -133,7 +133,7 @@ class FinalSituationsTest {
         }
         if (watch.watched() != null) {
             return bug == Bug.STUCK_PROGRESS && revision > 100
-                    ? Map.of("at", 100L, Replay.NOTIFIED, 100L)
+                    ? Map.of("at", 100L, StoreChecker.NOTIFIED, 100L)
                     : new WatchResponse(revision, List.of()).json();
         }
         long from = Math.max(watch.from(), watch.from() == 1 ? 1 : jumps.getOrDefault(process, 0L));

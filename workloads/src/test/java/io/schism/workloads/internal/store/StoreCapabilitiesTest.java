@@ -6,7 +6,7 @@ import io.schism.checkers.CheckResult;
 import io.schism.checkers.Verdict;
 import io.schism.checkers.history.History;
 import io.schism.checkers.history.Operation;
-import io.schism.checkers.replay.StoreRequest;
+import io.schism.checkers.store.StoreRequest;
 import io.schism.workloads.WorkloadOptions;
 import io.schism.workloads.client.FilteredWatchStore;
 import io.schism.workloads.client.RevisionedStore;

@@ -4,14 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.InstanceOfAssertFactories.MAP;
 
 import io.schism.checkers.history.Operation;
-import io.schism.checkers.replay.Entry;
-import io.schism.checkers.replay.KeyRange;
-import io.schism.checkers.replay.Replay;
-import io.schism.checkers.replay.StoreRequest;
-import io.schism.checkers.replay.StoreRequest.Changes;
-import io.schism.checkers.replay.StoreResponse;
-import io.schism.checkers.replay.StoreResponse.WatchResponse;
-import io.schism.checkers.replay.WatchOptions;
+import io.schism.checkers.store.Entry;
+import io.schism.checkers.store.KeyRange;
+import io.schism.checkers.store.StoreChecker;
+import io.schism.checkers.store.StoreRequest;
+import io.schism.checkers.store.StoreRequest.Changes;
+import io.schism.checkers.store.StoreResponse;
+import io.schism.checkers.store.StoreResponse.WatchResponse;
+import io.schism.checkers.store.WatchOptions;
 import io.schism.workloads.client.FilteredWatchStore;
 import io.schism.workloads.client.Session;
 import io.schism.workloads.client.WatchableStore;
@@ -50,8 +50,8 @@ class StoreClientTest {
     void recordsALateEventBesideThePoll() {
         assertThat(response(put("k1", "a"), put("k2", "b")))
                 .asInstanceOf(MAP)
-                .containsEntry(Replay.LATE, put("k2", "b").json());
-        assertThat(response(put("k1", "a"))).asInstanceOf(MAP).doesNotContainKey(Replay.LATE);
+                .containsEntry(StoreChecker.LATE, put("k2", "b").json());
+        assertThat(response(put("k1", "a"))).asInstanceOf(MAP).doesNotContainKey(StoreChecker.LATE);
     }
 
     @Test

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.schism.checkers.history.ErrorKind;
 import io.schism.checkers.history.Operation;
-import io.schism.checkers.replay.StoreResponse.LeaseResponse;
+import io.schism.checkers.store.StoreResponse.LeaseResponse;
 import io.schism.workloads.WorkloadOptions;
 import io.schism.workloads.client.RevisionedStore.LockStore;
 import io.schism.workloads.client.RevisionedStore.RangeStore;

@@ -8,7 +8,7 @@ import io.schism.checkers.IncrementalCheck;
 import io.schism.checkers.Verdict;
 import io.schism.checkers.history.History;
 import io.schism.checkers.history.Operation;
-import io.schism.checkers.replay.Replay;
+import io.schism.checkers.store.StoreChecker;
 import io.schism.workloads.FinalPhase;
 import io.schism.workloads.WorkloadOptions;
 import io.schism.workloads.client.FilteredWatchStore;
@@ -120,12 +120,12 @@ class StoreWorkloadTest {
                 .timeLimit(Duration.ofSeconds(300))
                 .build();
         History history = SimulatedRun.run(new StoreWorkload(), options, MemoryCluster.with(Bug.NONE));
-        IncrementalCheck check = new Replay().start(Budget.ofDefaults(), (from, to, consumer) -> {});
+        IncrementalCheck check = new StoreChecker().start(Budget.ofDefaults(), (from, to, consumer) -> {});
         history.operations().forEach(check::accept);
         CheckResult result = check.finish();
 
         assertThat(result.verdict()).as(result.reason()).isEqualTo(Verdict.VALID);
-        assertThat((Long) result.details().get("revisions")).isGreaterThan(3L * Replay.WINDOW_REVISIONS / 2);
+        assertThat((Long) result.details().get("revisions")).isGreaterThan(3L * StoreChecker.WINDOW_REVISIONS / 2);
     }
 
     @Test

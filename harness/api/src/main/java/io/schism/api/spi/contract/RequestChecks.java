@@ -1,14 +1,14 @@
 package io.schism.api.spi.contract;
 
-import io.schism.checkers.replay.Comparison;
-import io.schism.checkers.replay.Entry;
-import io.schism.checkers.replay.StoreRequest.Delete;
-import io.schism.checkers.replay.StoreRequest.Get;
-import io.schism.checkers.replay.StoreRequest.Put;
-import io.schism.checkers.replay.StoreRequest.Txn;
-import io.schism.checkers.replay.StoreResponse.GetResult;
-import io.schism.checkers.replay.StoreResponse.TxnResult;
-import io.schism.checkers.replay.StoreResponse.WatchResponse;
+import io.schism.checkers.store.Comparison;
+import io.schism.checkers.store.Entry;
+import io.schism.checkers.store.StoreRequest.Delete;
+import io.schism.checkers.store.StoreRequest.Get;
+import io.schism.checkers.store.StoreRequest.Put;
+import io.schism.checkers.store.StoreRequest.Txn;
+import io.schism.checkers.store.StoreResponse.GetResult;
+import io.schism.checkers.store.StoreResponse.TxnResult;
+import io.schism.checkers.store.StoreResponse.WatchResponse;
 import io.schism.nemesis.control.Node;
 import io.schism.workloads.client.KeyValue;
 import io.schism.workloads.client.KeyValue.Versioned;

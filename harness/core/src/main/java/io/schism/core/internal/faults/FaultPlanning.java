@@ -32,7 +32,7 @@ import io.schism.nemesis.control.Node;
 import io.schism.nemesis.control.SnapshotControl;
 import io.schism.nemesis.control.UpgradeControl;
 import io.schism.nemesis.family.Controls;
-import io.schism.nemesis.schedule.FaultLabel;
+import io.schism.nemesis.plan.FaultLabel;
 import io.schism.nemesis.spi.event.CompactionEvents;
 import io.schism.nemesis.spi.event.NodeReports;
 import io.schism.nemesis.spi.run.FaultSource;

@@ -7,13 +7,13 @@ import io.schism.nemesis.catalog.FaultCatalog;
 import io.schism.nemesis.catalog.FaultSelection;
 import io.schism.nemesis.control.Control;
 import io.schism.nemesis.family.Controls;
-import io.schism.nemesis.schedule.AvailableFaults;
-import io.schism.nemesis.schedule.Plan;
-import io.schism.nemesis.schedule.PlannedFault;
-import io.schism.nemesis.schedule.Schedule;
-import io.schism.nemesis.schedule.ScheduleOptions;
-import io.schism.nemesis.schedule.Target;
-import io.schism.nemesis.schedule.TimeScale;
+import io.schism.nemesis.plan.AvailableFaults;
+import io.schism.nemesis.plan.FaultDistribution;
+import io.schism.nemesis.plan.Plan;
+import io.schism.nemesis.plan.PlanGenerator;
+import io.schism.nemesis.plan.PlannedFault;
+import io.schism.nemesis.plan.Target;
+import io.schism.nemesis.plan.TimeScale;
 import io.schism.nemesis.spi.run.FaultSource;
 import io.schism.nemesis.spi.run.Nemesis;
 import io.schism.nemesis.spi.run.NemesisSummary;
@@ -90,7 +90,7 @@ final class RandomFaults implements FaultSource {
         AvailableFaults repertoire =
                 catalog.availableFaults(selection, controls, configuration.profile(), configuration.keepQuorum());
         repertoire.describeSkipped().forEach(skipped);
-        ScheduleOptions options = ScheduleOptions.of(configuration.profile(), configuration.timeLimit())
+        FaultDistribution options = FaultDistribution.of(configuration.profile(), configuration.timeLimit())
                 .scaled(scale);
         options = configuration.faultInterval().map(options::withInterval).orElse(options);
         // Leave room in the schedule for every requested fault: if one is never injected, the verdict is
@@ -110,9 +110,9 @@ final class RandomFaults implements FaultSource {
     }
 
     /** A short run has room for few faults. By default, one of them is a partition, which finds the most bugs. */
-    private Plan plan(AvailableFaults repertoire, ScheduleOptions options) {
+    private Plan plan(AvailableFaults repertoire, FaultDistribution options) {
         Duration quietPeriod = configuration.selectedWorkload().quietPeriod();
-        Plan drawn = Schedule.plan(repertoire, options, configuration.seed(), quietPeriod);
+        Plan drawn = PlanGenerator.plan(repertoire, options, configuration.seed(), quietPeriod);
         boolean byDefault = configuration.optionalFaults()
                 && configuration
                         .faults()
@@ -122,7 +122,7 @@ final class RandomFaults implements FaultSource {
         }
         return new Random(configuration.seed())
                 .longs(MAX_REDRAWS)
-                .mapToObj(seed -> Schedule.plan(repertoire, options, seed, quietPeriod))
+                .mapToObj(seed -> PlanGenerator.plan(repertoire, options, seed, quietPeriod))
                 .filter(RandomFaults::partitionsNodes)
                 .findFirst()
                 .orElse(drawn);

@@ -1,12 +1,12 @@
 package io.schism.core.internal.load;
 
 import io.schism.api.environment.EnvironmentException;
-import io.schism.checkers.replay.Entry;
-import io.schism.checkers.replay.StoreRequest;
-import io.schism.checkers.replay.StoreResponse;
-import io.schism.checkers.replay.StoreResponse.WatchResponse;
-import io.schism.checkers.replay.WatchOptions;
 import io.schism.checkers.spi.Formats;
+import io.schism.checkers.store.Entry;
+import io.schism.checkers.store.StoreRequest;
+import io.schism.checkers.store.StoreResponse;
+import io.schism.checkers.store.StoreResponse.WatchResponse;
+import io.schism.checkers.store.WatchOptions;
 import io.schism.nemesis.Polling;
 import io.schism.nemesis.spi.thread.DaemonThread;
 import io.schism.workloads.client.FilteredWatchStore;

@@ -16,7 +16,7 @@ import io.schism.core.spi.options.RunOptions;
 import io.schism.core.spi.options.Version;
 import io.schism.core.spi.plugin.Plugins;
 import io.schism.nemesis.family.Controls;
-import io.schism.nemesis.schedule.FaultLabel;
+import io.schism.nemesis.plan.FaultLabel;
 import io.schism.results.spi.file.DirectoryTree;
 import java.io.IOException;
 import java.nio.file.Path;

@@ -7,7 +7,7 @@ import io.schism.api.environment.provider.Placement;
 import io.schism.api.spi.client.ClientProgramProvider;
 import io.schism.api.system.DatabaseProvider;
 import io.schism.api.system.TestDefaults;
-import io.schism.nemesis.schedule.Intensity;
+import io.schism.nemesis.plan.Intensity;
 import io.schism.nemesis.spi.crash.CrashPointSweep;
 import io.schism.nemesis.spi.run.Scenarios;
 import io.schism.results.spec.FaultPlan;

@@ -23,7 +23,7 @@ import io.schism.api.system.SystemWorkloads;
 import io.schism.api.system.TestDefaults;
 import io.schism.nemesis.catalog.FaultCatalog;
 import io.schism.nemesis.control.Node;
-import io.schism.nemesis.schedule.FaultLabel;
+import io.schism.nemesis.plan.FaultLabel;
 import io.schism.workloads.SessionWorkload;
 import io.schism.workloads.client.Session;
 import java.time.Duration;

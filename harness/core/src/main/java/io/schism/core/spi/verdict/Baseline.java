@@ -2,7 +2,7 @@ package io.schism.core.spi.verdict;
 
 import io.schism.checkers.history.FaultPeriod;
 import io.schism.checkers.spi.Formats;
-import io.schism.nemesis.schedule.FaultLabel;
+import io.schism.nemesis.plan.FaultLabel;
 import io.schism.results.Failure;
 import java.time.LocalDate;
 import java.util.ArrayList;

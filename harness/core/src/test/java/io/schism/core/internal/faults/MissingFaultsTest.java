@@ -17,7 +17,7 @@ import io.schism.nemesis.control.Node;
 import io.schism.nemesis.control.ProcessControl;
 import io.schism.nemesis.event.FaultEvent;
 import io.schism.nemesis.family.Controls;
-import io.schism.nemesis.schedule.PlannedFault;
+import io.schism.nemesis.plan.PlannedFault;
 import io.schism.nemesis.spi.run.FaultSource;
 import io.schism.nemesis.spi.run.Nemesis;
 import io.schism.nemesis.spi.run.NemesisSummary;

@@ -9,7 +9,7 @@ import io.schism.checkers.history.Operation.Type;
 import io.schism.nemesis.Verification;
 import io.schism.nemesis.control.Node;
 import io.schism.nemesis.event.FaultEvent;
-import io.schism.nemesis.schedule.PlannedFault;
+import io.schism.nemesis.plan.PlannedFault;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;

@@ -8,7 +8,7 @@ import io.schism.checkers.history.FaultTimeline;
 import io.schism.checkers.history.History;
 import io.schism.nemesis.control.Node;
 import io.schism.nemesis.event.FaultEvent;
-import io.schism.nemesis.schedule.PlannedFault;
+import io.schism.nemesis.plan.PlannedFault;
 import io.schism.results.spi.store.RunStore;
 import java.nio.file.Path;
 import java.time.Duration;

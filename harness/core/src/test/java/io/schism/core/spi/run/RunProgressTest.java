@@ -16,7 +16,7 @@ import io.schism.nemesis.event.FaultEvent.Before;
 import io.schism.nemesis.event.FaultEvent.Begun;
 import io.schism.nemesis.event.FaultEvent.Healed;
 import io.schism.nemesis.event.FaultEvent.Planned;
-import io.schism.nemesis.schedule.PlannedFault;
+import io.schism.nemesis.plan.PlannedFault;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;

@@ -4,7 +4,7 @@ import io.schism.checkers.Budget;
 import io.schism.checkers.Verdict;
 import io.schism.checkers.history.History;
 import io.schism.checkers.history.Operation.Type;
-import io.schism.checkers.replay.Replay;
+import io.schism.checkers.store.StoreChecker;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -29,7 +29,7 @@ final class ScriptedLease {
     }
 
     static Verdict verdict(History history) {
-        return new Replay(Duration.ofSeconds(4))
+        return new StoreChecker(Duration.ofSeconds(4))
                 .check(history, Budget.ofDefaults())
                 .verdict();
     }

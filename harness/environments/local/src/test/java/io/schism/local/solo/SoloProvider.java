@@ -4,7 +4,7 @@ import io.schism.api.system.Database;
 import io.schism.api.system.DatabaseProvider;
 import io.schism.api.system.Settings;
 import io.schism.api.system.SystemOptions;
-import io.schism.nemesis.schedule.Parameter;
+import io.schism.nemesis.plan.Parameter;
 import java.util.List;
 
 /** A minimal external system. It needs only this package and an entry in {@code META-INF/services}. */

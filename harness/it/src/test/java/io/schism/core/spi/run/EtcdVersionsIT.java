@@ -12,7 +12,7 @@ import io.schism.core.spi.plugin.Plugins;
 import io.schism.core.spi.verdict.RunOutcome;
 import io.schism.etcd.internal.NeedsEtcd;
 import io.schism.nemesis.catalog.FaultCatalog;
-import io.schism.nemesis.schedule.FaultLabel;
+import io.schism.nemesis.plan.FaultLabel;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

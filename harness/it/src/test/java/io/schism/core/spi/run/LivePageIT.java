@@ -17,7 +17,7 @@ import io.schism.learn.internal.play.SteppedPlay;
 import io.schism.linux.Requires;
 import io.schism.linux.spi.step.SteppedProcess;
 import io.schism.nemesis.Polling;
-import io.schism.nemesis.schedule.PlannedFault;
+import io.schism.nemesis.plan.PlannedFault;
 import io.schism.results.spi.store.RunStore;
 import java.io.IOException;
 import java.net.URI;

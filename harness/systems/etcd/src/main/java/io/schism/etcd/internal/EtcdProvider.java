@@ -28,7 +28,7 @@ import io.schism.etcd.internal.release.EtcdRelease;
 import io.schism.etcd.internal.release.EtcdReleases;
 import io.schism.etcd.internal.release.EtcdVersion;
 import io.schism.etcd.internal.settings.EtcdSettings;
-import io.schism.nemesis.schedule.Parameter;
+import io.schism.nemesis.plan.Parameter;
 import io.schism.results.Cause;
 import io.schism.results.NodeEvent;
 import io.schism.results.RunRecord;

@@ -75,7 +75,7 @@ import io.schism.nemesis.control.SettingsControl;
 import io.schism.nemesis.control.SnapshotControl;
 import io.schism.nemesis.control.UpgradeControl;
 import io.schism.nemesis.family.Controls;
-import io.schism.nemesis.schedule.Durations;
+import io.schism.nemesis.plan.Durations;
 import io.schism.results.RoleChange.Role;
 import io.schism.workloads.client.ClientLibrary;
 import io.schism.workloads.client.KeyValue;

@@ -8,7 +8,7 @@ import io.schism.etcd.internal.release.EtcdRelease;
 import io.schism.etcd.internal.settings.EtcdFlags;
 import io.schism.etcd.internal.settings.EtcdSettings;
 import io.schism.nemesis.control.Node;
-import io.schism.nemesis.schedule.Parameter;
+import io.schism.nemesis.plan.Parameter;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

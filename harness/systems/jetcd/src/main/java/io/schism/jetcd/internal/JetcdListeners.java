@@ -13,7 +13,7 @@ import io.etcd.jetcd.options.WatchOption;
 import io.etcd.jetcd.watch.WatchEvent;
 import io.etcd.jetcd.watch.WatchResponse;
 import io.grpc.stub.StreamObserver;
-import io.schism.checkers.replay.Entry;
+import io.schism.checkers.store.Entry;
 import io.schism.workloads.client.ClientLibrary.Listener;
 import io.schism.workloads.client.ClientLibrary.Subscription;
 import io.schism.workloads.client.ClientLibrary.WatchRequest;

@@ -12,7 +12,7 @@ import io.schism.api.system.TestDefaults;
 import io.schism.checkers.catalog.CheckerOptions;
 import io.schism.maelstrom.internal.bus.Latency.Distribution;
 import io.schism.maelstrom.internal.workload.MaelstromWorkloads;
-import io.schism.nemesis.schedule.Parameter;
+import io.schism.nemesis.plan.Parameter;
 import io.schism.workloads.SessionWorkload;
 import io.schism.workloads.TransactionShape;
 import io.schism.workloads.Workload;

@@ -1,8 +1,8 @@
 package io.schism.ratis.internal;
 
 import io.grpc.MethodDescriptor;
-import io.schism.checkers.replay.StoreRequest;
-import io.schism.checkers.replay.StoreResponse;
+import io.schism.checkers.store.StoreRequest;
+import io.schism.checkers.store.StoreResponse;
 import io.schism.grpc.spi.PinnedChannel;
 import io.schism.ratis.internal.store.NodeReport;
 import io.schism.ratis.internal.store.Reply;

@@ -13,7 +13,7 @@ import io.schism.api.system.TestDefaults;
 import io.schism.api.system.timeouts.TimeoutModel;
 import io.schism.api.system.timeouts.Tunable;
 import io.schism.checkers.raft.RaftRule.Deviation;
-import io.schism.nemesis.schedule.Parameter;
+import io.schism.nemesis.plan.Parameter;
 import io.schism.results.NodeEvent;
 import io.schism.results.logs.LogFormat;
 import io.schism.results.logs.LogLine;

@@ -1,7 +1,7 @@
 package io.schism.ratis.internal;
 
 import io.schism.api.system.Settings;
-import io.schism.nemesis.schedule.Parameter;
+import io.schism.nemesis.plan.Parameter;
 import io.schism.ratis.internal.node.NodeOptions;
 import io.schism.ratis.internal.node.NodeOptions.ReadMode;
 import java.time.Duration;

@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import io.schism.api.Await;
 import io.schism.api.system.Database;
-import io.schism.checkers.replay.StoreRequest.Append;
-import io.schism.checkers.replay.StoreRequest.Put;
-import io.schism.checkers.replay.StoreRequest.Txn;
+import io.schism.checkers.store.StoreRequest.Append;
+import io.schism.checkers.store.StoreRequest.Put;
+import io.schism.checkers.store.StoreRequest.Txn;
 import io.schism.grpc.spi.PinnedChannel;
 import io.schism.local.SystemContract;
 import io.schism.nemesis.control.Node;

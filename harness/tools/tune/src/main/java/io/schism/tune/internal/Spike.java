@@ -1,6 +1,6 @@
 package io.schism.tune.internal;
 
-import io.schism.nemesis.schedule.Durations;
+import io.schism.nemesis.plan.Durations;
 import io.schism.simulation.Delay;
 import java.time.Duration;
 import java.util.SplittableRandom;

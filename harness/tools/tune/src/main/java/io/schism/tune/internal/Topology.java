@@ -3,7 +3,7 @@ package io.schism.tune.internal;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
 import io.schism.api.system.timeouts.Timeouts;
-import io.schism.nemesis.schedule.Durations;
+import io.schism.nemesis.plan.Durations;
 import io.schism.simulation.ClusterModel;
 import io.schism.simulation.Delay;
 import java.io.IOException;

@@ -15,7 +15,7 @@ import io.schism.nemesis.Polling;
 import io.schism.nemesis.control.Node;
 import io.schism.nemesis.event.FaultEvent;
 import io.schism.nemesis.event.Problem;
-import io.schism.nemesis.schedule.Durations;
+import io.schism.nemesis.plan.Durations;
 import io.schism.nemesis.spi.thread.DaemonThread;
 import io.schism.results.RoleChange;
 import io.schism.simulation.FailoverStatistics.Way;

@@ -4,7 +4,7 @@ import io.schism.api.bugs.Symptom;
 import io.schism.api.bugs.Violation;
 import io.schism.checkers.history.FaultPeriod.Family;
 import io.schism.checkers.history.Operation;
-import io.schism.checkers.replay.Replay;
+import io.schism.checkers.store.StoreChecker;
 import io.schism.results.Cause;
 import io.schism.results.Cause.Rule;
 import io.schism.results.RecordedCall;
@@ -49,7 +49,7 @@ enum EtcdSymptom implements Symptom {
     @Override
     public boolean resembles(Violation violation) {
         return rule == null
-                ? violation.evidence().details().containsKey(Replay.LEADING_EVENTS_LACK_PREVIOUS)
+                ? violation.evidence().details().containsKey(StoreChecker.LEADING_EVENTS_LACK_PREVIOUS)
                 : violation.cause(rule).isPresent();
     }
 
@@ -95,7 +95,7 @@ enum EtcdSymptom implements Symptom {
                         && field(operation, "previous") instanceof List<?> previous
                         && !previous.isEmpty());
         return unless(
-                        Boolean.TRUE.equals(violation.evidence().details().get(Replay.LEADING_EVENTS_LACK_PREVIOUS)),
+                        Boolean.TRUE.equals(violation.evidence().details().get(StoreChecker.LEADING_EVENTS_LACK_PREVIOUS)),
                         "the violation is not confined to the first events of a new watch")
                 .or(() -> unless(othersHavePrevious, "no watch of the run delivered any prev_kv"))
                 .or(() -> unless(total <= MAX_RACES, total + " watches are affected, and that race is rare"));

@@ -7,7 +7,7 @@ import io.etcd.jetcd.api.WatchProgressRequest;
 import io.etcd.jetcd.api.WatchRequest;
 import io.etcd.jetcd.api.WatchResponse;
 import io.grpc.stub.ClientCallStreamObserver;
-import io.schism.checkers.replay.Entry;
+import io.schism.checkers.store.Entry;
 import io.schism.grpc.spi.PinnedChannel;
 import io.schism.workloads.client.ClientLibrary;
 import io.schism.workloads.client.ClientLibrary.Listener;

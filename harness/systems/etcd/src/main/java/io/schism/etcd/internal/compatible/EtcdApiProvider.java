@@ -6,7 +6,7 @@ import io.schism.api.spi.process.SearchPath;
 import io.schism.api.system.Database;
 import io.schism.api.system.Settings;
 import io.schism.api.system.SystemOptions;
-import io.schism.nemesis.schedule.Parameter;
+import io.schism.nemesis.plan.Parameter;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;

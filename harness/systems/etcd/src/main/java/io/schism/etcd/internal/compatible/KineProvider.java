@@ -10,7 +10,7 @@ import io.schism.api.system.SystemOptions;
 import io.schism.etcd.internal.bugs.ServerBugs;
 import io.schism.etcd.internal.client.OptionalApi;
 import io.schism.etcd.internal.release.KineReleases;
-import io.schism.nemesis.schedule.Parameter;
+import io.schism.nemesis.plan.Parameter;
 import io.schism.workloads.client.Leases;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;

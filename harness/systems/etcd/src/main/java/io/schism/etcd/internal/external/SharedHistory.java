@@ -1,13 +1,13 @@
 package io.schism.etcd.internal.external;
 
-import io.schism.checkers.replay.Entry;
-import io.schism.checkers.replay.KeyRange;
-import io.schism.checkers.replay.StoreRequest;
-import io.schism.checkers.replay.StoreRequest.Get;
-import io.schism.checkers.replay.StoreRequest.Part;
-import io.schism.checkers.replay.StoreResponse;
-import io.schism.checkers.replay.StoreResponse.WatchResponse;
-import io.schism.checkers.replay.WatchOptions;
+import io.schism.checkers.store.Entry;
+import io.schism.checkers.store.KeyRange;
+import io.schism.checkers.store.StoreRequest;
+import io.schism.checkers.store.StoreRequest.Get;
+import io.schism.checkers.store.StoreRequest.Part;
+import io.schism.checkers.store.StoreResponse;
+import io.schism.checkers.store.StoreResponse.WatchResponse;
+import io.schism.checkers.store.WatchOptions;
 import io.schism.workloads.client.FilteredWatchStore;
 import java.util.List;
 

@@ -3,9 +3,9 @@ package io.schism.etcd.internal.jetcd;
 import io.schism.api.environment.Environment;
 import io.schism.api.environment.EnvironmentException;
 import io.schism.api.system.ClientContext;
-import io.schism.checkers.replay.KeyRange;
-import io.schism.checkers.replay.StoreRequest.Get;
-import io.schism.checkers.replay.StoreRequest.Txn;
+import io.schism.checkers.store.KeyRange;
+import io.schism.checkers.store.StoreRequest.Get;
+import io.schism.checkers.store.StoreRequest.Txn;
 import io.schism.etcd.internal.settings.EtcdSettings.Client;
 import io.schism.workloads.client.ClientLibrary;
 import io.schism.workloads.client.ClientLibrary.Subscription;
@@ -40,7 +40,7 @@ public final class ReleasedJetcd {
     private static final String LATEST = "jetcd-latest";
 
     private static final String REPAIR = "use the release archive, or run mvn package in a clone";
-    private static final List<String> SHARED = List.of("io.schism.workloads.client.", "io.schism.checkers.replay.");
+    private static final List<String> SHARED = List.of("io.schism.workloads.client.", "io.schism.checkers.store.");
 
     /**
      * Silences Netty's stack traces for connections that close while opening. The strong reference keeps the logger,

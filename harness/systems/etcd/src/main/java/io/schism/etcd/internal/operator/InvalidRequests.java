@@ -38,7 +38,7 @@ import io.schism.nemesis.family.Controls;
 import io.schism.nemesis.family.FaultVariant;
 import io.schism.nemesis.family.PerNode;
 import io.schism.nemesis.family.Recovery;
-import io.schism.nemesis.schedule.Target;
+import io.schism.nemesis.plan.Target;
 import io.schism.nemesis.spi.thread.RecurringTask;
 import io.schism.workloads.client.StoreException;
 import io.schism.workloads.client.StoreException.Kind;

@@ -33,7 +33,7 @@ import io.schism.nemesis.control.ProcessControl.State;
 import io.schism.nemesis.family.Controls;
 import io.schism.nemesis.family.FaultVariant;
 import io.schism.nemesis.family.SharedProcesses.Hold;
-import io.schism.nemesis.schedule.Target;
+import io.schism.nemesis.plan.Target;
 import io.schism.nemesis.spi.thread.Uninterrupted;
 import io.schism.workloads.client.Replica.Digest;
 import java.io.IOException;

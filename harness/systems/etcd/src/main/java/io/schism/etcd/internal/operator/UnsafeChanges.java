@@ -19,7 +19,7 @@ import io.schism.nemesis.control.Node;
 import io.schism.nemesis.family.Controls;
 import io.schism.nemesis.family.FaultVariant;
 import io.schism.nemesis.family.SharedProcesses.Hold;
-import io.schism.nemesis.schedule.Target;
+import io.schism.nemesis.plan.Target;
 import io.schism.workloads.client.StoreException;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -6,22 +6,22 @@ import io.schism.checkers.history.Operation;
 import io.schism.checkers.history.OperationJson;
 import io.schism.checkers.history.RecordedHistory;
 import io.schism.checkers.history.Unmodeled;
-import io.schism.checkers.replay.Entry;
-import io.schism.checkers.replay.KeyRange;
-import io.schism.checkers.replay.Replay;
-import io.schism.checkers.replay.StoreRequest;
-import io.schism.checkers.replay.StoreRequest.Changes;
-import io.schism.checkers.replay.StoreRequest.Compact;
-import io.schism.checkers.replay.StoreRequest.Delete;
-import io.schism.checkers.replay.StoreRequest.Put;
-import io.schism.checkers.replay.StoreRequest.Txn;
-import io.schism.checkers.replay.StoreResponse;
-import io.schism.checkers.replay.StoreResponse.DeleteResult;
-import io.schism.checkers.replay.StoreResponse.PutResult;
-import io.schism.checkers.replay.StoreResponse.TxnResult;
-import io.schism.checkers.replay.StoreResponse.WatchResponse;
-import io.schism.checkers.replay.WatchOptions;
 import io.schism.checkers.spi.json.Fields;
+import io.schism.checkers.store.Entry;
+import io.schism.checkers.store.KeyRange;
+import io.schism.checkers.store.StoreChecker;
+import io.schism.checkers.store.StoreRequest;
+import io.schism.checkers.store.StoreRequest.Changes;
+import io.schism.checkers.store.StoreRequest.Compact;
+import io.schism.checkers.store.StoreRequest.Delete;
+import io.schism.checkers.store.StoreRequest.Put;
+import io.schism.checkers.store.StoreRequest.Txn;
+import io.schism.checkers.store.StoreResponse;
+import io.schism.checkers.store.StoreResponse.DeleteResult;
+import io.schism.checkers.store.StoreResponse.PutResult;
+import io.schism.checkers.store.StoreResponse.TxnResult;
+import io.schism.checkers.store.StoreResponse.WatchResponse;
+import io.schism.checkers.store.WatchOptions;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.ArrayList;
@@ -35,7 +35,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Imports a report of etcd's robustness tests ({@code tests/robustness/report} in the etcd repository), which has an
  * {@code operations.json} and a {@code watch.json} for each client. {@link #read} parses one file, and {@link #history}
- * converts all files into a history for {@link Replay}. Requests become {@link StoreRequest}s, and each watch response
+ * converts all files into a history for {@link StoreChecker}. Requests become {@link StoreRequest}s, and each watch response
  * becomes a poll.
  *
  * <p>The files omit the lease and create_revision of entries; {@link ReportedLog} derives them.
@@ -179,7 +179,7 @@ final class EtcdReport {
                         request.client(),
                         Operation.Type.INFO,
                         f,
-                        Map.of(Replay.MALFORMED, problem.get()),
+                        Map.of(StoreChecker.MALFORMED, problem.get()),
                         request.error());
                 continue;
             }
@@ -250,7 +250,7 @@ final class EtcdReport {
                     ? Optional.of("reported progress to revision " + last + " after revision " + reported)
                     : log.wrongIsCreate(response);
             problem.ifPresent(clause ->
-                    moments.addCall(time, process, poll, Operation.Type.INFO, Map.of(Replay.MALFORMED, clause)));
+                    moments.addCall(time, process, poll, Operation.Type.INFO, Map.of(StoreChecker.MALFORMED, clause)));
             next = Math.max(from, last + 1);
             reported = Math.max(reported, last);
         }

@@ -2,7 +2,7 @@ package io.schism.etcd.internal.report;
 
 import io.schism.api.system.ReportFormat;
 import io.schism.checkers.Checker;
-import io.schism.checkers.replay.Replay;
+import io.schism.checkers.store.StoreChecker;
 import java.nio.file.Path;
 import java.util.Optional;
 
@@ -20,7 +20,7 @@ public final class EtcdReportFormat implements ReportFormat {
 
     @Override
     public Checker checker() {
-        return new Replay();
+        return new StoreChecker();
     }
 
     @Override

@@ -1,11 +1,11 @@
 package io.schism.etcd.internal.report;
 
 import io.schism.checkers.history.Operation;
-import io.schism.checkers.replay.StoreRequest.Compact;
-import io.schism.checkers.replay.StoreRequest.Get;
-import io.schism.checkers.replay.StoreRequest.Grant;
-import io.schism.checkers.replay.StoreRequest.Put;
-import io.schism.checkers.replay.StoreRequest.Revoke;
+import io.schism.checkers.store.StoreRequest.Compact;
+import io.schism.checkers.store.StoreRequest.Get;
+import io.schism.checkers.store.StoreRequest.Grant;
+import io.schism.checkers.store.StoreRequest.Put;
+import io.schism.checkers.store.StoreRequest.Revoke;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

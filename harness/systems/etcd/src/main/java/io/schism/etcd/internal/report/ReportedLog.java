@@ -1,14 +1,14 @@
 package io.schism.etcd.internal.report;
 
 import io.schism.checkers.history.Operation;
-import io.schism.checkers.replay.Entry;
-import io.schism.checkers.replay.StoreRequest;
-import io.schism.checkers.replay.StoreRequest.Delete;
-import io.schism.checkers.replay.StoreRequest.Put;
-import io.schism.checkers.replay.StoreRequest.Revoke;
-import io.schism.checkers.replay.StoreRequest.Txn;
-import io.schism.checkers.replay.StoreResponse.WatchResponse;
 import io.schism.checkers.spi.json.Fields;
+import io.schism.checkers.store.Entry;
+import io.schism.checkers.store.StoreRequest;
+import io.schism.checkers.store.StoreRequest.Delete;
+import io.schism.checkers.store.StoreRequest.Put;
+import io.schism.checkers.store.StoreRequest.Revoke;
+import io.schism.checkers.store.StoreRequest.Txn;
+import io.schism.checkers.store.StoreResponse.WatchResponse;
 import io.schism.etcd.internal.report.EtcdReport.WatchStream;
 import java.util.ArrayList;
 import java.util.HashMap;

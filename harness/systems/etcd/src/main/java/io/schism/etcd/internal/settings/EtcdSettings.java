@@ -2,7 +2,7 @@ package io.schism.etcd.internal.settings;
 
 import io.schism.api.system.Settings;
 import io.schism.api.system.SystemOptions;
-import io.schism.nemesis.schedule.Parameter;
+import io.schism.nemesis.plan.Parameter;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;

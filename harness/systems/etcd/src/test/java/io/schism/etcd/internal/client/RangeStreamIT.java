@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.schism.api.environment.Environment;
 import io.schism.api.system.ClientContext;
-import io.schism.checkers.replay.KeyRange;
-import io.schism.checkers.replay.StoreResponse.GetResult;
+import io.schism.checkers.store.KeyRange;
+import io.schism.checkers.store.StoreResponse.GetResult;
 import io.schism.etcd.internal.NeedsEtcd;
 import io.schism.etcd.internal.TestEtcd;
 import io.schism.local.SharedCluster;

@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.etcd.jetcd.api.RangeResponse;
 import io.etcd.jetcd.api.ResponseHeader;
-import io.schism.checkers.replay.Entry;
-import io.schism.checkers.replay.StoreResponse.GetResult;
+import io.schism.checkers.store.Entry;
+import io.schism.checkers.store.StoreResponse.GetResult;
 import io.schism.workloads.client.StoreException;
 import java.util.List;
 import org.junit.jupiter.api.Test;

@@ -15,7 +15,7 @@ import io.grpc.Status;
 import io.schism.api.environment.NodeConfig;
 import io.schism.api.system.Database;
 import io.schism.api.system.SystemOptions;
-import io.schism.checkers.replay.Entry;
+import io.schism.checkers.store.Entry;
 import io.schism.etcd.internal.client.Bytes;
 import io.schism.etcd.internal.client.EtcdErrors;
 import io.schism.etcd.internal.release.KineReleases;

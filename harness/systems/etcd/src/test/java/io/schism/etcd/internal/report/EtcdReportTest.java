@@ -7,7 +7,7 @@ import io.schism.checkers.Budget;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Verdict;
 import io.schism.checkers.history.MalformedHistoryException;
-import io.schism.checkers.replay.Replay;
+import io.schism.checkers.store.StoreChecker;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -68,7 +68,7 @@ class EtcdReportTest {
             InputStream in = new ByteArrayInputStream(file.getBytes(StandardCharsets.UTF_8));
             report.read(in, "operations.json");
         }
-        return new Replay().check(report.history().history(), Budget.ofDefaults());
+        return new StoreChecker().check(report.history().history(), Budget.ofDefaults());
     }
 
     private static final String WRITES = put(0, 10, "k1", "a", 2) + put(0, 30, "k1", "b", 3) + put(0, 50, "k2", "c", 4);

@@ -13,7 +13,7 @@ import io.schism.api.system.SystemWorkloads;
 import io.schism.api.system.TestDefaults;
 import io.schism.checkers.catalog.CheckerOptions;
 import io.schism.maelstrom.internal.Scripts;
-import io.schism.nemesis.schedule.Parameter;
+import io.schism.nemesis.plan.Parameter;
 import io.schism.workloads.SessionWorkload;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -11,8 +11,8 @@ import io.schism.explore.internal.engine.Episode;
 import io.schism.explore.internal.run.FailureStory;
 import io.schism.explore.internal.run.InteractivePlayer;
 import io.schism.explore.internal.run.LockStepTarget;
-import io.schism.explore.internal.run.Replaying;
-import io.schism.explore.internal.schedule.Reproducer;
+import io.schism.explore.internal.run.ScheduleReplay;
+import io.schism.explore.internal.schedule.ScheduleFile;
 import io.schism.results.spec.TestFile;
 import io.schism.results.spec.TestKey;
 import java.io.IOException;
@@ -56,10 +56,10 @@ public final class ScheduleReplayer implements Replayer, Replayer.Stepwise {
             throw new IllegalArgumentException(
                     "a schedule takes no " + unsupported.get(0).option() + "; remove it");
         }
-        return Optional.of(new RecordedSchedule(Reproducer.parse(text), options));
+        return Optional.of(new RecordedSchedule(ScheduleFile.parse(text), options));
     }
 
-    private record RecordedSchedule(Reproducer schedule, Options options) implements Recording {
+    private record RecordedSchedule(ScheduleFile schedule, Options options) implements Recording {
         @Override
         public String system() {
             return schedule.system();
@@ -83,7 +83,7 @@ public final class ScheduleReplayer implements Replayer, Replayer.Stepwise {
                     options.runs(),
                     options.commandLine());
             try {
-                return trial(new Replaying(target, schedule).execute(1));
+                return trial(new ScheduleReplay(target, schedule).execute(1));
             } catch (IOException e) {
                 throw new EnvironmentException("the replay could not be stored: " + e.getMessage(), e);
             }
@@ -93,7 +93,7 @@ public final class ScheduleReplayer implements Replayer, Replayer.Stepwise {
         @Override
         public void stop() {}
 
-        private Trial trial(Replaying.Result result) {
+        private Trial trial(ScheduleReplay.Result result) {
             RunOutcome outcome = result.outcome();
             Map<String, Object> details = new LinkedHashMap<>();
             details.put(
@@ -107,14 +107,14 @@ public final class ScheduleReplayer implements Replayer, Replayer.Stepwise {
                     result.story()
                             .map(FailureStory::violation)
                             .orElse(outcome.verdict().reason()),
-                    result.divergence().map(Replaying.Divergence::description),
+                    result.divergence().map(ScheduleReplay.Divergence::description),
                     Optional.of(outcome.directory()),
                     summary(result),
                     details);
         }
 
         /** A fixed build must react differently, so it has met the bug's condition if it took every step. */
-        private Finding finding(Replaying.Result result) {
+        private Finding finding(ScheduleReplay.Result result) {
             Verdict verdict = result.outcome().verdict().verdict();
             if (verdict == Verdict.INVALID) {
                 return Finding.FAILED;
@@ -127,7 +127,7 @@ public final class ScheduleReplayer implements Replayer, Replayer.Stepwise {
             return verdict == Verdict.VALID || tookEveryStep ? Finding.PASSED : Finding.INCONCLUSIVE;
         }
 
-        private static List<String> summary(Replaying.Result result) {
+        private static List<String> summary(ScheduleReplay.Result result) {
             StringWriter text = new StringWriter();
             LockStepOutput output = new LockStepOutput(new PrintWriter(text));
             output.headline(result.outcome(), "", result.story());

@@ -4,7 +4,7 @@ import io.schism.api.system.LockStep.Message;
 import io.schism.checkers.raft.RaftEvent;
 import io.schism.checkers.raft.RaftMessage;
 import io.schism.checkers.raft.RaftMessage.MessageType;
-import io.schism.explore.internal.schedule.Reproducer.Line;
+import io.schism.explore.internal.schedule.ScheduleFile.Line;
 import io.schism.explore.internal.schedule.ScheduleStep;
 import io.schism.explore.internal.schedule.StepKind;
 import io.schism.results.RoleChange;

@@ -164,7 +164,7 @@ public final class Exploration {
                 keepUnshrunk(firstKnown().get(), run);
             }
         }
-        List<String> notes = new ArrayList<>(List.of(Replaying.TIME_NOTE));
+        List<String> notes = new ArrayList<>(List.of(ScheduleReplay.TIME_NOTE));
         CheckResult result;
         if (found.isPresent()) {
             result = shown.orElseThrow().result();

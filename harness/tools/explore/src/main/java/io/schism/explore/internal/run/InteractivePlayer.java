@@ -15,17 +15,17 @@ import io.schism.explore.internal.engine.HeldMessages;
 import io.schism.explore.internal.engine.SteppedNode;
 import io.schism.explore.internal.engine.Stepper;
 import io.schism.explore.internal.schedule.ClusterShape;
-import io.schism.explore.internal.schedule.Reproducer;
-import io.schism.explore.internal.schedule.Reproducer.Line;
+import io.schism.explore.internal.schedule.ScheduleFile;
+import io.schism.explore.internal.schedule.ScheduleFile.Line;
 import io.schism.explore.internal.schedule.ScheduleStep;
 import io.schism.explore.internal.search.EpisodePool;
 import io.schism.linux.spi.step.SteppedProcess;
 import io.schism.nemesis.control.Node;
 import io.schism.results.RunInfo;
 import io.schism.results.RunRecord;
-import io.schism.results.spi.replay.ReplayRecorder;
-import io.schism.results.spi.replay.ViewerRecording;
-import io.schism.results.spi.replay.ViewerRecording.Note;
+import io.schism.results.spi.viewer.ViewerRecorder;
+import io.schism.results.spi.viewer.ViewerRecording;
+import io.schism.results.spi.viewer.ViewerRecording.Note;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -55,14 +55,14 @@ public final class InteractivePlayer {
             Map<String, String> settings,
             Function<State, Optional<String>> next)
             throws IOException {
-        Reproducer schedule = Reproducer.parsePrefix(text);
+        ScheduleFile schedule = ScheduleFile.parsePrefix(text);
         SteppedProcess.unsupportedReason().ifPresent(reason -> {
             throw new IllegalArgumentException(reason);
         });
         if (!(plugins.system(schedule.system()) instanceof LockStep system)) {
             throw new IllegalArgumentException(schedule.system() + " cannot run in lock-step; choose another --system");
         }
-        Replaying.requirePlainSettings(schedule, settings);
+        ScheduleReplay.requirePlainSettings(schedule, settings);
         Map<String, String> all = new HashMap<>(schedule.shape().settings());
         all.putAll(settings);
         ClusterShape recorded = schedule.shape();
@@ -92,7 +92,7 @@ public final class InteractivePlayer {
     private static final class Observer {
         private final String system;
         private final LockStep.Servers servers;
-        private final ReplayRecorder recorder = new ReplayRecorder(MAX_EVENTS);
+        private final ViewerRecorder recorder = new ViewerRecorder(MAX_EVENTS);
         private final List<Moment> moments = new ArrayList<>();
         private final Map<String, Long> terms = new HashMap<>();
 
@@ -110,7 +110,7 @@ public final class InteractivePlayer {
         void apply(Stepper cluster, Line line) throws IOException {
             Optional<Line> applied = cluster.apply(line.step());
             divergence = divergence.or(
-                    () -> Replaying.compare(line, applied).map(difference -> line.step() + " " + difference));
+                    () -> ScheduleReplay.compare(line, applied).map(difference -> line.step() + " " + difference));
             if (applied.isPresent()) {
                 observe(cluster);
             }
@@ -216,7 +216,7 @@ public final class InteractivePlayer {
                     new RunRecord(info, episode.history(), List.of(), episode.result(), List.of(), episode.roles());
             return new State(
                     info.software(),
-                    new Reproducer(system, episode.shape(), List.of()).format(List.of()),
+                    new ScheduleFile(system, episode.shape(), List.of()).format(List.of()),
                     episode.lines().stream().map(Line::toString).toList(),
                     List.copyOf(moments),
                     ViewerRecording.of(run, start(episode.lines().size() + 1), recorder.trace(), notes),

@@ -17,7 +17,7 @@ import io.schism.core.spi.verdict.CheckedRun;
 import io.schism.core.spi.verdict.RunOutcome;
 import io.schism.core.spi.verdict.RunVerdict;
 import io.schism.explore.internal.engine.Episode;
-import io.schism.explore.internal.schedule.Reproducer;
+import io.schism.explore.internal.schedule.ScheduleFile;
 import io.schism.explore.internal.search.EpisodePool;
 import io.schism.nemesis.control.Node;
 import io.schism.results.RunInfo;
@@ -93,7 +93,7 @@ final class LockStepRun {
 
     /** Writes or replaces a schedule file, and returns its path. */
     Path save(String name, Episode episode, String failure) throws IOException {
-        Reproducer reproducer = new Reproducer(info.system(), episode.shape(), episode.lines());
+        ScheduleFile reproducer = new ScheduleFile(info.system(), episode.shape(), episode.lines());
         Path file = directory.path().resolve(name + ".schedule");
         Path partial = directory.path().resolve(name + ".partial");
         Files.writeString(partial, reproducer.format(List.of("Recorded on " + info.software() + ".", failure)));

@@ -7,7 +7,7 @@ import io.schism.results.RecordedCall;
 import io.schism.results.RunInfo;
 import io.schism.results.RunRecord;
 import io.schism.results.spi.cluster.Diagram;
-import io.schism.results.spi.replay.ViewerRecording;
+import io.schism.results.spi.viewer.ViewerRecording;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

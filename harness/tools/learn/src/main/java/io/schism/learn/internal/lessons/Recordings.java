@@ -40,7 +40,7 @@ public final class Recordings {
      * What an experiment showed.
      *
      * @param software the servers that ran; empty for a hand-written history
-     * @param run a {@link io.schism.results.spi.replay.ViewerRecording}, or its JSON
+     * @param run a {@link io.schism.results.spi.viewer.ViewerRecording}, or its JSON
      * @param timers in lock-step, the {@linkplain Stepwise.Moment#timers election timers} after each step
      */
     public record Recorded(String software, List<Line> lines, Object run, List<Map<String, Double>> timers) {}

@@ -1,14 +1,14 @@
 package io.schism.learn.internal.play;
 
 import io.schism.api.system.ClientContext;
-import io.schism.checkers.replay.StoreRequest.Get;
-import io.schism.checkers.replay.StoreRequest.Part;
+import io.schism.checkers.store.StoreRequest.Get;
+import io.schism.checkers.store.StoreRequest.Part;
 import io.schism.core.spi.run.LiveCluster;
 import io.schism.nemesis.Polling;
 import io.schism.nemesis.control.Link;
 import io.schism.nemesis.control.Node;
 import io.schism.nemesis.spi.thread.DaemonThread;
-import io.schism.results.spi.replay.ReplayRecorder;
+import io.schism.results.spi.viewer.ViewerRecorder;
 import io.schism.workloads.client.KeyValue.Versioned;
 import io.schism.workloads.client.Replica;
 import io.schism.workloads.client.Replica.NodeStatus;
@@ -65,7 +65,7 @@ final class ClusterSampler {
      *
      * @param values receives each node's own copy of the user's register; null to leave it unread
      */
-    static ClusterSampler start(LiveCluster cluster, BooleanSupplier running, @Nullable ReplayRecorder values) {
+    static ClusterSampler start(LiveCluster cluster, BooleanSupplier running, @Nullable ViewerRecorder values) {
         ClusterSampler sampler = new ClusterSampler(cluster, running);
         if (cluster.system().capabilities().contains(Replica.class)) {
             for (Node node : cluster.environment().nodes()) {
@@ -81,7 +81,7 @@ final class ClusterSampler {
         return new Sample(Map.copyOf(readings), traffic);
     }
 
-    private void pollStatus(Node node, @Nullable ReplayRecorder values) {
+    private void pollStatus(Node node, @Nullable ViewerRecorder values) {
         try (Session session =
                 cluster.system().connect(ClientContext.of(cluster.environment(), node, STATUS_TIMEOUT))) {
             do {

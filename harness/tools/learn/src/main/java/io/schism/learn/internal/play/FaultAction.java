@@ -1,7 +1,7 @@
 package io.schism.learn.internal.play;
 
-import io.schism.nemesis.schedule.FaultLabel;
-import io.schism.nemesis.schedule.PlannedFault;
+import io.schism.nemesis.plan.FaultLabel;
+import io.schism.nemesis.plan.PlannedFault;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;

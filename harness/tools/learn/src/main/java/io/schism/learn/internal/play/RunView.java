@@ -19,10 +19,10 @@ import io.schism.nemesis.event.Problem;
 import io.schism.nemesis.spi.thread.DaemonThread;
 import io.schism.results.RunRecord;
 import io.schism.results.spi.cluster.Diagram;
-import io.schism.results.spi.replay.ReplayRecorder;
-import io.schism.results.spi.replay.ViewerRecording;
-import io.schism.results.spi.replay.ViewerRecording.Note;
 import io.schism.results.spi.report.CommandLine;
+import io.schism.results.spi.viewer.ViewerRecorder;
+import io.schism.results.spi.viewer.ViewerRecording;
+import io.schism.results.spi.viewer.ViewerRecording.Note;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
@@ -44,7 +44,7 @@ final class RunView {
     private final int number;
     private final TestRun run;
     private final boolean showsRegister;
-    private final ReplayRecorder raft = new ReplayRecorder(REPLAY_STEPS);
+    private final ViewerRecorder raft = new ViewerRecorder(REPLAY_STEPS);
     private final RecentCalls calls = new RecentCalls();
     private final AtomicBoolean explaining = new AtomicBoolean();
     private final AtomicInteger notices = new AtomicInteger();
@@ -69,7 +69,7 @@ final class RunView {
      */
     private record Raft(
             List<ViewerRecording.Member> members,
-            List<ReplayRecorder.Recent> recent,
+            List<ViewerRecorder.Recent> recent,
             List<Held> held,
             int heldCount,
             @Nullable String gap) {}

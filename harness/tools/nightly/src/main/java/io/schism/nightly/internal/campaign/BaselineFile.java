@@ -9,7 +9,7 @@ import com.fasterxml.jackson.dataformat.yaml.YAMLFactory;
 import io.schism.checkers.spi.Spelling;
 import io.schism.core.spi.plugin.Plugins;
 import io.schism.core.spi.verdict.Baseline;
-import io.schism.nemesis.schedule.FaultLabel;
+import io.schism.nemesis.plan.FaultLabel;
 import io.schism.nightly.internal.report.CampaignDirectory;
 import io.schism.results.spi.store.AtomicFile;
 import io.schism.results.spi.store.Json;

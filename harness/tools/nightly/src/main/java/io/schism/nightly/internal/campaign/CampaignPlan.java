@@ -2,7 +2,7 @@ package io.schism.nightly.internal.campaign;
 
 import io.schism.checkers.spi.Formats;
 import io.schism.core.spi.plugin.Plugins;
-import io.schism.nemesis.schedule.FaultLabel;
+import io.schism.nemesis.plan.FaultLabel;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;

@@ -38,7 +38,7 @@ final class FailureShrinker {
     /** The fingerprints of the failures that this process has tried to shrink. */
     private final Set<String> shrunk = new HashSet<>();
 
-    private volatile Optional<Shrink> shrinking = Optional.empty();
+    private volatile Optional<RunShrinker> shrinking = Optional.empty();
 
     FailureShrinker(
             Plugins plugins,
@@ -57,7 +57,7 @@ final class FailureShrinker {
 
     /** Stops the current search, if there is one. */
     void stop() {
-        shrinking.ifPresent(Shrink::stop);
+        shrinking.ifPresent(RunShrinker::stop);
     }
 
     /**
@@ -113,14 +113,14 @@ final class FailureShrinker {
                 throw new IllegalArgumentException("its run.json is of another system");
             }
             // The run's files may come from another machine, so only the matrix names programs and hosts.
-            Shrink shrink = new Shrink(
+            RunShrinker shrink = new RunShrinker(
                     incident,
                     directory,
                     new Replayer.Options(
                             plugins,
                             schism,
                             target.replayOverrides().without(TestKey.BINARY),
-                            Shrink.trialsIn(directory)),
+                            RunShrinker.trialsIn(directory)),
                     target.options().find(TestKey.BINARY),
                     share,
                     line -> progress.accept("        " + line));

@@ -9,7 +9,7 @@ import io.schism.checkers.history.Operation;
 import io.schism.core.spi.plugin.Plugins;
 import io.schism.core.spi.verdict.Fingerprint;
 import io.schism.nemesis.Coverage;
-import io.schism.nemesis.schedule.PlannedFault;
+import io.schism.nemesis.plan.PlannedFault;
 import io.schism.results.Failure;
 import io.schism.results.RoleChange;
 import io.schism.results.RunInfo;

@@ -1,7 +1,7 @@
 package io.schism.nightly.internal.campaign;
 
 import io.schism.core.spi.plugin.Plugins;
-import io.schism.nemesis.schedule.FaultLabel;
+import io.schism.nemesis.plan.FaultLabel;
 import io.schism.nemesis.spi.crash.CrashPointSweep;
 import io.schism.nemesis.spi.run.Scenarios;
 import java.util.ArrayList;

@@ -8,7 +8,7 @@ import io.schism.core.spi.run.Replayer;
 import io.schism.core.spi.run.Replayer.Finding;
 import io.schism.core.spi.run.Replayer.Options;
 import io.schism.core.spi.run.Replayer.Trial;
-import io.schism.nemesis.schedule.PlannedFault;
+import io.schism.nemesis.plan.PlannedFault;
 import io.schism.nightly.internal.campaign.RunProcess.Outcome;
 import io.schism.nightly.internal.report.CampaignRun;
 import io.schism.results.Assessment;

@@ -6,8 +6,8 @@ import io.schism.checkers.spi.Formats;
 import io.schism.core.spi.plugin.Plugins;
 import io.schism.core.spi.run.Replayer;
 import io.schism.core.spi.verdict.Fingerprint;
-import io.schism.nemesis.schedule.Durations;
-import io.schism.nemesis.schedule.PlannedFault;
+import io.schism.nemesis.plan.Durations;
+import io.schism.nemesis.plan.PlannedFault;
 import io.schism.results.Failure;
 import io.schism.results.spec.Expectation;
 import io.schism.results.spec.FaultPlan;
@@ -127,7 +127,7 @@ record RunReproducer(TestSpec test) {
                 .filter(size -> all.size() % size == 0
                         && all.subList(size, all.size()).equals(all.subList(0, all.size() - size)))
                 .limit(1)
-                .filter(size -> all.size() / size <= Shrink.ROUNDS)
+                .filter(size -> all.size() / size <= RunShrinker.ROUNDS)
                 .findFirst()
                 .orElse(all.size());
         String injected = round == 0 || round > MAX_DESCRIBED_FAULTS

@@ -1,6 +1,6 @@
 package io.schism.nightly.internal.campaign;
 
-import io.schism.nemesis.schedule.Durations;
+import io.schism.nemesis.plan.Durations;
 import io.schism.nightly.internal.campaign.Matrix.InvalidValueException;
 import io.schism.results.spec.TestKey;
 import io.schism.results.spec.TestSpec;

@@ -19,7 +19,7 @@ import io.schism.core.spi.plugin.Plugins;
 import io.schism.core.spi.verdict.Fingerprint;
 import io.schism.nemesis.catalog.FaultCatalog;
 import io.schism.nemesis.control.Control;
-import io.schism.nemesis.schedule.FaultLabel;
+import io.schism.nemesis.plan.FaultLabel;
 import io.schism.nightly.internal.campaign.Matrix.Entry;
 import io.schism.results.RunInfo;
 import io.schism.results.spec.TestKey;

@@ -6,7 +6,7 @@ import io.schism.cli.spi.console.HelpPosition;
 import io.schism.cli.spi.console.Interrupts;
 import io.schism.cli.spi.console.Subcommand;
 import io.schism.cli.spi.console.UsageException;
-import io.schism.nightly.internal.campaign.Shrink;
+import io.schism.nightly.internal.campaign.RunShrinker;
 import io.schism.results.spi.store.RunStore;
 import io.schism.results.spi.store.RunStoreException;
 import java.io.IOException;
@@ -43,10 +43,10 @@ public final class ShrinkCommand extends Subcommand {
     @Override
     public Integer call() throws IOException {
         PrintWriter out = out();
-        Shrink shrink = shrink(out);
+        RunShrinker shrink = shrink(out);
 
         try (Interrupts interrupts = Interrupts.handledBy(shrink::stop)) {
-            Shrink.Result result = shrink.run();
+            RunShrinker.Result result = shrink.run();
             out.println();
             result.lines().forEach(out::println);
             out.flush();
@@ -54,11 +54,11 @@ public final class ShrinkCommand extends Subcommand {
         }
     }
 
-    private Shrink shrink(PrintWriter out) throws IOException {
+    private RunShrinker shrink(PrintWriter out) throws IOException {
         // Resolves a link such as latest, which the next run would move.
         Path directory = Files.exists(run) ? run.toRealPath() : run;
         try {
-            return Shrink.of(plugins(), main.relaunchCommand(), RunStore.open(directory), budget, out::println);
+            return RunShrinker.of(plugins(), main.relaunchCommand(), RunStore.open(directory), budget, out::println);
         } catch (RunStoreException e) {
             throw new UsageException(e.getMessage() + "; specify the directory of an invalid run");
         } catch (IllegalArgumentException e) {

@@ -8,7 +8,7 @@ import io.schism.core.spi.plugin.Plugins;
 import io.schism.core.spi.run.Replayer;
 import io.schism.core.spi.run.Replayer.Finding;
 import io.schism.core.spi.run.Replayer.Trial;
-import io.schism.nemesis.schedule.PlannedFault;
+import io.schism.nemesis.plan.PlannedFault;
 import io.schism.results.Failure;
 import io.schism.results.spec.TestFile;
 import io.schism.results.spec.TestSpec;

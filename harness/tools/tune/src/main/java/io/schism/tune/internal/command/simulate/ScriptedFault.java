@@ -2,7 +2,7 @@ package io.schism.tune.internal.command.simulate;
 
 import io.schism.cli.spi.console.UsageException;
 import io.schism.nemesis.control.Link;
-import io.schism.nemesis.schedule.Durations;
+import io.schism.nemesis.plan.Durations;
 import io.schism.simulation.Simulation;
 import java.time.Duration;
 import java.util.ArrayList;

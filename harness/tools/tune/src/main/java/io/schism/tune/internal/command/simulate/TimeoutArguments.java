@@ -3,7 +3,7 @@ package io.schism.tune.internal.command.simulate;
 import io.schism.api.system.timeouts.TimeoutModel;
 import io.schism.api.system.timeouts.Timeouts;
 import io.schism.cli.spi.console.UsageException;
-import io.schism.nemesis.schedule.Durations;
+import io.schism.nemesis.plan.Durations;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.PrintWriter;

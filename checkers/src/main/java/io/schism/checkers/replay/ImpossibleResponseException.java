@@ -1,8 +1,0 @@
-package io.schism.checkers.replay;
-
-/** Signals a response that is recorded in the right format, but that no store can return to its request. */
-final class ImpossibleResponseException extends IllegalArgumentException {
-    ImpossibleResponseException(String problem) {
-        super(problem);
-    }
-}

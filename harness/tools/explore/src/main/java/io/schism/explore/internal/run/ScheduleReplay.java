@@ -1,0 +1,173 @@
+package io.schism.explore.internal.run;
+
+import io.schism.checkers.CheckResult;
+import io.schism.checkers.Verdict;
+import io.schism.checkers.spi.Formats;
+import io.schism.core.spi.verdict.Baseline.Decision;
+import io.schism.core.spi.verdict.RunOutcome;
+import io.schism.explore.internal.engine.Episode;
+import io.schism.explore.internal.schedule.ClusterShape;
+import io.schism.explore.internal.schedule.ScheduleFile;
+import io.schism.explore.internal.schedule.ScheduleFile.Line;
+import io.schism.explore.internal.search.EpisodePool;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.regex.Pattern;
+
+/** One run of {@code replay}: plays a schedule one or more times, and compares each episode with the recording. */
+public final class ScheduleReplay {
+    static final String TIME_NOTE = "The cluster ran in lock-step: a time in seconds is the number of a step.";
+
+    /** A value that can name no file and no flag. */
+    private static final Pattern PLAIN_VALUE = Pattern.compile("[A-Za-z0-9][\\w.]*");
+
+    private final LockStepTarget target;
+    private final ScheduleFile schedule;
+    private final List<Played> played = new ArrayList<>();
+    private volatile boolean stopped;
+
+    /**
+     * The first step at which an episode differs from the recording.
+     *
+     * @param step its number in the file, counted from 1
+     */
+    public record Divergence(int step, String description) {}
+
+    /**
+     * The result of a replay.
+     *
+     * @param replays how many episodes were played
+     * @param failed how many of them had a failure
+     * @param diverged how many of them differed from the recording
+     * @param episode the worst episode
+     * @param divergence where that episode differed
+     * @param story its earliest failure that the baseline does not accept
+     */
+    public record Result(
+            RunOutcome outcome,
+            int replays,
+            long failed,
+            long diverged,
+            Optional<Episode> episode,
+            Optional<Divergence> divergence,
+            Optional<FailureStory> story) {}
+
+    private record Played(Episode episode, Optional<Divergence> divergence) {
+        Verdict verdict() {
+            return episode.result().verdict().and(divergence.isPresent() ? Verdict.UNKNOWN : Verdict.VALID);
+        }
+    }
+
+    /**
+     * Prepares a replay.
+     *
+     * @throws IllegalArgumentException if the schedule has a setting of free text that the user has not given too
+     */
+    public ScheduleReplay(LockStepTarget target, ScheduleFile schedule) {
+        this.target = target;
+        this.schedule = schedule;
+        requirePlainSettings(schedule, target.settings());
+    }
+
+    /** Rejects a schedule with a setting of free text that is not among the user's. */
+    static void requirePlainSettings(ScheduleFile schedule, Map<String, String> trusted) {
+        schedule.shape().settings().forEach((name, value) -> {
+            if (!PLAIN_VALUE.matcher(value).matches() && !trusted.containsKey(name)) {
+                throw new IllegalArgumentException("the schedule sets " + name + " to a value that could name a file;"
+                        + " read it, and repeat it with --set " + name + "=VALUE if you trust it");
+            }
+        });
+    }
+
+    /** Ends the replay after the current episode. Thread-safe. */
+    public void stop() {
+        stopped = true;
+    }
+
+    /**
+     * Plays the schedule. A failure of the harness makes the run unknown, unless it has found a violation.
+     *
+     * @throws IllegalArgumentException if the system rejects the settings; nothing has been created then
+     */
+    public Result execute(int times) throws IOException {
+        ClusterShape recorded = schedule.shape();
+        Map<String, String> settings = target.over(recorded.settings());
+        ClusterShape shape = new ClusterShape(recorded.voters(), recorded.learners(), recorded.disks(), settings);
+        try (EpisodePool pool = new EpisodePool(target.lockStep(), target.program(), 1)) {
+            var servers = pool.servers(settings);
+            LockStepRun run = new LockStepRun(target, "replay", 0, pool, settings);
+            Optional<String> problem = Optional.empty();
+            try {
+                pool.open(shape.disks() ? Optional.of(servers.raftDecoder().files()) : Optional.empty());
+                while (played.size() < times && !stopped) {
+                    played.add(play(pool, shape));
+                }
+                if (played.size() < times) {
+                    problem = Optional.of("stopped after " + played.size() + " of " + Formats.count(times, "replay"));
+                }
+            } catch (IOException e) {
+                problem = Optional.of(String.valueOf(e.getMessage()));
+            }
+            return conclude(run, problem);
+        }
+    }
+
+    private Played play(EpisodePool pool, ClusterShape shape) throws IOException {
+        List<Divergence> divergences = new ArrayList<>();
+        Episode episode = pool.runFresh(shape, cluster -> {
+            for (int i = 0; i < schedule.lines().size(); i++) {
+                Line expected = schedule.lines().get(i);
+                int number = i + 1;
+                compare(expected, cluster.apply(expected.step()))
+                        .ifPresent(difference -> divergences.add(
+                                new Divergence(number, "step " + number + " (" + expected.step() + ") " + difference)));
+            }
+        });
+        return new Played(episode, divergences.stream().findFirst());
+    }
+
+    static Optional<String> compare(Line expected, Optional<Line> actual) {
+        if (actual.isEmpty()) {
+            return Optional.of("did not apply");
+        }
+        return expected.reaction()
+                .filter(reaction -> !actual.get().reaction().equals(expected.reaction()))
+                .map(reaction -> "led to \"" + actual.get().reaction().orElse("") + "\", but the recording has \""
+                        + reaction + "\"");
+    }
+
+    private Result conclude(LockStepRun run, Optional<String> problem) throws IOException {
+        Optional<Played> worst = played.stream().max(Comparator.comparing(Played::verdict));
+        Optional<Episode> episode = worst.map(Played::episode);
+        Optional<Divergence> divergence = worst.flatMap(Played::divergence);
+        List<CheckResult> parts =
+                new ArrayList<>(episode.map(shown -> shown.result().parts()).orElse(List.of()));
+        CheckResult recording = problem.or(() -> divergence.map(found -> "the replay diverged: " + found.description()))
+                .map(reason -> CheckResult.unknown("recording", reason))
+                .orElseGet(() -> CheckResult.valid(
+                        "recording", Formats.count(schedule.lines().size(), "step") + " applied as in the schedule"));
+        parts.add(recording);
+        CheckResult result = CheckResult.compose("replay", parts);
+        if (result.verdict() == Verdict.VALID) {
+            result = result.withReason("no violation; " + recording.reason());
+        } else if (result.verdict() == recording.verdict()) {
+            result = result.withReason(recording.reason());
+        }
+        RunOutcome outcome = run.conclude(episode, result, List.of(TIME_NOTE));
+        return new Result(
+                outcome,
+                played.size(),
+                played.stream().filter(one -> one.verdict() == Verdict.INVALID).count(),
+                played.stream().filter(one -> one.divergence().isPresent()).count(),
+                episode,
+                divergence,
+                episode.flatMap(shown -> outcome.verdict().rejected().stream()
+                        .map(Decision::failure)
+                        .min(Comparator.comparingInt(shown::stepOf))
+                        .map(failure -> FailureStory.of(shown, failure))));
+    }
+}

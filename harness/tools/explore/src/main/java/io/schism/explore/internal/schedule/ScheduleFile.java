@@ -1,0 +1,137 @@
+package io.schism.explore.internal.schedule;
+
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * The content of a schedule file; {@code docs/reference/schedules.md} describes the format. It is data, and names no
+ * program. Immutable.
+ *
+ * @param system the name of the system, as for {@code --system}
+ */
+public record ScheduleFile(String system, ClusterShape shape, List<Line> lines) {
+    private static final String ARROW = "->";
+    private static final String INCOMPLETE =
+            "a schedule needs a line \"system NAME\", a line \"cluster voters=3\", and at least one step";
+    private static final int STEP_WIDTH = 36;
+    private static final Pattern SYSTEM = Pattern.compile("system +([\\w.-]+)");
+    private static final Pattern CLUSTER =
+            Pattern.compile("cluster +voters=(\\d{1,3})(?: +learners=(\\d{1,3}))?(?: +disks=(on|off))?");
+    private static final Pattern SETTING = Pattern.compile("set +([\\w.-]+)=(.*)");
+
+    /**
+     * A step with its recording.
+     *
+     * @param reaction what the cluster did in response; empty if the step was written by hand
+     */
+    public record Line(ScheduleStep step, Optional<String> reaction) {
+        /** Returns the line as a file has it. */
+        @Override
+        public String toString() {
+            return reaction.map(text -> ("%-" + STEP_WIDTH + "s %s %s").formatted(step, ARROW, text))
+                    .orElse(step.toString());
+        }
+    }
+
+    public ScheduleFile {
+        lines = List.copyOf(lines);
+    }
+
+    /** Returns the text of the file, which starts with the given comments. */
+    public String format(List<String> comments) {
+        List<String> text = new ArrayList<>();
+        comments.stream().flatMap(String::lines).forEach(comment -> text.add("# " + comment));
+        text.add("system " + system);
+        text.add("cluster voters=" + shape.voters() + " learners=" + shape.learners() + " disks="
+                + (shape.disks() ? "on" : "off"));
+        shape.settings().forEach((name, value) -> text.add("set " + name + "=" + value));
+        text.add("");
+        lines.forEach(line -> text.add(line.toString()));
+        return String.join("\n", text) + "\n";
+    }
+
+    /**
+     * Parses the text of a file.
+     *
+     * @throws IllegalArgumentException if it is malformed; the message names the line, but does not quote it
+     */
+    public static ScheduleFile parse(String text) {
+        ScheduleFile schedule = parsePrefix(text);
+        if (schedule.lines().isEmpty()) {
+            throw new IllegalArgumentException(INCOMPLETE);
+        }
+        return schedule;
+    }
+
+    /** Like {@link #parse}, but the text need not have a step. */
+    public static ScheduleFile parsePrefix(String text) {
+        Parser parser = new Parser();
+        List<String> all = text.lines().map(String::strip).toList();
+        for (int i = 0; i < all.size(); i++) {
+            try {
+                parser.add(all.get(i));
+            } catch (IllegalArgumentException e) {
+                throw new IllegalArgumentException("line " + (i + 1) + ": " + e.getMessage(), e);
+            }
+        }
+        return parser.finish();
+    }
+
+    private static final class Parser {
+        private final Map<String, String> settings = new LinkedHashMap<>();
+        private final List<Line> lines = new ArrayList<>();
+        private Optional<String> system = Optional.empty();
+        private Optional<ClusterShape> cluster = Optional.empty();
+
+        void add(String line) {
+            if (line.isEmpty() || line.startsWith("#")) {
+                return;
+            }
+            switch (line.split("\\s", 2)[0]) {
+                case "system" ->
+                    system = Optional.of(header(SYSTEM, line, system.isEmpty(), "system NAME")
+                            .group(1));
+                case "cluster" -> {
+                    Matcher shape = header(CLUSTER, line, cluster.isEmpty(), "cluster voters=3 learners=0 disks=off");
+                    cluster = Optional.of(new ClusterShape(
+                            Integer.parseInt(shape.group(1)),
+                            shape.group(2) == null ? 0 : Integer.parseInt(shape.group(2)),
+                            "on".equals(shape.group(3)),
+                            Map.of()));
+                }
+                case "set" -> {
+                    Matcher setting = header(SETTING, line, true, "set NAME=VALUE");
+                    settings.put(setting.group(1), setting.group(2));
+                }
+                default -> {
+                    String[] parts = line.split(ARROW, 2);
+                    lines.add(new Line(
+                            ScheduleStep.parse(parts[0]),
+                            parts.length == 1 ? Optional.empty() : Optional.of(parts[1].strip())));
+                }
+            }
+        }
+
+        private Matcher header(Pattern pattern, String line, boolean first, String form) {
+            Matcher matcher = pattern.matcher(line);
+            if (!matcher.matches() || !first || !lines.isEmpty()) {
+                throw new IllegalArgumentException("expected \"" + form + "\", once and before the first step");
+            }
+            return matcher;
+        }
+
+        ScheduleFile finish() {
+            if (system.isEmpty() || cluster.isEmpty()) {
+                throw new IllegalArgumentException(INCOMPLETE);
+            }
+            ClusterShape shape = cluster.get();
+            return new ScheduleFile(
+                    system.get(), new ClusterShape(shape.voters(), shape.learners(), shape.disks(), settings), lines);
+        }
+    }
+}

@@ -1,0 +1,456 @@
+package io.schism.nightly.internal.campaign;
+
+import io.schism.api.system.SystemWorkloads;
+import io.schism.checkers.spi.Formats;
+import io.schism.core.spi.plugin.Plugins;
+import io.schism.core.spi.run.Replayer.Finding;
+import io.schism.core.spi.run.Replayer.Options;
+import io.schism.core.spi.run.Replayer.Trial;
+import io.schism.nightly.internal.campaign.RecordedIncident.Selection;
+import io.schism.nightly.internal.report.CampaignRun;
+import io.schism.results.RunInfo;
+import io.schism.results.spec.TestFile;
+import io.schism.results.spec.TestKey;
+import io.schism.results.spec.TestSpec;
+import io.schism.results.spi.report.CommandLine;
+import io.schism.results.spi.store.AtomicFile;
+import io.schism.results.spi.store.JsonLines;
+import io.schism.results.spi.store.RunDirectory;
+import io.schism.results.spi.store.RunStore;
+import io.schism.workloads.SessionWorkload;
+import io.schism.workloads.Workload;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.Deque;
+import java.util.List;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+
+/**
+ * Searches for a short run that reliably violates the same guarantee as a failing one. It starts from the smallest run
+ * that the evidence suggests, and grows it until it fails. It then removes what is not needed, and repeats the
+ * faults, because one round of them rarely fails every time. All trials have the original seed. A new search of the
+ * same run resumes from the logged trials.
+ *
+ * <p>Call {@link #run} once. {@link #stop} is thread-safe.
+ */
+public final class RunShrinker {
+    /** The trials in which the whole run must fail once, if no part of it has. */
+    private static final int WHOLE_RUN_TRIALS = 4;
+
+    /** The trials from which the failure rate of the result is reported. */
+    private static final int MEASUREMENTS = 5;
+
+    /** How often a reproducer repeats its faults. This prolongs only passing trials, because the others fail fast. */
+    static final int ROUNDS = 4;
+
+    /** The length beyond which faults are repeated less often. */
+    private static final Duration MAX_REPEATED_TIME = Duration.ofMinutes(1);
+
+    /** The request timeout under a lighter load. A longer one can block all of its few clients until a fault ends. */
+    private static final Duration LIGHT_CALL_TIMEOUT = Duration.ofMillis(500);
+
+    private static final int MAX_INCONCLUSIVE = 3;
+    private static final int RECENT_FAULTS = 4;
+    private static final int FEW_FAULTS = 2;
+    private static final int MIN_NODES = 3;
+
+    /** A workload with more clients per node than this still works with half of them. */
+    private static final int FEW_CLIENTS_PER_NODE = 10;
+
+    private final RecordedIncident incident;
+    private final Options options;
+    private final Optional<String> binary;
+    private final Path file;
+    private final Path log;
+    private final Duration budget;
+    private final Consumer<String> progress;
+    private final List<LoggedTrial> trials;
+    private final List<Selection> tooSmall = new ArrayList<>();
+
+    /** The selections that have failed, smallest first. */
+    private final Deque<Selection> failing = new ArrayDeque<>();
+
+    private final long startNanos = System.nanoTime();
+    private volatile boolean stopped;
+    private volatile Optional<RunReplay> playing = Optional.empty();
+    private Optional<RunReproducer> announced = Optional.empty();
+
+    /** A line of the log. {@code key} identifies the reproducer and the binary. */
+    private record LoggedTrial(String key, Finding finding, List<String> conditions) {}
+
+    /** The trials of one selection. Those that were inconclusive are not among the {@code runs}. */
+    private record Tally(int failed, int runs, int inconclusive) {
+        double rate() {
+            return runs == 0 ? 0 : (double) failed / runs;
+        }
+    }
+
+    /**
+     * The result of a search.
+     *
+     * @param reproducer the file; empty if no trial has failed
+     * @param lines describes the result for the console
+     */
+    public record Result(Optional<Path> reproducer, List<String> lines) {}
+
+    /** Ends the search when the budget is spent. */
+    private static final class BudgetExhaustedException extends RuntimeException {
+        private static final long serialVersionUID = 1;
+    }
+
+    /**
+     * Prepares to shrink a run whose directory the user trusts.
+     *
+     * @param schism the command that starts Schism, without a subcommand
+     * @param progress receives a line for each trial
+     * @throws IllegalArgumentException if the run is not an invalid real-time run
+     */
+    public static RunShrinker of(
+            Plugins plugins, List<String> schism, RunDirectory run, Duration budget, Consumer<String> progress) {
+        RecordedIncident incident = new RecordedIncident(plugins, run, Optional.empty());
+        RunInfo info = incident.info();
+        return new RunShrinker(
+                incident,
+                run.path(),
+                new Options(plugins, schism, RunReplayer.trusting(info), trialsIn(run.path())),
+                info.test().find(TestKey.BINARY),
+                budget,
+                progress);
+    }
+
+    /** Prepares to shrink the run in a directory. Only {@code options} and {@code binary} name programs and hosts. */
+    RunShrinker(
+            RecordedIncident incident,
+            Path run,
+            Options options,
+            Optional<String> binary,
+            Duration budget,
+            Consumer<String> progress) {
+        if (incident.id().isEmpty()) {
+            throw new IllegalArgumentException(
+                    "it is not invalid, so there is nothing to shrink; specify an invalid run");
+        }
+        incident.whole().validate(options);
+        this.incident = incident;
+        this.options = options;
+        this.binary = binary;
+        this.file = run.resolve(CampaignRun.shrunkFile(incident.id()));
+        this.log = file.resolveSibling("trials.jsonl");
+        this.budget = budget;
+        this.progress = progress;
+        this.trials = new ArrayList<>(JsonLines.read(log, LoggedTrial.class));
+        // The machine may have recovered since.
+        trials.removeIf(trial -> trial.finding != Finding.FAILED && trial.finding != Finding.PASSED);
+    }
+
+    /** Returns the directory for the trials of a run. */
+    static Path trialsIn(Path run) {
+        return run.resolve("shrunk/runs");
+    }
+
+    /** Shrinks until nothing more can be removed or the budget is spent, and writes the best reproducer so far. */
+    public Result run() {
+        progress.accept("searching for a short run with the same kind of violation ("
+                + incident.whole().expected().guarantee() + "), starting from "
+                + incident.whole().describe());
+        boolean finished = true;
+        try {
+            guess();
+            if (!failing.isEmpty()) {
+                reduce(best());
+                if (best().faults().size() > FEW_FAULTS) {
+                    reduce(repeated(best())); // one round may have passed by chance
+                }
+                measure();
+            }
+        } catch (BudgetExhaustedException e) {
+            finished = false;
+        }
+        String resume =
+                "The search " + (stopped ? "was stopped" : "ran out of time") + "; run schism shrink to resume it.";
+        if (failing.isEmpty()) {
+            if (finished) {
+                AtomicFile.write(log, ""); // the next search would otherwise only read these trials
+            }
+            String advice = "Shrink again on an idle machine, or use the run directory in place of a reproducer.";
+            return new Result(
+                    Optional.empty(), List.of("The failure was not reproduced. " + (finished ? advice : resume)));
+        }
+        RunReproducer reproducer = write(best());
+        List<String> lines = new ArrayList<>(List.of(
+                "shrunk  " + reproducer.describe(),
+                "rate    failed in " + reproducer.expected().failed() + " of "
+                        + Formats.count(reproducer.expected().runs(), "run"),
+                "file    " + file,
+                "replay  " + CommandLine.replay(incident.info(), file.toString())));
+        if (!finished) {
+            lines.add(resume);
+        }
+        return new Result(Optional.of(file), lines);
+    }
+
+    /** Stops the current trial and the search. */
+    public void stop() {
+        stopped = true;
+        playing.ifPresent(RunReplay::stop);
+    }
+
+    /** Returns whether {@link #stop} was called. */
+    public boolean stopped() {
+        return stopped;
+    }
+
+    /** Tries ever larger parts of the run until one fails. */
+    private void guess() {
+        List<InjectedFault> all = incident.faultsBeforeViolation();
+        boolean onlyBackground = all.stream().allMatch(InjectedFault::background);
+        List<InjectedFault> main = all.stream()
+                .filter(fault -> onlyBackground || !fault.background())
+                .toList();
+        List<String> nodes = incident.failingNodes();
+        // An instantaneous fault, such as a reset, rarely matters without one that lasts.
+        Optional<InjectedFault> last = main.stream()
+                .max(Comparator.comparing(
+                                (InjectedFault fault) -> nodes.stream().anyMatch(fault.period()::affects))
+                        .thenComparing(fault -> !fault.planned().hold().isZero())
+                        .thenComparingLong(fault -> fault.period().from()));
+        List<InjectedFault> suspects = last.stream()
+                .flatMap(one -> main.stream().filter(other -> other.equals(one) || mayContribute(other, one, nodes)))
+                .toList();
+        List<InjectedFault> recent = main.subList(Math.max(0, main.size() - RECENT_FAULTS), main.size());
+        Selection whole = Selection.of(all);
+        Selection narrow = whole.withOptions(lighterLoad(whole));
+        List<Selection> guesses = new ArrayList<>(List.of(
+                // A lighter load needs longer to do as much during a fault, such as outrunning a follower's log.
+                narrow.withFaults(suspects).withStretchedHolds(),
+                whole.withFaults(main.stream()
+                        .filter(fault -> suspects.contains(fault) || recent.contains(fault))
+                        .toList())));
+        // The damage of a crash shows only after the restart, when other faults may have followed it.
+        incident.recentCrash().ifPresent(crash -> guesses.add(1, narrow.withFaults(List.of(crash))));
+        for (Selection guess : Stream.concat(guesses.stream(), guesses.stream().map(this::repeated))
+                .toList()) {
+            if (adoptIfFailing(guess)) {
+                return;
+            }
+        }
+        if (playUntil(whole, tally -> tally.failed > 0 || tally.runs >= WHOLE_RUN_TRIALS).failed > 0) {
+            adopt(whole);
+        }
+    }
+
+    /**
+     * Returns whether a fault overlapped the main suspect, and either hit a failing node or deposed the leader. A failing
+     * node may only have observed what a change of leader did elsewhere.
+     */
+    private static boolean mayContribute(InjectedFault fault, InjectedFault suspect, List<String> failingNodes) {
+        return fault.period().overlaps(suspect.period().from(), suspect.period().to())
+                && (fault.deposesLeader() || failingNodes.stream().anyMatch(fault.period()::affects));
+    }
+
+    /** Removes faults, requests, clients, nodes and time, for as long as a trial fails. */
+    private void reduce(Selection start) {
+        // The run without faults comes last, when a subset that has passed may make it unnecessary.
+        var unused = DeltaDebugging.of(
+                start.faults(), subset -> !subset.isEmpty() && adoptIfFailing(start.withFaults(subset)));
+        adoptIfFailing(best().withFaults(List.of()));
+        adoptIfFailing(best().withFaults(best().faults()));
+        adoptIfFailing(best().withOptions(lighterLoad(best())));
+        adoptIfFailing(best().withOptions(fewerNodes(best())));
+        adoptIfFailing(best().withHalvedHolds());
+    }
+
+    /**
+     * Settles on the smallest selection that, when repeated, fails in every trial. A reduction may have failed by luck,
+     * so a pass undoes it. If none is that reliable, takes the one with the highest failure rate.
+     */
+    private void measure() {
+        Predicate<Tally> measured = tally -> tally.runs >= MEASUREMENTS;
+        double highest = 0;
+        for (Selection selection : List.copyOf(failing)) {
+            Selection repeated = repeated(selection);
+            double rate = playUntil(repeated, measured.or(tally -> tally.failed < tally.runs))
+                    .rate();
+            if (rate > highest) {
+                highest = rate;
+                adopt(repeated);
+            }
+            if (rate == 1) {
+                break;
+            }
+        }
+        var unused = playUntil(best(), measured);
+    }
+
+    private Selection repeated(Selection selection) {
+        Duration once = incident.part(selection.withRounds(1)).timeLimit();
+        return selection.withRounds((int) Math.max(1, Math.min(ROUNDS, MAX_REPEATED_TIME.dividedBy(once))));
+    }
+
+    /** Returns the options for the requests of the counterexample alone or, failing that, for fewer clients. */
+    private TestSpec lighterLoad(Selection selection) {
+        TestSpec current = incident.part(selection).test();
+        Optional<Duration> shorter = incident.options()
+                .find(TestKey.CALL_TIMEOUT)
+                .filter(recorded -> recorded.compareTo(LIGHT_CALL_TIMEOUT) > 0)
+                .map(recorded -> LIGHT_CALL_TIMEOUT);
+        return narrowerWorkload(current)
+                .or(() -> fewClients(current))
+                .map(lighter -> lighter.withOptional(TestKey.CALL_TIMEOUT, shorter))
+                .orElse(TestSpec.EMPTY);
+    }
+
+    private Optional<TestSpec> narrowerWorkload(TestSpec current) {
+        return workload(incident.options().get(TestKey.WORKLOAD))
+                .flatMap(original -> original.narrowedTo(incident.functions()))
+                .flatMap(this::workload)
+                .map(narrower -> withClients(narrower.defaultProcessesPerNode() * nodes(current))
+                        .with(TestKey.WORKLOAD, narrower.name()));
+    }
+
+    private Optional<TestSpec> fewClients(TestSpec current) {
+        return workload(current.get(TestKey.WORKLOAD))
+                .map(Workload::defaultProcessesPerNode)
+                .map(usual -> (usual > FEW_CLIENTS_PER_NODE ? usual / 2 : usual) * nodes(current))
+                .filter(few -> few < clients(current))
+                .map(RunShrinker::withClients);
+    }
+
+    /** Keeps the clients per node, because workloads need a multiple of the node count. */
+    private TestSpec fewerNodes(Selection selection) {
+        TestSpec current = incident.part(selection).test();
+        return nodes(current) <= MIN_NODES
+                ? TestSpec.EMPTY
+                : withClients(Math.max(1, clients(current) / nodes(current)) * MIN_NODES)
+                        .with(TestKey.NODES, MIN_NODES);
+    }
+
+    private Optional<SessionWorkload> workload(String name) {
+        return SystemWorkloads.of(options.plugins().system(incident.system())).workloads().stream()
+                .filter(workload -> workload.name().equals(name))
+                .findFirst();
+    }
+
+    private static int nodes(TestSpec test) {
+        return test.find(TestKey.NODES).orElse(1);
+    }
+
+    private static int clients(TestSpec test) {
+        return test.find(TestKey.CONCURRENCY).map(Integer::valueOf).orElse(1);
+    }
+
+    private static TestSpec withClients(int count) {
+        return TestSpec.EMPTY.with(TestKey.CONCURRENCY, Integer.toString(count));
+    }
+
+    private Selection best() {
+        return failing.getFirst();
+    }
+
+    private boolean adoptIfFailing(Selection smaller) {
+        if (tooSmall.stream().anyMatch(guess -> guess.includes(smaller))) {
+            return false;
+        }
+        Tally tally = playUntil(smaller, sofar -> sofar.runs > 0);
+        if (tally.failed > 0) {
+            adopt(smaller);
+        } else if (tally.runs > 0) {
+            tooSmall.add(smaller);
+        }
+        return tally.failed > 0;
+    }
+
+    private void adopt(Selection selection) {
+        failing.addFirst(selection);
+        var unused = write(selection); // in case this process is killed
+    }
+
+    /** Plays a selection until its tally suffices, or too many of its trials were inconclusive. */
+    private Tally playUntil(Selection selection, Predicate<Tally> enough) {
+        RunReproducer reproducer = incident.part(selection);
+
+        Tally tally = tally(reproducer);
+        while (!enough.test(tally) && tally.inconclusive < MAX_INCONCLUSIVE + tally.runs) {
+            Duration load = reproducer.timeLimit();
+            if (stopped || System.nanoTime() - startNanos + load.toNanos() > budget.toNanos()) {
+                throw new BudgetExhaustedException();
+            }
+            if (!announced.equals(Optional.of(reproducer))) {
+                progress.accept("trying " + reproducer.describe());
+                announced = Optional.of(reproducer);
+            }
+            if (!play(reproducer)) {
+                break;
+            }
+            tally = tally(reproducer);
+        }
+        return tally;
+    }
+
+    /** Plays and logs one trial. Returns false if the system or the workload rejects the options. */
+    private boolean play(RunReproducer reproducer) {
+        RunReplay replay = new RunReplay(reproducer, options);
+        playing = Optional.of(replay);
+        long start = System.nanoTime();
+        Trial trial;
+        try {
+            trial = replay.play(binary);
+        } catch (IllegalArgumentException e) {
+            progress.accept("  rejected: " + e.getMessage());
+            return false;
+        }
+        List<String> conditions = trial.directory()
+                .flatMap(directory -> RunStore.open(directory).readVerdict())
+                .map(RecordedIncident::conditionsIn)
+                .orElse(List.of());
+        LoggedTrial logged = new LoggedTrial(key(reproducer), trial.finding(), conditions);
+        trials.add(logged);
+        JsonLines.add(log, logged);
+        progress.accept(
+                "%4d s  %s".formatted(TimeUnit.NANOSECONDS.toSeconds(System.nanoTime() - start), trial.describe()));
+        return true;
+    }
+
+    private String key(RunReproducer reproducer) {
+        return UUID.nameUUIDFromBytes(
+                        (TestFile.format(reproducer.test()) + binary.orElse("")).getBytes(StandardCharsets.UTF_8))
+                .toString();
+    }
+
+    private List<LoggedTrial> trials(RunReproducer reproducer, Finding finding) {
+        String key = key(reproducer);
+        return trials.stream()
+                .filter(trial -> trial.key.equals(key) && trial.finding == finding)
+                .toList();
+    }
+
+    private Tally tally(RunReproducer reproducer) {
+        int failed = trials(reproducer, Finding.FAILED).size();
+        return new Tally(
+                failed,
+                failed + trials(reproducer, Finding.PASSED).size(),
+                trials(reproducer, Finding.INCONCLUSIVE).size());
+    }
+
+    /** Writes the file, with the failure rate and the conditions that every failing trial has met. */
+    private RunReproducer write(Selection selection) {
+        RunReproducer reproducer = incident.part(selection);
+        List<LoggedTrial> failed = trials(reproducer, Finding.FAILED);
+        List<String> conditions = failed.get(0).conditions.stream()
+                .filter(condition -> failed.stream().allMatch(trial -> trial.conditions.contains(condition)))
+                .toList();
+        RunReproducer measured =
+                reproducer.expecting(reproducer.expected().measured(failed.size(), tally(reproducer).runs, conditions));
+        AtomicFile.write(file, TestFile.format(measured.test()));
+        return measured;
+    }
+}

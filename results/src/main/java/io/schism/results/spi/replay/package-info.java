@@ -1,5 +1,0 @@
-/** Records Raft events so that the viewer can step through them, on the live page and in reports. */
-@NullMarked
-package io.schism.results.spi.replay;
-
-import org.jspecify.annotations.NullMarked;
