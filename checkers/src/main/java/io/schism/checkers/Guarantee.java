@@ -1,5 +1,7 @@
 package io.schism.checkers;
 
+import io.schism.checkers.history.Exemption;
+import io.schism.checkers.history.ExemptionRule;
 import io.schism.checkers.spi.Formats;
 import java.util.Collection;
 import java.util.LinkedHashMap;

@@ -2,6 +2,8 @@ package io.schism.checkers;
 
 import io.schism.checkers.Guarantee.Excused;
 import io.schism.checkers.Guarantee.Scope;
+import io.schism.checkers.history.Exemption;
+import io.schism.checkers.history.ExemptionRule;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;

@@ -2,6 +2,7 @@ package io.schism.checkers;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.schism.checkers.history.ExemptionRule;
 import io.schism.checkers.history.Operation;
 import io.schism.checkers.internal.counter.CounterBounds;
 import io.schism.checkers.set.SetFull;

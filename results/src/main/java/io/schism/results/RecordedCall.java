@@ -4,7 +4,7 @@ import io.schism.checkers.history.ErrorKind;
 import io.schism.checkers.history.History;
 import io.schism.checkers.history.Operation;
 import io.schism.checkers.history.OperationKind;
-import io.schism.results.internal.timeline.OperationText;
+import io.schism.results.internal.text.OperationText;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;

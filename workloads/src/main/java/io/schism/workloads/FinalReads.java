@@ -2,11 +2,11 @@ package io.schism.workloads;
 
 import io.schism.checkers.Budget;
 import io.schism.checkers.CheckResult;
-import io.schism.checkers.ExemptionRule;
 import io.schism.checkers.GuaranteeTally;
 import io.schism.checkers.IncrementalCheck;
 import io.schism.checkers.IncrementalChecker;
 import io.schism.checkers.Verdict;
+import io.schism.checkers.history.ExemptionRule;
 import io.schism.checkers.history.FaultPeriod;
 import io.schism.checkers.history.HistoryArchive;
 import io.schism.checkers.history.Operation;

@@ -1,7 +1,5 @@
 package io.schism.checkers.history;
 
-import io.schism.checkers.Exemption;
-import io.schism.checkers.ExemptionRule;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;

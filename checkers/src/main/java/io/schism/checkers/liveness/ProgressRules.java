@@ -1,7 +1,7 @@
 package io.schism.checkers.liveness;
 
-import io.schism.checkers.ExemptionRule;
 import io.schism.checkers.GuaranteeTally;
+import io.schism.checkers.history.ExemptionRule;
 import io.schism.checkers.liveness.Attempts.Kind;
 import java.time.Duration;
 import java.util.List;

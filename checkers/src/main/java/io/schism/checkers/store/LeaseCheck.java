@@ -1,10 +1,10 @@
 package io.schism.checkers.store;
 
 import io.schism.checkers.Anomaly;
-import io.schism.checkers.Exemption;
-import io.schism.checkers.ExemptionRule;
 import io.schism.checkers.GuaranteeTally;
 import io.schism.checkers.history.ErrorKind;
+import io.schism.checkers.history.Exemption;
+import io.schism.checkers.history.ExemptionRule;
 import io.schism.checkers.history.FaultTimeline;
 import io.schism.checkers.history.HistoryArchive;
 import io.schism.checkers.history.Operation;

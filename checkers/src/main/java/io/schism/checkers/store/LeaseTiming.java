@@ -1,7 +1,7 @@
 package io.schism.checkers.store;
 
-import io.schism.checkers.Exemption;
-import io.schism.checkers.ExemptionRule;
+import io.schism.checkers.history.Exemption;
+import io.schism.checkers.history.ExemptionRule;
 import io.schism.checkers.history.FaultPeriod;
 import io.schism.checkers.history.FaultTimeline;
 import java.time.Duration;

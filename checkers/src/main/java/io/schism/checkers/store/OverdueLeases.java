@@ -1,9 +1,9 @@
 package io.schism.checkers.store;
 
 import io.schism.checkers.Anomaly;
-import io.schism.checkers.Exemption;
-import io.schism.checkers.ExemptionRule;
 import io.schism.checkers.GuaranteeTally;
+import io.schism.checkers.history.Exemption;
+import io.schism.checkers.history.ExemptionRule;
 import io.schism.checkers.spi.Formats;
 import io.schism.checkers.spi.LongSet;
 import io.schism.checkers.store.LeaseCheck.IdleLease;

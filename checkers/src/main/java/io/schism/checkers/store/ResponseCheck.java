@@ -1,9 +1,9 @@
 package io.schism.checkers.store;
 
 import io.schism.checkers.Anomaly;
-import io.schism.checkers.ExemptionRule;
 import io.schism.checkers.GuaranteeTally;
 import io.schism.checkers.SystemFailure;
+import io.schism.checkers.history.ExemptionRule;
 import io.schism.checkers.history.Operation;
 import io.schism.checkers.store.Execution.Mismatch;
 import io.schism.checkers.store.StoreRequest.Acquire;

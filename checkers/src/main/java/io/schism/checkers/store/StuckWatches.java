@@ -1,10 +1,10 @@
 package io.schism.checkers.store;
 
 import io.schism.checkers.Anomaly;
-import io.schism.checkers.ExemptionRule;
 import io.schism.checkers.GuaranteeTally;
 import io.schism.checkers.SystemFailure;
 import io.schism.checkers.history.ErrorKind;
+import io.schism.checkers.history.ExemptionRule;
 import io.schism.checkers.history.FaultTimeline;
 import io.schism.checkers.history.Operation;
 import io.schism.checkers.spi.Formats;

@@ -1,8 +1,8 @@
 package io.schism.checkers.store;
 
 import io.schism.checkers.Anomaly;
-import io.schism.checkers.ExemptionRule;
 import io.schism.checkers.GuaranteeTally;
+import io.schism.checkers.history.ExemptionRule;
 import io.schism.checkers.history.FaultPeriod;
 import io.schism.checkers.history.FaultTimeline;
 import io.schism.checkers.history.Operation;

@@ -2,8 +2,6 @@ package io.schism.checkers.history;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.schism.checkers.Exemption;
-import io.schism.checkers.ExemptionRule;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

@@ -78,7 +78,7 @@ class ArchitectureTest {
                 .dependOnClassesThat()
                 .resideOutsideOfPackages("io.schism.simulation..", "java..", "org.jspecify..")),
         PACKAGES_HAVE_NO_CYCLES(
-                () -> slices().assignedFrom(new Components()).should().beFreeOfCycles()),
+                () -> slices().matching("io.schism.(**)").should().beFreeOfCycles()),
         OPTIONAL_CAPABILITIES_ARE_INTERFACES(() -> noMethods()
                 .that()
                 .areDeclaredInClassesThat()
@@ -105,22 +105,6 @@ class ArchitectureTest {
 
         Rule(Supplier<ArchRule> rule) {
             this.rule = rule;
-        }
-    }
-
-    /** Treats each package as a component, except that {@code spi.NAME} is the outside of {@code internal.NAME}. */
-    private static final class Components implements SliceAssignment {
-        @Override
-        public SliceIdentifier getIdentifierOf(JavaClass type) {
-            String name = type.getPackageName();
-            return name.matches("io\\.schism\\.\\w+\\..+")
-                    ? SliceIdentifier.of(name.replaceFirst("\\.spi\\b", ".internal"))
-                    : SliceIdentifier.ignore();
-        }
-
-        @Override
-        public String getDescription() {
-            return "packages";
         }
     }
 

@@ -100,6 +100,13 @@ class PackageLayoutTest {
     }
 
     @Test
+    void noPackageIsSplitIntoSpiAndInternal() {
+        List<String> packages = SOURCES.stream().filter(Source::main).map(Source::packageName).distinct().toList();
+
+        assertThat(packages).filteredOn(name -> name.contains(".spi")).isNotEmpty().noneMatch(name -> packages.contains(name.replace(".spi", ".internal")));
+    }
+
+    @Test
     void classNamesAreDistinct() {
         assertThat(SOURCES.stream().filter(Source::main).collect(groupingBy(Source::name)).values().stream()
                         .filter(namesakes -> namesakes.size() > 1))

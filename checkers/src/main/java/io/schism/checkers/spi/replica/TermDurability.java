@@ -2,10 +2,10 @@ package io.schism.checkers.spi.replica;
 
 import io.schism.checkers.Anomaly;
 import io.schism.checkers.CheckResult;
-import io.schism.checkers.Exemption;
-import io.schism.checkers.ExemptionRule;
 import io.schism.checkers.GuaranteeTally;
 import io.schism.checkers.ViolationCollector;
+import io.schism.checkers.history.Exemption;
+import io.schism.checkers.history.ExemptionRule;
 import io.schism.checkers.history.FaultPeriod;
 import io.schism.checkers.history.FaultTimeline;
 import io.schism.checkers.replica.Observation.Status;

@@ -1,7 +1,7 @@
 package io.schism.api.system;
 
-import io.schism.checkers.ExemptionRule;
 import io.schism.checkers.Guarantee;
+import io.schism.checkers.history.ExemptionRule;
 import java.util.List;
 
 /**

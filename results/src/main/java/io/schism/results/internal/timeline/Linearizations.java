@@ -3,6 +3,7 @@ package io.schism.results.internal.timeline;
 import io.schism.checkers.Evidence;
 import io.schism.checkers.linear.Linearizable;
 import io.schism.checkers.linear.Linearizable.Step;
+import io.schism.results.internal.text.OperationText;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;

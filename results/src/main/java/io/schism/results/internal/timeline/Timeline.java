@@ -5,6 +5,7 @@ import io.schism.checkers.history.FaultPeriod;
 import io.schism.checkers.history.Operation;
 import io.schism.results.RecordedCall;
 import io.schism.results.RunInfo;
+import io.schism.results.internal.text.OperationText;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

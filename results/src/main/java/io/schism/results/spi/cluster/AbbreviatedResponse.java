@@ -4,7 +4,7 @@ import io.schism.checkers.Evidence;
 import io.schism.checkers.history.Operation;
 import io.schism.checkers.spi.Formats;
 import io.schism.results.RecordedCall;
-import io.schism.results.internal.timeline.OperationText;
+import io.schism.results.internal.text.OperationText;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;

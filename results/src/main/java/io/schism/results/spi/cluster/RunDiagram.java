@@ -14,7 +14,7 @@ import io.schism.results.RecordedCall;
 import io.schism.results.RunRecord;
 import io.schism.results.Traffic;
 import io.schism.results.Traffic.Message;
-import io.schism.results.internal.timeline.OperationText;
+import io.schism.results.internal.text.OperationText;
 import io.schism.results.spi.cluster.Diagram.Call;
 import io.schism.results.spi.cluster.Diagram.Gap;
 import io.schism.results.spi.cluster.Diagram.Part;

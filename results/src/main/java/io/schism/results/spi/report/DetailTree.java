@@ -1,7 +1,7 @@
 package io.schism.results.spi.report;
 
 import io.schism.checkers.spi.Formats;
-import io.schism.results.internal.timeline.OperationText;
+import io.schism.results.internal.text.OperationText;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;

@@ -1,8 +1,8 @@
 package io.schism.results.spi.report;
 
 import io.schism.checkers.CheckResult;
-import io.schism.checkers.Exemption;
 import io.schism.checkers.Guarantee;
+import io.schism.checkers.history.Exemption;
 import io.schism.checkers.spi.Formats;
 import java.util.Comparator;
 import java.util.List;

@@ -6,7 +6,7 @@ import io.schism.checkers.history.FaultPeriod;
 import io.schism.checkers.history.Operation;
 import io.schism.checkers.spi.Formats;
 import io.schism.results.RecordedCall;
-import io.schism.results.internal.timeline.OperationText;
+import io.schism.results.internal.text.OperationText;
 import io.schism.results.spi.metrics.ErrorMetrics;
 import io.schism.results.spi.metrics.NodeRecovery;
 import io.schism.results.spi.metrics.OperationMetrics;

@@ -2,12 +2,12 @@ package io.schism.workloads.internal.application;
 
 import io.schism.checkers.Budget;
 import io.schism.checkers.CheckResult;
-import io.schism.checkers.Exemption;
-import io.schism.checkers.ExemptionRule;
 import io.schism.checkers.IncrementalCheck;
 import io.schism.checkers.PairedCheck;
 import io.schism.checkers.Unchecked;
 import io.schism.checkers.ViolationCollector;
+import io.schism.checkers.history.Exemption;
+import io.schism.checkers.history.ExemptionRule;
 import io.schism.checkers.history.FaultPeriod;
 import io.schism.checkers.history.FaultTimeline;
 import io.schism.checkers.history.Operation;

@@ -1,7 +1,7 @@
 package io.schism.core.internal.supervisor;
 
-import io.schism.checkers.Exemption;
-import io.schism.checkers.ExemptionRule;
+import io.schism.checkers.history.Exemption;
+import io.schism.checkers.history.ExemptionRule;
 import io.schism.nemesis.Hazard;
 import io.schism.nemesis.control.Node;
 import io.schism.nemesis.control.ProcessExit;

@@ -166,7 +166,7 @@ final class EtcdReport {
             nextProcess = Math.max(nextProcess, request.client() + 1);
             Optional<String> problem = compactions.problem(request).or(request::surplus);
             if (request.input() instanceof Compact && problem.isEmpty()) {
-                continue; // Replay needs the revision of a response, which the report omits for a compaction.
+                continue; // The checker needs the revision of a response, which the report omits for a compaction.
             }
             String f = request.input().f();
             boolean ok = request.outcome() == Operation.Type.OK;

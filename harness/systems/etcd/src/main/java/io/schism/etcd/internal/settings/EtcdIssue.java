@@ -1,7 +1,7 @@
 package io.schism.etcd.internal.settings;
 
-import io.schism.checkers.ExemptionRule;
 import io.schism.checkers.Guarantee;
+import io.schism.checkers.history.ExemptionRule;
 import io.schism.etcd.internal.release.EtcdVersion;
 import io.schism.workloads.client.RevisionedStore.Feature;
 import java.util.Arrays;

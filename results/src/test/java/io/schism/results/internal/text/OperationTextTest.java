@@ -1,4 +1,4 @@
-package io.schism.results.internal.timeline;
+package io.schism.results.internal.text;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

@@ -1,4 +1,4 @@
-package io.schism.results.internal.timeline;
+package io.schism.results.internal.text;
 
 import io.schism.checkers.history.Operation;
 import io.schism.checkers.spi.Formats;

@@ -1,6 +1,5 @@
-package io.schism.checkers;
+package io.schism.checkers.history;
 
-import io.schism.checkers.history.Operation;
 import java.util.List;
 
 /**

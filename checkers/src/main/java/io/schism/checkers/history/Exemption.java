@@ -1,10 +1,10 @@
-package io.schism.checkers;
+package io.schism.checkers.history;
 
 import java.util.List;
 
 /**
  * One application of a rule that suspends a guarantee, bounded by nodes and time. A checker that skips or tolerates a
- * case passes the exemption to {@link GuaranteeTally#excuse}, so that the verdict shows it. Immutable.
+ * case passes the exemption to {@code GuaranteeTally.excuse}, so that the verdict shows it. Immutable.
  *
  * @param nodes the nodes to which the rule applies, or whose fault triggered it; empty for the whole cluster
  * @param from the start of the interval, in nanoseconds on the history's clock
