@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  * <p>A leader only appends, so its log is the one it campaigned with, followed by entries of its own term. The logs
  * therefore form a tree with one node per term, which gives the term of every entry despite lost messages and snapshots.
  */
-public final class LeaderLogs {
+final class LeaderLogs {
     static final long UNKNOWN = -1;
     static final int MAX_TERMS = 1024;
     private static final int MAX_CHANGES = 256;

@@ -21,7 +21,7 @@ import java.util.Map;
 import java.util.function.BinaryOperator;
 
 /** Passes the events of one cluster, from its bootstrap until it is replaced, to the rules that they concern. */
-public final class RaftEpoch {
+final class RaftEpoch {
     private static final Comparator<RaftMessage> PROGRESS =
             Comparator.comparingLong(RaftMessage::term).thenComparingLong(RaftMessage::index);
 
@@ -45,7 +45,7 @@ public final class RaftEpoch {
         }
     }
 
-    public RaftEpoch(Bootstrapped cluster, RuleTally tally) {
+    RaftEpoch(Bootstrapped cluster, RuleTally tally) {
         this.tally = tally;
         number = cluster.epoch();
         logs = new LeaderLogs(cluster);
@@ -65,11 +65,11 @@ public final class RaftEpoch {
         }
     }
 
-    public boolean hasStarted(String member) {
+    boolean hasStarted(String member) {
         return logs.member(member).incarnation > 0;
     }
 
-    public void accept(Traced traced) {
+    void accept(Traced traced) {
         RaftEvent event = traced.event();
         if (event instanceof Sent sent) {
             MemberState sender = logs.member(sent.message().from());

@@ -20,7 +20,7 @@ import java.util.WeakHashMap;
 import org.jspecify.annotations.Nullable;
 
 /** Counts the cases and violations of each rule, and keeps the first violation of each kind with its events. */
-public final class RuleTally {
+final class RuleTally {
     private static final int MAX_GAPS = 8;
 
     private final long[] cases = new long[RaftRule.values().length];
@@ -89,14 +89,14 @@ public final class RuleTally {
     }
 
     /** Stops checking until {@link #resume}. */
-    public void suspend(long time, String reason) {
+    void suspend(long time, String reason) {
         if (!suspended && gaps.size() < MAX_GAPS) {
             gaps.add(time > 0 ? "after " + Formats.timestamp(time) + ", " + reason : reason);
         }
         suspended = true;
     }
 
-    public boolean suspended() {
+    boolean suspended() {
         return suspended;
     }
 
@@ -111,7 +111,7 @@ public final class RuleTally {
         excused++;
     }
 
-    public long excused() {
+    long excused() {
         return excused;
     }
 
@@ -124,7 +124,7 @@ public final class RuleTally {
         }
     }
 
-    public List<String> syncsNotSeen() {
+    List<String> syncsNotSeen() {
         return List.copyOf(syncsNotSeen);
     }
 
@@ -192,7 +192,7 @@ public final class RuleTally {
                 (first, next) -> new Harm(first.deviation(), first.member(), first.from(), next.to()));
     }
 
-    public List<Harm> harms() {
+    List<Harm> harms() {
         return List.copyOf(harms.values());
     }
 
@@ -203,7 +203,7 @@ public final class RuleTally {
                 .findFirst();
     }
 
-    public Map<String, Long> cases() {
+    Map<String, Long> cases() {
         Map<String, Long> byRule = new LinkedHashMap<>();
         for (RaftRule rule : RaftRule.values()) {
             if (cases[rule.ordinal()] > 0 || !optional.contains(rule)) {
@@ -213,13 +213,13 @@ public final class RuleTally {
         return byRule;
     }
 
-    public List<Finding> findings() {
+    List<Finding> findings() {
         return firstViolations.entrySet().stream()
                 .map(first -> first.getValue().withCount(counts.getOrDefault(first.getKey(), 1L)))
                 .toList();
     }
 
-    public List<String> gaps() {
+    List<String> gaps() {
         return List.copyOf(gaps);
     }
 }

@@ -29,7 +29,7 @@ public final class SequenceDiagram {
 
     /** A message, or an event at one member if {@code from} equals {@code to}. The time is in nanoseconds. */
     public record Step(long time, String from, String to, String label) {
-        public static Step of(RaftEvent event) {
+        static Step of(RaftEvent event) {
             if (event instanceof Sent sent) {
                 return message(event, "sent ", sent.message());
             } else if (event instanceof Delivered delivered) {
@@ -94,7 +94,7 @@ public final class SequenceDiagram {
     }
 
     /** Returns the type and the main fields of a message, such as {@code vote: term 5, index 90, log term 4}. */
-    public static String label(RaftMessage message) {
+    static String label(RaftMessage message) {
         boolean empty = message.entries().isEmpty();
         String fields = Step.join(
                 message.rejected() ? "rejected" : "",
@@ -106,7 +106,7 @@ public final class SequenceDiagram {
     }
 
     /** Returns a standalone SVG image that highlights the last step. */
-    public static String svg(List<Step> steps) {
+    static String svg(List<Step> steps) {
         List<String> members = steps.stream()
                 .flatMap(step -> Stream.of(step.from(), step.to()))
                 .distinct()

@@ -7,7 +7,7 @@ import io.schism.checkers.raft.RaftMessage;
 import org.jspecify.annotations.Nullable;
 
 /** An event with its position in the trace. The checker's state consists of these, so that it can cite them. */
-public record Traced(long position, RaftEvent event) {
+record Traced(long position, RaftEvent event) {
     /** Returns the message of a {@link Sent} or {@link Delivered} event. */
     RaftMessage message() {
         return event instanceof Sent sent ? sent.message() : ((Delivered) event).message();

@@ -16,7 +16,7 @@ import java.util.TreeSet;
  * may be removed, in that order, and its ID is never reused. Linearizable member lists that do not overlap in time must
  * show each member's stages in the same order. A node that lacks a member is thus detected when the next list has it.
  */
-public record MembershipDurability(ReplicaObservations responses) {
+record MembershipDurability(ReplicaObservations responses) {
     static final String NAME = "membership";
 
     /** The lifecycle of a member, which may only advance in this order. */

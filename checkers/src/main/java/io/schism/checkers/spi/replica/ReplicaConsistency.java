@@ -44,7 +44,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ReplicaConsistency implements IncrementalChecker {
     /** The name of this checker. */
-    public static final String NAME = "replica-consistency";
+    static final String NAME = "replica-consistency";
 
     private final List<Observation> observations;
 

@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
  * @param noResponses all queries that got no response
  * @param restores the restores of the whole cluster; responses during a restore are excluded
  */
-public record ReplicaObservations(
+record ReplicaObservations(
         SortedSet<String> nodes,
         Map<String, List<Status>> statuses,
         List<StateHash> hashes,
@@ -39,7 +39,7 @@ public record ReplicaObservations(
         List<NoResponse> noResponses,
         Restores restores) {
 
-    public static ReplicaObservations of(List<Observation> observations, Restores restores) {
+    static ReplicaObservations of(List<Observation> observations, Restores restores) {
         SortedSet<String> nodes = new TreeSet<>();
         Map<String, List<Status>> statuses = new TreeMap<>();
         List<StateHash> hashes = new ArrayList<>();
@@ -133,13 +133,13 @@ public record ReplicaObservations(
     }
 
     /** Formats status responses as the details of a violation. */
-    public static Record details(Status... statuses) {
+    static Record details(Status... statuses) {
         record Responses(List<Record> responses) {}
         return new Responses(Stream.of(statuses).map(ReplicaObservations::row).toList());
     }
 
     /** Formats one status response as a table row. */
-    public static Record row(Status status) {
+    static Record row(Status status) {
         record Applied(String node, long requestMs, long responseMs, long applied) {}
         record RaftState(
                 String node,

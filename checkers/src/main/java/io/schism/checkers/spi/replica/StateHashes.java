@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  * compact revision ({@code base}) are equal, and all nodes have the same revision after the same log entry. A valid
  * verdict requires that all nodes were compared after the run.
  */
-public record StateHashes(ReplicaObservations observations) {
+record StateHashes(ReplicaObservations observations) {
     static final String NAME = "state-hashes";
 
     private record State(long restores, long revision, long base) {}

@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  * <p>A node can report a term before persisting it, and Raft allows it to forget a term that is not yet on disk. A
  * status response therefore counts only if the next one confirms it and no fault affected the node in between.
  */
-public record TermDurability(ReplicaObservations responses, FaultTimeline faults) {
+record TermDurability(ReplicaObservations responses, FaultTimeline faults) {
     static final String NAME = "terms";
 
     private static final String GUARANTEE = "durable-term-and-vote";

@@ -14,7 +14,7 @@ import java.util.function.Function;
  * Arms one crash at the first suitable step that a node takes, while that step is held. It thus reaches steps that
  * cannot be predicted or repeated. See {@link DiskControl#listen} for why the trigger still sees the step. Thread-safe.
  */
-public final class Ambush implements FileListener {
+final class Ambush implements FileListener {
     private final Function<Step, Optional<Crash>> choice;
     private final BiFunction<Crash, Duration, Integer> arming;
     private final long start = System.nanoTime();
@@ -27,7 +27,7 @@ public final class Ambush implements FileListener {
      * @param choice returns the crash at a step, or empty to let the node pass
      * @param arming arms a crash and returns its fault; also receives how long the ambush has waited
      */
-    public Ambush(Function<Step, Optional<Crash>> choice, BiFunction<Crash, Duration, Integer> arming) {
+    Ambush(Function<Step, Optional<Crash>> choice, BiFunction<Crash, Duration, Integer> arming) {
         this.choice = choice;
         this.arming = arming;
     }
@@ -43,12 +43,12 @@ public final class Ambush implements FileListener {
         return Decision.PROCEED;
     }
 
-    public synchronized boolean armed() {
+    synchronized boolean armed() {
         return fault != SweepFaults.NONE;
     }
 
     /** Lets all further steps pass, and returns the fault that was armed, or {@link SweepFaults#NONE}. */
-    public synchronized int end() {
+    synchronized int end() {
         over = true;
         return fault;
     }

@@ -57,12 +57,12 @@ public record CrashPoint(Situation situation, Step step) {
             Objects.requireNonNull(pattern, "pattern");
         }
 
-        public static Step of(FileOperation operation) {
+        static Step of(FileOperation operation) {
             return new Step(operation.kind(), PathPattern.of(operation.path()));
         }
 
         /** Identifies a log message by its first phrase, which skips the time, level and logger of common formats. */
-        public static Optional<Step> ofLogLine(String line) {
+        static Optional<Step> ofLogLine(String line) {
             Matcher words = WORDS.matcher(line);
             return words.find() ? Optional.of(new Step(null, words.group())) : Optional.empty();
         }

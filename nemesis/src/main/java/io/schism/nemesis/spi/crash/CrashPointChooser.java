@@ -20,7 +20,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Collects the crash points that nodes pass, and chooses the least-tried one. Thread-safe. */
-public final class CrashPointChooser {
+final class CrashPointChooser {
     /** Bounds the points of a system whose file names or messages vary in ways that {@link Step} does not mask. */
     private static final int MAX_POINTS_PER_SITUATION = 100;
 
@@ -42,12 +42,12 @@ public final class CrashPointChooser {
     /** A way to fail at a point. */
     public record Crash(CrashPoint point, CrashMode mode) {}
 
-    public CrashPointChooser(Random random) {
+    CrashPointChooser(Random random) {
         this.random = random;
     }
 
     /** Records that a node took a step in a situation. */
-    public synchronized void passed(Situation situation, Step step) {
+    synchronized void passed(Situation situation, Step step) {
         CrashPoint afterCrash = new CrashPoint(Situation.RECOVERY, step);
         if (precursors.remove(afterCrash) != null) {
             points.remove(afterCrash);
@@ -64,7 +64,7 @@ public final class CrashPointChooser {
     }
 
     /** Records a step in the recovery from a crash. If it is new, it takes that crash to provoke it. */
-    public synchronized void passedAfter(Crash crash, Step step) {
+    synchronized void passedAfter(Crash crash, Step step) {
         if (!steps.contains(step)) {
             passed(Situation.RECOVERY, step);
             precursors.put(new CrashPoint(Situation.RECOVERY, step), crash);
@@ -72,12 +72,12 @@ public final class CrashPointChooser {
     }
 
     /** Returns the crash in whose recovery the point lies, or null if any will do. */
-    public synchronized @Nullable Crash precursor(CrashPoint point) {
+    synchronized @Nullable Crash precursor(CrashPoint point) {
         return precursors.get(point);
     }
 
     /** Counts an attempt of this or an earlier run. */
-    public synchronized void count(CrashPointEntry entry) {
+    synchronized void count(CrashPointEntry entry) {
         CrashPointEntry.Attempt attempt = entry.attempt();
         if (attempt != null) {
             boolean hit = attempt.outcome() != Outcome.MISSED;
@@ -95,7 +95,7 @@ public final class CrashPointChooser {
      * Returns the points that are worth trying. What a node does under load anyway says nothing about a situation,
      * except in recovery, and except for the syncs that make a compaction or a catch-up durable in parts.
      */
-    public synchronized List<CrashPoint> points() {
+    synchronized List<CrashPoint> points() {
         return points.stream()
                 .filter(point -> !occursUnderLoad(point.step())
                         || switch (point.situation()) {
@@ -107,7 +107,7 @@ public final class CrashPointChooser {
     }
 
     /** Returns the least-tried mode of the least-tried point. */
-    public synchronized Optional<Crash> next() {
+    synchronized Optional<Crash> next() {
         List<CrashPoint> candidates = new ArrayList<>(points());
         if (++choices % LOAD_PERIOD == 0 && candidates.stream().anyMatch(CrashPointChooser::servesRequests)) {
             candidates.removeIf(point -> !servesRequests(point));
@@ -117,7 +117,7 @@ public final class CrashPointChooser {
     }
 
     /** Like {@link #next()}, but for one situation, whose earliest steps are the most certain to belong to it. */
-    public synchronized Optional<Crash> next(Situation situation) {
+    synchronized Optional<Crash> next(Situation situation) {
         return leastTried(points().stream()
                 .filter(point -> point.situation() == situation)
                 .toList());
@@ -130,7 +130,7 @@ public final class CrashPointChooser {
      * @param last the crash from which the node recovers
      * @param uncounted the attempts that {@link #count} has not seen yet
      */
-    public synchronized Optional<Crash> nextAfter(Crash last, Step step, Collection<Crash> uncounted) {
+    synchronized Optional<Crash> nextAfter(Crash last, Step step, Collection<Crash> uncounted) {
         if (!steps.contains(step)
                 || hitSteps.contains(step)
                 || occursUnderLoad(step)

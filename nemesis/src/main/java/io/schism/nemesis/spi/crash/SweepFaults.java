@@ -25,9 +25,9 @@ import org.jspecify.annotations.Nullable;
  * Injects the faults of a sweep, and waits for their progress. Once the nemesis stops, every method returns at once.
  * Thread-safe.
  */
-public final class SweepFaults {
+final class SweepFaults {
     /** The ID of a fault that never begins. */
-    public static final int NONE = 0;
+    static final int NONE = 0;
 
     private static final Duration POLL_INTERVAL = Duration.ofMillis(40);
     private static final Duration VERIFY_TIMEOUT = Duration.ofMillis(400);
@@ -43,11 +43,11 @@ public final class SweepFaults {
     /** The fault that blocks fsync ahead of a power failure, by the ID of the latter. */
     private final Map<Integer, Integer> stalls = new ConcurrentHashMap<>();
 
-    public SweepFaults(Nemesis nemesis) {
+    SweepFaults(Nemesis nemesis) {
         this.nemesis = nemesis;
     }
 
-    public void changed(FaultEvent event) {
+    void changed(FaultEvent event) {
         if (event.what() instanceof FaultEvent.Triggered) {
             fired.add(event.id());
         } else if (event.what() instanceof FaultEvent.Begun) {
@@ -57,19 +57,19 @@ public final class SweepFaults {
         }
     }
 
-    public boolean fired(int fault) {
+    boolean fired(int fault) {
         return fired.contains(fault);
     }
 
-    public boolean begun(int fault) {
+    boolean begun(int fault) {
         return begun.contains(fault);
     }
 
-    public boolean verified(int fault) {
+    boolean verified(int fault) {
         return verified.contains(fault);
     }
 
-    public boolean stopped() {
+    boolean stopped() {
         return nemesis.stopped();
     }
 
@@ -78,7 +78,7 @@ public final class SweepFaults {
      *
      * @param watched how long the caller has already watched for the step
      */
-    public int arm(Crash crash, Node node, Duration watched) {
+    int arm(Crash crash, Node node, Duration watched) {
         Step step = crash.point().step();
         Trigger trigger = trigger(crash, node);
         return switch (crash.mode().effect) {
@@ -129,16 +129,16 @@ public final class SweepFaults {
     }
 
     /** Injects a fault that lasts until it is healed, and returns it when it has begun or was skipped. */
-    public int inject(String label, Node node) {
+    int inject(String label, Node node) {
         return awaitBegun(request(label, node, Map.of(), null, Duration.ZERO));
     }
 
-    public int cutPower(Node node) {
+    int cutPower(Node node) {
         return awaitBegun(request("power@one", node, POWER, null, Duration.ZERO));
     }
 
     /** Injects an instantaneous fault, and returns it when it is over. */
-    public int perform(String label, Node node) {
+    int perform(String label, Node node) {
         int fault = inject(label, node);
         awaitVerified(fault);
         heal(fault);
@@ -146,13 +146,13 @@ public final class SweepFaults {
     }
 
     /** Waits for a fault to begin, and briefly for its verification, which never comes for a request whose node has crashed. */
-    public void awaitVerified(int fault) {
+    void awaitVerified(int fault) {
         awaitBegun(fault);
         await(() -> verified(fault) || !nemesis.active(fault), VERIFY_TIMEOUT);
     }
 
     /** Heals or disarms a fault, and waits for that. */
-    public void heal(int fault) {
+    void heal(int fault) {
         Optional.ofNullable(stalls.remove(fault)).ifPresent(this::heal);
         nemesis.heal(fault);
         await(() -> !nemesis.active(fault));
@@ -179,12 +179,12 @@ public final class SweepFaults {
     }
 
     /** Waits for a condition, and returns false if the nemesis stopped. */
-    public boolean await(BooleanSupplier condition) {
+    boolean await(BooleanSupplier condition) {
         await(condition, UNTIL_STOPPED);
         return !stopped();
     }
 
-    public void await(BooleanSupplier condition, Duration timeout) {
+    void await(BooleanSupplier condition, Duration timeout) {
         Polling.until(Boolean::booleanValue, () -> stopped() || condition.getAsBoolean(), POLL_INTERVAL, timeout);
     }
 }

@@ -14,7 +14,7 @@ import java.util.Set;
 import java.util.function.IntPredicate;
 
 /** Tracks the combined impact of the faults that are active or being injected. Thread-safe. */
-public final class ActiveFaults {
+final class ActiveFaults {
     private final Map<Integer, Impact> impacts = new LinkedHashMap<>();
     /** The planned end of each fault, relative to the start of the run. */
     private final Map<Integer, Duration> ends = new HashMap<>();
@@ -78,7 +78,7 @@ public final class ActiveFaults {
     }
 
     /** Returns whether a fault targets a node, takes it down or cuts one of its links. */
-    public synchronized boolean disturb(Node node) {
+    synchronized boolean disturb(Node node) {
         return impacts.values().stream()
                 .anyMatch(impact -> impact.targets().contains(node)
                         || impact.down().contains(node)

@@ -19,9 +19,9 @@ import org.jspecify.annotations.Nullable;
  * Makes one follower after another lag briefly, beside the other faults of a run. On a single machine, replication
  * takes less than a millisecond, so stale local reads would go undetected.
  */
-public final class BackgroundLag implements FaultSource {
+final class BackgroundLag implements FaultSource {
     /** The label of the faults. */
-    public static final FaultLabel FAULT = new FaultLabel("lag", Target.FOLLOWER.id());
+    static final FaultLabel FAULT = new FaultLabel("lag", Target.FOLLOWER.id());
 
     /**
      * The delays, as fractions of the election timeout. The longest is for busy machines, where a client takes longer to
@@ -40,7 +40,7 @@ public final class BackgroundLag implements FaultSource {
     private final FaultCatalog catalog;
     private @Nullable Context context;
 
-    public BackgroundLag(FaultCatalog catalog) {
+    BackgroundLag(FaultCatalog catalog) {
         this.catalog = catalog;
     }
 

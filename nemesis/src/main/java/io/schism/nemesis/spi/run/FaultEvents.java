@@ -20,7 +20,7 @@ import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 
 /** Timestamps fault events, delivers them to the listener one at a time, and builds the summary. Thread-safe. */
-public final class FaultEvents {
+final class FaultEvents {
     private final LongSupplier clock;
     private final Consumer<FaultEvent> listener;
     private final Map<Class<?>, Integer> counts = new HashMap<>();
@@ -30,18 +30,18 @@ public final class FaultEvents {
     private final List<PlannedFault> exercised = new ArrayList<>();
     private int verified;
 
-    public FaultEvents(LongSupplier clock, Consumer<FaultEvent> listener) {
+    FaultEvents(LongSupplier clock, Consumer<FaultEvent> listener) {
         this.clock = clock;
         this.listener = listener;
     }
 
     /** Returns the nanoseconds since the start of the run. */
-    public long now() {
+    long now() {
         return clock.getAsLong();
     }
 
     /** Records an event at the current time. */
-    public synchronized void event(PlannedFault fault, String name, List<Node> targets, Details details) {
+    synchronized void event(PlannedFault fault, String name, List<Node> targets, Details details) {
         emit(new FaultEvent(fault, now(), name, targets, details));
     }
 
@@ -61,7 +61,7 @@ public final class FaultEvents {
         missed.add(new Missed(fault, name, true, reason));
     }
 
-    public synchronized void skipped(PlannedFault fault, String name, List<Node> targets, String reason) {
+    synchronized void skipped(PlannedFault fault, String name, List<Node> targets, String reason) {
         missed.add(new Missed(fault, name, false, reason));
         event(fault, name, targets, new Skipped(reason));
     }
@@ -91,11 +91,11 @@ public final class FaultEvents {
     }
 
     /** Records a failure of the nemesis itself. */
-    public synchronized void nemesisFailed(String message) {
+    synchronized void nemesisFailed(String message) {
         problems.add(new Problem(0, Problem.Kind.DIED, message));
     }
 
-    public synchronized NemesisSummary summary() {
+    synchronized NemesisSummary summary() {
         return new NemesisSummary(
                 count(Planned.class),
                 count(Begun.class),

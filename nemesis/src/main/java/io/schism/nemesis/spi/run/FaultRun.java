@@ -38,7 +38,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Runs one planned fault on its own thread, from awaiting its trigger to healing. */
-public final class FaultRun implements Runnable {
+final class FaultRun implements Runnable {
     /** Maximum number of attempts to choose targets that are not already down and do not break the quorum. */
     private static final int MAX_TARGET_ATTEMPTS = 20;
 
@@ -84,7 +84,7 @@ public final class FaultRun implements Runnable {
     private @Nullable ArmedTrigger starting;
     private @Nullable ArmedTrigger ending;
 
-    public FaultRun(
+    FaultRun(
             PlannedFault planned,
             FaultCatalog catalog,
             Controls controls,
@@ -145,12 +145,12 @@ public final class FaultRun implements Runnable {
     }
 
     /** Returns how long the fault was active before healing began. Call this after {@link #run}, on its thread. */
-    public Duration held() {
+    Duration held() {
         return held;
     }
 
     /** Records the plan entry that repeats this fault, with the name and the targets that it had. */
-    public void announceAs(PlannedFault entry) {
+    void announceAs(PlannedFault entry) {
         events.event(entry, name, targets, new FaultEvent.Planned(entry));
     }
 
@@ -184,7 +184,7 @@ public final class FaultRun implements Runnable {
     }
 
     /** Arms the trigger that starts the fault. Idempotent; may be called before the thread of this fault starts. */
-    public void arm(Trigger trigger) {
+    void arm(Trigger trigger) {
         if (starting == null) {
             if (controls.nodes().stream().map(Node::name).anyMatch(trigger.get(Trigger.NODE)::equals)) {
                 controls.followLeader(planned); // the trigger must watch the node that the fault will hit

@@ -31,12 +31,12 @@ import java.util.function.Supplier;
  * {@link #stop} and {@link #close} are idempotent and thread-safe.
  */
 public final class Nemesis implements AutoCloseable {
-    public static final String ENDED_FIRST = "the run ended first";
+    static final String ENDED_FIRST = "the run ended first";
 
     private static final Duration POLL_INTERVAL = Duration.ofMillis(20);
 
     /** The hold time of a fault that lasts until it is healed on request. */
-    public static final Duration INDEFINITELY = Duration.ofDays(365);
+    static final Duration INDEFINITELY = Duration.ofDays(365);
 
     private final FaultCatalog catalog;
     private final Controls controls;
@@ -111,7 +111,7 @@ public final class Nemesis implements AutoCloseable {
     }
 
     /** Like {@link #inject(String, String, Map)}, but starts on a trigger, which is armed when this returns. */
-    public int inject(String family, String variantName, Map<String, String> parameters, Optional<Trigger> on) {
+    int inject(String family, String variantName, Map<String, String> parameters, Optional<Trigger> on) {
         return inject(family, variantName, parameters, on, Duration.ZERO);
     }
 
@@ -182,7 +182,7 @@ public final class Nemesis implements AutoCloseable {
     }
 
     /** Returns an ID that no other fault of the run has. Thread-safe. */
-    public synchronized int nextId() {
+    synchronized int nextId() {
         return ++lastId;
     }
 
@@ -192,18 +192,18 @@ public final class Nemesis implements AutoCloseable {
      * @param gracePeriod see {@link NemesisOptions#verifyGracePeriod}
      * @return empty if the run ended first
      */
-    public Optional<FaultRun> execute(PlannedFault fault, Duration gracePeriod) {
+    Optional<FaultRun> execute(PlannedFault fault, Duration gracePeriod) {
         announce(new Plan(List.of(fault)));
         return dispatch(fault, options.withVerifyGracePeriod(gracePeriod), Optional::empty);
     }
 
     /** Returns whether an active fault targets a node, takes it down or cuts one of its links. Thread-safe. */
-    public boolean disturbs(Node node) {
+    boolean disturbs(Node node) {
         return activeFaults.disturb(node);
     }
 
     /** Waits until a condition holds or this nemesis is asked to stop. Thread-safe. */
-    public void awaitUnlessStopped(BooleanSupplier condition) {
+    void awaitUnlessStopped(BooleanSupplier condition) {
         boolean done = false;
         while (!done) {
             done = stopped() || condition.getAsBoolean() || stoppedBefore(now().plus(POLL_INTERVAL));
@@ -211,7 +211,7 @@ public final class Nemesis implements AutoCloseable {
     }
 
     /** Returns the time since the start of the run. Thread-safe. */
-    public Duration now() {
+    Duration now() {
         return Duration.ofNanos(events.now());
     }
 
@@ -224,7 +224,7 @@ public final class Nemesis implements AutoCloseable {
      *
      * @return false on timeout
      */
-    public boolean await(Duration timeout) {
+    boolean await(Duration timeout) {
         long deadline = System.nanoTime() + timeout.toNanos();
         boolean interrupted = false;
         for (int i = 0; i < threads.size(); i++) {
@@ -277,7 +277,7 @@ public final class Nemesis implements AutoCloseable {
     }
 
     /** Waits until a time of the run, and returns whether this nemesis was asked to stop first. Thread-safe. */
-    public boolean stoppedBefore(Duration at) {
+    boolean stoppedBefore(Duration at) {
         try {
             return stopping.await(at.toNanos() - events.now(), TimeUnit.NANOSECONDS);
         } catch (InterruptedException e) {
@@ -288,7 +288,7 @@ public final class Nemesis implements AutoCloseable {
     }
 
     /** Starts a thread that {@link #stop} waits for. Thread-safe. */
-    public void launch(String name, Runnable work) {
+    void launch(String name, Runnable work) {
         Thread thread = DaemonThread.of(name, work);
         thread.setUncaughtExceptionHandler((died, reason) -> {
             events.nemesisFailed(died.getName() + " died: " + reason);

@@ -30,7 +30,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /** Parses scenarios: JSON objects, of which one with the key {@code scenario} is followed by one for each step. */
-public final class ScenarioParser {
+final class ScenarioParser {
     private static final JsonMapper JSON =
             JsonMapper.builder().enable(JsonReadFeature.ALLOW_YAML_COMMENTS).build();
 
@@ -52,7 +52,7 @@ public final class ScenarioParser {
      *
      * @throws IllegalArgumentException if it is invalid; the message names the file and the line
      */
-    public static List<FaultScenario> parse(String file, String text, FaultCatalog catalog) throws IOException {
+    static List<FaultScenario> parse(String file, String text, FaultCatalog catalog) throws IOException {
         List<FaultScenario> scenarios = new ArrayList<>();
         int line = 1;
         try (JsonParser parser = JSON.createParser(text)) {

@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  * has recovered from the previous one and a write has succeeded. Faults are recorded as planned when they are
  * scheduled, so the fault log is a replayable plan.
  */
-public final class ScenarioScheduler implements FaultSource {
+final class ScenarioScheduler implements FaultSource {
 
     /** How long a step without a measurable effect may hold up the next scenario. */
     private static final Duration GRACE_PERIOD = Duration.ofMillis(1500);
@@ -49,7 +49,7 @@ public final class ScenarioScheduler implements FaultSource {
      *
      * @param required whether the user has named the scenarios, so that each must be exercised
      */
-    public ScenarioScheduler(Scenarios scenarios, FaultCatalog catalog, boolean required) {
+    ScenarioScheduler(Scenarios scenarios, FaultCatalog catalog, boolean required) {
         this.scenarios = required
                 ? new Scenarios(
                         scenarios.all().stream().map(FaultScenario::required).toList())

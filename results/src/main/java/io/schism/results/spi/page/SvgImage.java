@@ -18,13 +18,13 @@ import org.xml.sax.helpers.DefaultHandler;
  * Embeds a checker's SVG, which may contain text from the system under test. It is embedded as an image and never
  * inlined, because browsers run no scripts and load no resources in images.
  */
-public final class SvgImage {
+final class SvgImage {
     private static final int MAX_LENGTH = 300_000;
 
     private SvgImage() {}
 
     /** Returns the image as a data URI; empty if the SVG is malformed or too large. */
-    public static Optional<String> dataUri(String svg) {
+    static Optional<String> dataUri(String svg) {
         if (svg.length() > MAX_LENGTH || !wellFormed(svg)) {
             return Optional.empty();
         }

@@ -17,13 +17,13 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /** The data for {@code charts.js}. Its size is bounded, because {@link TimeSeries} is. */
-public final class ChartData {
+final class ChartData {
     /** The number of bars into which the faults of one family that are not listed are merged at most. */
     private static final int MAX_BARS = 300;
 
     private final TimeSeries series;
 
-    public ChartData(TimeSeries series) {
+    ChartData(TimeSeries series) {
         this.series = series;
     }
 
@@ -42,7 +42,7 @@ public final class ChartData {
      * @param listed the faults to draw individually
      * @param others the faults to draw merged with their neighbors
      */
-    public Charts json(List<FaultPeriod> listed, List<FaultPeriod> others) {
+    Charts json(List<FaultPeriod> listed, List<FaultPeriod> others) {
         List<String> functions = new ArrayList<>();
         Map<String, long[]> latency = new LinkedHashMap<>();
         Map<String, List<Integer>> rate = new LinkedHashMap<>();

@@ -14,7 +14,7 @@ import java.util.Optional;
  * @param glyph the verdict as a symbol
  * @param details the checker's details
  */
-public record CheckerSection(String name, String verdict, String glyph, String reason, DetailTree details) {
+record CheckerSection(String name, String verdict, String glyph, String reason, DetailTree details) {
     private static final int MAX_SECTIONS = 60;
 
     /** Returns whether the checker reported any details. */
@@ -26,7 +26,7 @@ public record CheckerSection(String name, String verdict, String glyph, String r
      * Returns at most {@value #MAX_SECTIONS} sections. An invalid or unknown result is followed by the results of its
      * nested checkers, worst verdict first. Those of a valid result are omitted, because its reason summarizes them.
      */
-    public static List<CheckerSection> of(List<CheckResult> checkers) {
+    static List<CheckerSection> of(List<CheckResult> checkers) {
         List<CheckerSection> sections = new ArrayList<>();
         checkers.forEach(checker -> add(sections, "", checker));
         return sections;

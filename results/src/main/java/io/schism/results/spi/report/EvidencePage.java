@@ -15,13 +15,13 @@ import org.jspecify.annotations.Nullable;
  * A self-contained page with the verdict and evidence for any history, written by {@code ./schism check FILE --report
  * out.html}.
  */
-public final class EvidencePage {
+final class EvidencePage {
     private static final int MAX_SURROUNDING_CALLS = 1000;
 
     private EvidencePage() {}
 
     /** Implements {@link Report#ofHistory}. */
-    public static String html(String name, History history, CheckResult result, List<String> command) {
+    static String html(String name, History history, CheckResult result, List<String> command) {
         EvidenceSections evidence = EvidenceSections.of(
                 result, new EvidenceSection.Context(history, List.of(), null, MAX_SURROUNDING_CALLS));
         RunMetrics metrics = RunMetrics.of(history);

@@ -46,7 +46,7 @@ import org.jspecify.annotations.Nullable;
  * @param indices the history indices of the evidence
  * @param moment the time of the violation in nanoseconds since the start of the run, or -1 if unknown
  */
-public record EvidenceSection(
+record EvidenceSection(
         String anchor,
         boolean collapsed,
         String checker,

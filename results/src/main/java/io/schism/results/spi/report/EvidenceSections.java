@@ -17,8 +17,8 @@ import org.jspecify.annotations.Nullable;
  * @param omittedNote a sentence that counts the omitted evidence; empty if there is none
  * @param drawings the timeline data, by id
  */
-public record EvidenceSections(List<EvidenceSection> sections, String omittedNote, Map<String, Timeline> drawings) {
-    public static final int MAX_SECTIONS = 12;
+record EvidenceSections(List<EvidenceSection> sections, String omittedNote, Map<String, Timeline> drawings) {
+    static final int MAX_SECTIONS = 12;
 
     private static final int MAX_PER_ANOMALY = 3;
     private static final int MAX_IMAGE_BYTES = 700_000;
@@ -38,11 +38,11 @@ public record EvidenceSections(List<EvidenceSection> sections, String omittedNot
                 .toList();
     }
 
-    public static EvidenceSections of(@Nullable CheckResult result, EvidenceSection.Context context) {
+    static EvidenceSections of(@Nullable CheckResult result, EvidenceSection.Context context) {
         return of(result, context, MAX_SECTIONS);
     }
 
-    public static EvidenceSections of(@Nullable CheckResult result, EvidenceSection.Context context, int maxSections) {
+    static EvidenceSections of(@Nullable CheckResult result, EvidenceSection.Context context, int maxSections) {
         Map<String, Timeline> drawings = new LinkedHashMap<>();
         List<EvidenceSection> sections = new ArrayList<>();
         Map<String, Integer> shown = new LinkedHashMap<>();

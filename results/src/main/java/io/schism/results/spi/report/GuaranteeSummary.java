@@ -11,7 +11,7 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** Describes which guarantees a check tested, and which cases it excused. Immutable. */
-public record GuaranteeSummary(List<Guarantee> guarantees) {
+record GuaranteeSummary(List<Guarantee> guarantees) {
     public GuaranteeSummary {
         guarantees = List.copyOf(guarantees);
     }
@@ -23,7 +23,7 @@ public record GuaranteeSummary(List<Guarantee> guarantees) {
     record Reason(String cases, String rule, String description, String scopes) {}
 
     /** Returns the summary of a result and its parts, which is empty without a result. */
-    public static GuaranteeSummary of(@Nullable CheckResult result) {
+    static GuaranteeSummary of(@Nullable CheckResult result) {
         return new GuaranteeSummary(result == null ? List.of() : result.allGuarantees());
     }
 

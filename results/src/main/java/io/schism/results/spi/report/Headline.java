@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * @param reason the reason for the verdict
  * @param results safety and limits; empty if the run had no limits
  */
-public record Headline(String verdict, String glyph, String meaning, String reason, List<Assessment.Row> results) {
+record Headline(String verdict, String glyph, String meaning, String reason, List<Assessment.Row> results) {
     /**
      * A valid verdict gets a weak-evidence warning if nodes served less than 1/{@code SERVED_DIVISOR} of the
      * operations.
@@ -31,7 +31,7 @@ public record Headline(String verdict, String glyph, String meaning, String reas
     /** A valid verdict also gets that warning if one outage lasted at least 1/{@code OUTAGE_DIVISOR} of the run. */
     private static final int OUTAGE_DIVISOR = 3;
 
-    public static Headline of(@Nullable CheckResult result) {
+    static Headline of(@Nullable CheckResult result) {
         if (result == null) {
             return new Headline(
                     "unknown",
@@ -73,7 +73,7 @@ public record Headline(String verdict, String glyph, String meaning, String reas
     }
 
     /** Returns the results of the individual checkers. */
-    public static List<CheckResult> checkers(@Nullable CheckResult result) {
+    static List<CheckResult> checkers(@Nullable CheckResult result) {
         if (result == null) {
             return List.of();
         }

@@ -17,7 +17,7 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 
 /** Formats a run as a bug report in GitHub-flavored Markdown, for readers who do not have the run. Single-use. */
-public final class IssueText {
+final class IssueText {
     private static final int MAX_FAULTS = 40;
 
     /** Matches what would start markup, a mention or a reference to another issue. */
@@ -39,7 +39,7 @@ public final class IssueText {
     }
 
     /** Returns the report. Its first line is the title. */
-    public static String of(
+    static String of(
             RunRecord run, String title, Optional<BugLabel> bug, RunDiagram diagram, MergedLog logs, Path directory) {
         IssueText issue =
                 new IssueText(run, LeaseIds.of(run, diagram, logs.format()), new LocalPaths(run.info(), directory));

@@ -10,13 +10,13 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /** The lease IDs in the first violation of a run that the system prints differently from the history. Immutable. */
-public record LeaseIds(List<Id> all) {
+record LeaseIds(List<Id> all) {
     /** Shorter numbers are a workload's own names for its leases. */
     private static final Pattern LEASE = Pattern.compile("(?i)\\blease[ =:]+(\\d{10,19})\\b");
 
     public record Id(String recorded, String printed) {}
 
-    public static LeaseIds of(RunRecord run, RunDiagram diagram, LogFormat format) {
+    static LeaseIds of(RunRecord run, RunDiagram diagram, LogFormat format) {
         String text = String.join(
                 "\n",
                 Headline.of(run.result()).reason(),

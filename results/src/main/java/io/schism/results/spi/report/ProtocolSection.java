@@ -9,9 +9,9 @@ import java.util.List;
 import java.util.Optional;
 
 /** The template model for a broken rule of Raft that does not fail the run. Those that do are evidence. */
-public record ProtocolSection(
+record ProtocolSection(
         String rule, boolean known, String status, String count, String message, String statement, String image) {
-    public static List<ProtocolSection> of(List<CheckResult> checkers) {
+    static List<ProtocolSection> of(List<CheckResult> checkers) {
         return checkers.stream()
                 .flatMap(result -> result.details(ProtocolReport.class).stream()
                         .flatMap(report -> report.findings().stream())

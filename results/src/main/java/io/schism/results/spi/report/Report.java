@@ -280,7 +280,7 @@ public final class Report {
     }
 
     /** Returns the time of the run's last event, in nanoseconds since its start. */
-    public static long end(RunRecord run) {
+    static long end(RunRecord run) {
         long end = run.faults().stream()
                 .map(FaultPeriod::healed)
                 .filter(Objects::nonNull)

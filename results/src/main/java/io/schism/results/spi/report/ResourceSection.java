@@ -16,7 +16,7 @@ import java.util.Map;
  * @param charts one chart per measured metric
  * @param growth the notes about steady growth
  */
-public record ResourceSection(List<Chart> charts, List<String> growth) {
+record ResourceSection(List<Chart> charts, List<String> growth) {
     /** The maximum number of points per chart, over all nodes. */
     private static final int MAX_POINTS = 3_000;
 
@@ -26,7 +26,7 @@ public record ResourceSection(List<Chart> charts, List<String> growth) {
     /** The first, highest and last value of one node, and the number of its line's color. */
     record Row(String node, int line, String first, String peak, String last) {}
 
-    public static ResourceSection of(Resources resources) {
+    static ResourceSection of(Resources resources) {
         List<Chart> charts = new ArrayList<>();
         for (Metric metric : Metric.values()) {
             List<Row> rows = new ArrayList<>();
@@ -54,7 +54,7 @@ public record ResourceSection(List<Chart> charts, List<String> growth) {
     }
 
     /** Returns the lines of each chart by its id. A point is a time in milliseconds and a value. */
-    public static Map<String, Plot> json(Resources resources) {
+    static Map<String, Plot> json(Resources resources) {
         Map<String, Plot> json = new LinkedHashMap<>();
         for (Metric metric : Metric.values()) {
             Map<String, List<Point>> series = resources.series(metric);

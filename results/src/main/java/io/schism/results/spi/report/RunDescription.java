@@ -26,13 +26,13 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 
 /** Summarizes a run in sentences. */
-public final class RunDescription {
+final class RunDescription {
     private static final int MAX_FAULT_CAVEATS = 20;
 
     private RunDescription() {}
 
     /** Returns whether the run is a search that failed, and so has a {@code reproducer.schedule}. */
-    public static boolean hasReproducer(RunRecord run) {
+    static boolean hasReproducer(RunRecord run) {
         return run.info().inLockStep()
                 && run.info().workload().equals("explore")
                 && run.result() != null
@@ -40,7 +40,7 @@ public final class RunDescription {
     }
 
     /** Returns the arguments that replay a schedule on the build and with the settings of a run. */
-    public static List<String> replayArguments(RunInfo info, String schedule) {
+    static List<String> replayArguments(RunInfo info, String schedule) {
         List<String> arguments = new ArrayList<>(List.of("replay", schedule));
         if (info.configuration().get("binary") instanceof String binary) {
             arguments.addAll(List.of("--binary", binary));
@@ -49,7 +49,7 @@ public final class RunDescription {
         return arguments;
     }
 
-    public static List<String> of(RunRecord run, RunMetrics metrics) {
+    static List<String> of(RunRecord run, RunMetrics metrics) {
         if (run.info().inLockStep()) {
             return caveats(run);
         }
@@ -67,7 +67,7 @@ public final class RunDescription {
     }
 
     /** Returns the caveats to the verdict: unverified faults, an unfinished run, and notes. */
-    public static List<String> caveats(RunRecord run) {
+    static List<String> caveats(RunRecord run) {
         List<String> sentences = new ArrayList<>();
         run.faults().stream()
                 .filter(fault -> fault.begun() != null && !fault.verified())
@@ -133,7 +133,7 @@ public final class RunDescription {
      * Formats the number of operations per outcome: {@code 2,330 ok (76/s)}, {@code 1,100 failed (593 precondition, 507
      * unavailable)} and so on.
      */
-    public static List<String> outcomes(RunMetrics metrics) {
+    static List<String> outcomes(RunMetrics metrics) {
         OperationMetrics all = metrics.all();
         List<String> causes = new ArrayList<>();
         if (all.preconditionFailed() > 0) {
@@ -156,14 +156,14 @@ public final class RunDescription {
      * Returns a suffix that counts the bookkeeping operations, such as watch polls and keep-alives, which the totals
      * exclude; empty if there are none.
      */
-    public static String bookkeeping(RunMetrics metrics) {
+    static String bookkeeping(RunMetrics metrics) {
         return metrics.bookkeeping() == 0
                 ? ""
                 : ", plus " + Formats.count(metrics.bookkeeping(), "bookkeeping operation");
     }
 
     /** Formats a group of unexpected errors: {@code 17 × channel closed (20.100 s to 20.300 s)}. */
-    public static String error(UnexpectedErrors.Group error) {
+    static String error(UnexpectedErrors.Group error) {
         String when = error.count() == 1
                 ? "at " + Formats.timestamp(error.first())
                 : Formats.timestamp(error.first()) + " to " + Formats.timestamp(error.last());
@@ -171,7 +171,7 @@ public final class RunDescription {
     }
 
     /** Formats the number of faults that reached each stage: {@code 3 injected, 3 verified, 2 healed}. */
-    public static String faultCounts(List<FaultPeriod> faults) {
+    static String faultCounts(List<FaultPeriod> faults) {
         List<FaultPeriod> begun = begun(faults);
         if (begun.isEmpty()) {
             return "none injected" + (faults.isEmpty() ? "" : ", " + Formats.count(faults.size()) + " planned");
@@ -185,7 +185,7 @@ public final class RunDescription {
     /**
      * Formats the number of faults per family, in order of first injection: {@code partition × 2}, {@code kill × 1}.
      */
-    public static List<String> faultFamilies(List<FaultPeriod> faults) {
+    static List<String> faultFamilies(List<FaultPeriod> faults) {
         Map<String, Long> families = begun(faults).stream()
                 .collect(Collectors.groupingBy(FaultPeriod::family, LinkedHashMap::new, Collectors.counting()));
         return families.entrySet().stream()
@@ -226,7 +226,7 @@ public final class RunDescription {
     }
 
     /** Returns the availability that the run's verdict stores, or computes it from the history if the run crashed. */
-    public static CheckResult availability(RunRecord run) {
+    static CheckResult availability(RunRecord run) {
         RunInfo info = run.info();
         Availability checker = info.concurrency() == 0
                 ? Availability.ofCluster()

@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.stream.Collectors;
 
 /** The blocks of lines in a {@link ConsoleSummary}, and how they give way when it must be short. Not thread-safe. */
-public final class SummaryLayout {
+final class SummaryLayout {
     /** How much a block matters, from least to most. */
     public enum Priority {
         SPACING,
@@ -21,12 +21,12 @@ public final class SummaryLayout {
 
     private final List<Block> blocks = new ArrayList<>();
 
-    public void add(Priority priority, List<String> lines) {
+    void add(Priority priority, List<String> lines) {
         blocks.add(new Block(priority, lines));
     }
 
     /** Removes and shortens blocks until at most this many lines remain, or only essential ones. */
-    public void fit(int maxLines) {
+    void fit(int maxLines) {
         if (height() > maxLines) {
             blocks.removeIf(block -> block.priority == Priority.SPACING);
         }

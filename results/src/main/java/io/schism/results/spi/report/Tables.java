@@ -21,7 +21,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The rows of the report's tables, formatted for the template. A dash means unknown. */
-public final class Tables {
+final class Tables {
     private static final String NONE = "–";
 
     private Tables() {}
@@ -29,7 +29,7 @@ public final class Tables {
     /** A name and its value. */
     public record Setting(String name, String value) {
         /** Returns the settings that have a value. */
-        public static List<Setting> of(Map<String, ? extends @Nullable Object> values) {
+        static List<Setting> of(Map<String, ? extends @Nullable Object> values) {
             List<Setting> settings = new ArrayList<>();
             values.forEach((name, value) -> {
                 if (value != null && !Set.of("", List.of(), Map.of()).contains(value)) {
@@ -89,7 +89,7 @@ public final class Tables {
             String p95,
             String p99,
             String max) {
-        public static List<Metrics> of(List<OperationMetrics> metrics) {
+        static List<Metrics> of(List<OperationMetrics> metrics) {
             return metrics.stream()
                     .filter(kind -> kind.total() > 0)
                     .map(Metrics::of)
@@ -119,7 +119,7 @@ public final class Tables {
     public record Errors(String kind, String chip, String outcome, List<String> byNode, String total) {
         private static final int MAX_ROWS = 15;
 
-        public static List<Errors> of(List<ErrorMetrics> errors) {
+        static List<Errors> of(List<ErrorMetrics> errors) {
             return errors.stream()
                     .limit(MAX_ROWS)
                     .map(error -> new Errors(
@@ -153,7 +153,7 @@ public final class Tables {
             String verification,
             String evidence,
             String problem) {
-        public static Fault of(FaultPeriod fault, AvailabilityMetrics availability, NodeRecovery serving) {
+        static Fault of(FaultPeriod fault, AvailabilityMetrics availability, NodeRecovery serving) {
             Optional<AvailabilityMetrics.Downtime> downtime = availability.faults().stream()
                     .filter(outage -> outage.id() == fault.id())
                     .findFirst();
@@ -196,7 +196,7 @@ public final class Tables {
 
     /** The longest unavailability of reads or of writes. */
     public record Gaps(String kind, String longest, String withMajority, String withoutFault) {
-        public static List<Gaps> of(AvailabilityMetrics availability) {
+        static List<Gaps> of(AvailabilityMetrics availability) {
             return Stream.concat(row("reads", availability.read()), row("writes", availability.write()))
                     .toList();
         }
@@ -220,7 +220,7 @@ public final class Tables {
             String medianRecovery,
             String longestRecovery) {
         /** Returns one row per family, followed by one for the time without an active fault. */
-        public static List<Outage> of(AvailabilityMetrics availability) {
+        static List<Outage> of(AvailabilityMetrics availability) {
             List<Outage> rows = new ArrayList<>();
             availability
                     .byFamily()

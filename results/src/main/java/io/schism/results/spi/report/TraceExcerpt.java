@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * Selects the part of a stored Raft trace that a report's viewer shows: all of a short trace, and otherwise the events
  * around the violation or, without one, around the first election under a fault.
  */
-public final class TraceExcerpt implements Consumer<RaftEvent> {
+final class TraceExcerpt implements Consumer<RaftEvent> {
     private static final int STEPS = 1_500;
     private static final int STEPS_AFTER_FOCUS = 300;
 
@@ -46,7 +46,7 @@ public final class TraceExcerpt implements Consumer<RaftEvent> {
     }
 
     /** Returns what the viewer shows of a run, with the messages of the trace in its directory, if it has one. */
-    public static ViewerRecording of(RunRecord run, Optional<Path> directory) {
+    static ViewerRecording of(RunRecord run, Optional<Path> directory) {
         Optional<Note> violation = Note.ofViolation(run);
         boolean untimed = violation.filter(note -> note.time() == 0).isPresent();
         TraceExcerpt excerpt = new TraceExcerpt(violation.map(Note::time).orElseGet(() -> election(run)), untimed);

@@ -1,5 +1,5 @@
 /**
- * Reports on one run: {@link io.schism.results.spi.report.Report} as HTML, {@link io.schism.results.spi.report.EvidencePage} as
+ * Reports on one run: {@link io.schism.results.spi.report.Report} as HTML, {@code EvidencePage} as
  * HTML for a standalone history, {@link io.schism.results.spi.report.ConsoleSummary} for the terminal, and
  * {@link io.schism.nightly.internal.report.JunitXml} for CI.
  */

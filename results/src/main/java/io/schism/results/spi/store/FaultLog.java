@@ -14,7 +14,7 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** Assembles faults from their events, as they happen or from the lines of {@code faults.jsonl}. Not thread-safe. */
-public final class FaultLog {
+final class FaultLog {
     private final Map<Long, List<Line>> events = new HashMap<>();
     private final Map<Long, FaultPeriod> faults = new TreeMap<>();
 
@@ -40,7 +40,7 @@ public final class FaultLog {
      * Returns the planned faults in order of their ids, or none if the file is missing. Skips any line that a crash
      * has truncated.
      */
-    public static List<FaultPeriod> read(Path file) {
+    static List<FaultPeriod> read(Path file) {
         FaultLog log = new FaultLog();
         JsonLines.read(file, Line.class).forEach(log::add);
         return log.faults();

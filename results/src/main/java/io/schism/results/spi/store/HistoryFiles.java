@@ -59,7 +59,7 @@ public final class HistoryFiles implements HistoryArchive {
     }
 
     /** Returns the history whose short form is the given file. */
-    public HistoryFiles(Path plain) {
+    HistoryFiles(Path plain) {
         this.plain = plain;
         this.directory = plain.resolveSibling("history");
     }

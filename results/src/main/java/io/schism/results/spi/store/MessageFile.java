@@ -17,7 +17,7 @@ import java.util.regex.Pattern;
 /**
  * Reads {@code messages.jsonl}, which has one line per message that the harness routed. The file may not fit in memory.
  */
-public final class MessageFile {
+final class MessageFile {
     /** The maximum number of messages returned. More would slow down the page. */
     private static final int MAX_MESSAGES = 1500;
 
@@ -30,7 +30,7 @@ public final class MessageFile {
     private MessageFile() {}
 
     /** Returns the messages between nodes that were sent closest to the given time; none if the file is missing. */
-    public static Traffic near(Path file, long time) {
+    static Traffic near(Path file, long time) {
         if (!Files.isRegularFile(file)) {
             return Traffic.NONE;
         }
@@ -62,7 +62,7 @@ public final class MessageFile {
      * Estimates when the first violation originated: at the second-to-last successful response in its evidence. The bug
      * usually occurs around then, whereas the last response may be a much later final read.
      */
-    public static OptionalLong violationOrigin(CheckResult result) {
+    static OptionalLong violationOrigin(CheckResult result) {
         return result.allEvidence()
                 .filter(evidence -> evidence.completedAt().isPresent())
                 .min(Comparator.comparingLong(evidence -> evidence.completedAt().orElseThrow()))

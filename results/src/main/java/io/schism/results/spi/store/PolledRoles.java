@@ -12,12 +12,12 @@ import java.util.Map;
  * Infers role changes from successive status responses. This is less precise than parsing node logs, but works for any
  * system that reports its status. Not thread-safe.
  */
-public final class PolledRoles {
+final class PolledRoles {
     private final List<RoleChange> changes = new ArrayList<>();
     private final Map<String, Observation.Status> last = new HashMap<>();
 
     /** Consumes the next response of any node. */
-    public void add(Observation observation) {
+    void add(Observation observation) {
         if (observation instanceof Observation.Status now && now.coherent()) {
             Observation.Status before = last.put(now.node(), now);
             if (before == null || before.leads() != now.leads() || before.term() != now.term()) {

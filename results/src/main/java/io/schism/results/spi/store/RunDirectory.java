@@ -40,7 +40,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class RunDirectory {
     /** The version of the file formats, stored in {@code run.json} and {@code verdict.json}. */
-    public static final int FORMAT_VERSION = 1;
+    static final int FORMAT_VERSION = 1;
 
     private static final int MAX_NAME_LENGTH = 80;
     private static final String CARDS = "cards.json";

@@ -32,7 +32,7 @@ public record RunSummary(
         Instant started) {
     private static final JsonFactory FACTORY = new JsonFactory();
 
-    public static RunSummary of(Path root, RunDirectory run) {
+    static RunSummary of(Path root, RunDirectory run) {
         String id = root.relativize(run.path()).toString().replace('\\', '/');
         Optional<RunInfo> info = run.readInfo();
         Verdict verdict = null;

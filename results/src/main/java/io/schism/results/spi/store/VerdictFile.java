@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  * @param notes remarks that do not affect the verdict, one sentence each
  * @param checkers one entry per checker
  */
-public record VerdictFile(
+record VerdictFile(
         Verdict verdict,
         String reason,
         int formatVersion,
@@ -49,7 +49,7 @@ public record VerdictFile(
         Objects.requireNonNull(verdict, "verdict");
     }
 
-    public static VerdictFile of(
+    static VerdictFile of(
             CheckResult result, List<String> notes, Classification classification, boolean failedFast) {
         return new VerdictFile(
                 result.verdict(),
@@ -84,7 +84,7 @@ public record VerdictFile(
     }
 
     /** Parses a verdict id. An unrecognized id yields {@link Verdict#UNKNOWN}, never {@link Verdict#VALID}. */
-    public static Verdict verdict(String id) {
+    static Verdict verdict(String id) {
         return Arrays.stream(Verdict.values())
                 .filter(verdict -> verdict.id().equals(id))
                 .findFirst()

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * Infers the state of a member from what it sends and writes, so a change shows only once the member acts on it. This
  * serves to draw the member, never to check it. Not thread-safe.
  */
-public final class MemberModel {
+final class MemberModel {
     private static final String FOLLOWER = "follower";
     private static final String LEADER = "leader";
 
@@ -28,7 +28,7 @@ public final class MemberModel {
     private TermLog log = TermLog.EMPTY;
     private @Nullable String value;
 
-    public MemberModel(String name) {
+    MemberModel(String name) {
         this.name = name;
     }
 
@@ -36,7 +36,7 @@ public final class MemberModel {
         return new Member(name, role, term, vote, List.copyOf(votes), Math.min(commit, log.last()), log, value);
     }
 
-    public void sent(RaftMessage message, MemberModel receiver) {
+    void sent(RaftMessage message, MemberModel receiver) {
         MessageType type = message.type();
         if (type == MessageType.PRE_VOTE && message.term() >= term) {
             role = "pre-candidate";
@@ -93,7 +93,7 @@ public final class MemberModel {
         commit = Math.max(commit, response.commit());
     }
 
-    public void delivered(RaftMessage message) {
+    void delivered(RaftMessage message) {
         // A member that learns of a later term from a response steps down without sending anything.
         if (message.type() == MessageType.VOTE_RESPONSE || message.type() == MessageType.APPEND_RESPONSE) {
             enter(message.term());
@@ -110,7 +110,7 @@ public final class MemberModel {
         }
     }
 
-    public void written(Written write) {
+    void written(Written write) {
         HardState state = write.state();
         if (state != null && state.term() >= term) {
             boolean campaigns = state.term() > term && state.vote().equals(name);
@@ -132,7 +132,7 @@ public final class MemberModel {
         value = null;
     }
 
-    public void applied(String newValue) {
+    void applied(String newValue) {
         value = newValue;
     }
 

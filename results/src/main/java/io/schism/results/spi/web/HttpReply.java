@@ -7,8 +7,8 @@ import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 
 /** Sends HTTP responses, with headers that stop a browser from executing a file recorded in a run as a web page. */
-public final class HttpReply {
-    public static final int FORBIDDEN = 403;
+final class HttpReply {
+    static final int FORBIDDEN = 403;
     static final int NOT_ALLOWED = 405;
     static final int INTERNAL_ERROR = 500;
 
@@ -46,7 +46,7 @@ public final class HttpReply {
     }
 
     /** Sends a one-line error message. */
-    public static void text(HttpExchange exchange, int status, String line) throws IOException {
+    static void text(HttpExchange exchange, int status, String line) throws IOException {
         send(exchange, status, TEXT, line + "\n");
     }
 

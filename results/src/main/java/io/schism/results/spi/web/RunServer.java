@@ -9,16 +9,16 @@ import java.util.Optional;
 import java.util.Set;
 
 /** Serves a runs directory, read-only: a filterable list, reports and files. Thread-safe. */
-public final class RunServer {
+final class RunServer {
     private static final Set<String> METHODS = Set.of("GET", "HEAD");
 
     private final RunStore store;
 
-    public RunServer(RunStore store) {
+    RunServer(RunStore store) {
         this.store = store;
     }
 
-    public void handle(HttpExchange exchange) throws IOException {
+    void handle(HttpExchange exchange) throws IOException {
         try {
             if (!METHODS.contains(exchange.getRequestMethod())) {
                 HttpReply.text(exchange, HttpReply.NOT_ALLOWED, "this server is read-only; use GET or HEAD");

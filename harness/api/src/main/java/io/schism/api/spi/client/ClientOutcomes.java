@@ -16,7 +16,7 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** Converts the return value or exception of a {@link ClusterClient} to an {@link Outcome}. */
-public final class ClientOutcomes {
+final class ClientOutcomes {
     private ClientOutcomes() {}
 
     /**
@@ -25,7 +25,7 @@ public final class ClientOutcomes {
      *
      * @param toOutcome maps the normalized response to the outcome
      */
-    public static Outcome of(
+    static Outcome of(
             ClusterClient client,
             String operation,
             List<Object> arguments,
@@ -56,7 +56,7 @@ public final class ClientOutcomes {
      * Normalizes a response for the history: integers become {@link Long} and collections become lists. Sets are
      * sorted, because equal sets may iterate in different orders.
      */
-    public static @Nullable Object normalize(@Nullable Object response) {
+    static @Nullable Object normalize(@Nullable Object response) {
         if (response instanceof Integer || response instanceof Short || response instanceof Byte) {
             return ((Number) response).longValue();
         }

@@ -6,7 +6,7 @@ import java.util.List;
 
 /** The guarantee of a user-defined system, expressed as the workload that checks it. */
 @FunctionalInterface
-public interface Specification {
+interface Specification {
     /** The names of the built-in workloads that any user-defined system can run. */
     List<String> NAMES = List.of("register", "set", "counter", "append", "wr", "unique-ids", FencingWorkload.NAME);
 

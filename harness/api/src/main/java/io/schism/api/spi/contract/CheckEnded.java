@@ -5,7 +5,7 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** Ends a check with a result other than success. */
-public final class CheckEnded extends RuntimeException {
+final class CheckEnded extends RuntimeException {
     private static final long serialVersionUID = 1;
 
     private final ContractReport.Status status;
@@ -36,7 +36,7 @@ public final class CheckEnded extends RuntimeException {
                 : String.valueOf(value);
     }
 
-    public ContractReport.Status status() {
+    ContractReport.Status status() {
         return status;
     }
 }

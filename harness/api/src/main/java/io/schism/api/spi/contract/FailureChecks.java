@@ -15,7 +15,7 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /** The checks of a {@link Contract} that stop or isolate nodes. Each heals its fault, whatever its result. */
-public record FailureChecks(Probe probe) {
+record FailureChecks(Probe probe) {
     public void timeouts() {
         Node node = probe.writableNode();
         String key = probe.newKey();

@@ -21,7 +21,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 
 /** Opens sessions and makes bounded, retried calls for the checks of one {@link Contract}. */
-public final class Probe {
+final class Probe {
     /** How much longer than its timeout a call may take, on a busy machine. */
     private static final Duration GRACE = Duration.ofSeconds(3);
 
@@ -32,7 +32,7 @@ public final class Probe {
     private final long startedAt = System.nanoTime();
     private final AtomicLong keys = new AtomicLong();
 
-    public Probe(Contract contract) {
+    Probe(Contract contract) {
         this.contract = contract;
     }
 
@@ -49,7 +49,7 @@ public final class Probe {
         return prefix + keys.incrementAndGet();
     }
 
-    public void awaitReady() {
+    void awaitReady() {
         var unused = Readiness.await(contract.environment(), contract.database(), contract.readyTimeout());
     }
 
@@ -70,7 +70,7 @@ public final class Probe {
     }
 
     /** Fails the check if the client itself has failed, which a retry would hide. */
-    public void requireWorkingClient() {
+    void requireWorkingClient() {
         for (Node node : nodes()) {
             Lifecycle.of(contract.database())
                     .clientFailure(node, Duration.ofNanos(System.nanoTime() - startedAt))

@@ -28,7 +28,7 @@ import java.util.Optional;
 import java.util.Set;
 
 /** The checks of a {@link Contract} that inject no fault. */
-public record RequestChecks(Probe probe) {
+record RequestChecks(Probe probe) {
     public void capabilities() {
         Set<Class<?>> declared = probe.contract().database().capabilities();
         if (declared.isEmpty()) {

@@ -45,7 +45,7 @@ public final class ProgressLine implements AutoCloseable {
     }
 
     /** Starts displaying the progress of a run with the given time limit. */
-    public void follow(RunProgress run, Duration limit) {
+    void follow(RunProgress run, Duration limit) {
         follow(() -> status(run, limit));
     }
 

@@ -13,7 +13,7 @@ public final class SafeWriter extends PrintWriter {
     private final PrintWriter target;
 
     /** Wraps a writer. Closing this writer also closes the target. */
-    public SafeWriter(PrintWriter target) {
+    SafeWriter(PrintWriter target) {
         super(new Escaping(target), true);
         this.target = target;
     }
@@ -22,7 +22,7 @@ public final class SafeWriter extends PrintWriter {
      * Prints text without escaping, for Schism's own escape sequences. Any external text in it must already be
      * sanitized.
      */
-    public static void printTrusted(PrintWriter out, String text) {
+    static void printTrusted(PrintWriter out, String text) {
         if (out instanceof SafeWriter safe) {
             printTrusted(safe.target, text);
         } else {

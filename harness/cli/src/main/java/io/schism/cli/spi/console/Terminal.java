@@ -5,7 +5,7 @@ import java.io.IOException;
 import java.time.Duration;
 
 /** The standard output streams and their terminal capabilities. */
-public enum Terminal {
+enum Terminal {
     OUT("1"),
     ERR("2");
 

@@ -18,11 +18,11 @@ import java.util.Set;
 import java.util.function.Consumer;
 
 /** Starts a cluster, checks its adapter against the {@link Contract}, and removes the cluster. */
-public final class ContractRun {
+final class ContractRun {
     private ContractRun() {}
 
     /** Implements {@link Doctor#checkContract}. */
-    public static ContractReport execute(
+    static ContractReport execute(
             RunConfiguration configuration, Consumer<String> progress, Consumer<ContractReport.Result> listener) {
         Database system = RunFacts.system(configuration, configuration.selectedWorkload(), false, progress);
         Path directory = createDirectory();

@@ -106,7 +106,7 @@ public final class Recorder implements HistoryArchive, AutoCloseable {
     }
 
     /** Records a completion with the kind of its error. */
-    public Operation record(
+    Operation record(
             int process,
             Operation.Type type,
             String f,

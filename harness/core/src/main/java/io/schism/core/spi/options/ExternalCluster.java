@@ -10,12 +10,12 @@ import io.schism.results.spec.TestKey;
 import java.util.stream.Collectors;
 
 /** The defaults and restrictions of a run against a cluster that has other users ({@code --endpoints}). */
-public final class ExternalCluster {
+final class ExternalCluster {
     /** The default of {@code --rate}. */
-    public static final double RATE = 100;
+    static final double RATE = 100;
 
     /** The only allowed value of {@code --faults}. */
-    public static final String FAULTS = "none";
+    static final String FAULTS = "none";
 
     /** Some workloads rewrite a growing value, so the stored bytes are quadratic in the operations per key. */
     private static final int MAX_OPERATIONS_PER_KEY = 1_000;
@@ -27,7 +27,7 @@ public final class ExternalCluster {
      *
      * @throws IllegalArgumentException if an option is unsafe there, or would be ignored
      */
-    public static Database attach(RunConfiguration run, SystemOptions options) {
+    static Database attach(RunConfiguration run, SystemOptions options) {
         if (!(run.system() instanceof Attachable system)) {
             String others = run.plugins().systems().stream()
                     .filter(other -> other instanceof Attachable && !(other instanceof ClientProgramProvider))

@@ -162,7 +162,7 @@ public final class RunConfiguration {
     }
 
     /** Returns the test with all defaults and implied settings. With a plan, it has no other keys about faults. */
-    public TestSpec effective() {
+    TestSpec effective() {
         return plan().map(effective::withPlan).orElse(effective);
     }
 
@@ -177,7 +177,7 @@ public final class RunConfiguration {
     }
 
     /** Returns the effective value of a key; empty if it is not set and has no default. */
-    public <T> Optional<T> find(TestKey<T> key) {
+    <T> Optional<T> find(TestKey<T> key) {
         return effective.find(key);
     }
 
@@ -189,7 +189,7 @@ public final class RunConfiguration {
         return selection.system();
     }
 
-    public EnvironmentProvider environmentProvider() {
+    EnvironmentProvider environmentProvider() {
         return selection.environment();
     }
 
@@ -197,11 +197,11 @@ public final class RunConfiguration {
         return selection.workload();
     }
 
-    public Containers containers() {
+    Containers containers() {
         return selection.containers();
     }
 
-    public List<String> hosts() {
+    List<String> hosts() {
         return get(TestKey.HOSTS);
     }
 
@@ -257,15 +257,15 @@ public final class RunConfiguration {
         return get(TestKey.TIME_LIMIT);
     }
 
-    public double rate() {
+    double rate() {
         return get(TestKey.RATE);
     }
 
-    public int concurrency() {
+    int concurrency() {
         return Integer.parseInt(get(TestKey.CONCURRENCY));
     }
 
-    public int operationsPerKey() {
+    int operationsPerKey() {
         return get(TestKey.OPS_PER_KEY);
     }
 
@@ -277,7 +277,7 @@ public final class RunConfiguration {
         return get(TestKey.SET);
     }
 
-    public Optional<String> program() {
+    Optional<String> program() {
         return find(TestKey.BINARY);
     }
 
@@ -308,7 +308,7 @@ public final class RunConfiguration {
                 find(TestKey.MAX_ERRORS).flatMap(Limits::percentage));
     }
 
-    public List<String> commandLine() {
+    List<String> commandLine() {
         return commandLine;
     }
 
@@ -323,7 +323,7 @@ public final class RunConfiguration {
     }
 
     /** Returns the initial members of the cluster, in order. */
-    public List<Node> members() {
+    List<Node> members() {
         int first = TestDefaults.of(system()).firstNodeNumber();
         return IntStream.range(first, first + nodes())
                 .mapToObj(number -> new Node("n" + number))

@@ -15,7 +15,7 @@ import java.util.SplittableRandom;
 import java.util.TreeMap;
 
 /** Chooses the settings that a targeted run, and its replay, add to those of the user. */
-public final class TargetedSettings {
+final class TargetedSettings {
     /** The election timeout that holds on an idle machine with a core for each node. */
     private static final Duration SHORTEST = Duration.ofMillis(100);
 
@@ -25,7 +25,7 @@ public final class TargetedSettings {
     private TargetedSettings() {}
 
     /** Returns the shortest timeouts that this machine sustains now, or none if the user has set one of them. */
-    public static Map<String, String> shortTimeouts(TestDefaults defaults, int nodes, Map<String, String> explicit) {
+    static Map<String, String> shortTimeouts(TestDefaults defaults, int nodes, Map<String, String> explicit) {
         Set<String> names = defaults.shortTimeoutSettings(LONGEST).keySet();
         if (names.isEmpty() || !Collections.disjoint(names, explicit.keySet())) {
             return Map.of();
@@ -46,7 +46,7 @@ public final class TargetedSettings {
     }
 
     /** Returns the seed's choice among the {@link TestDefaults#variedSettings}. */
-    public static Map<String, String> varied(TestDefaults defaults, long seed, Map<String, String> explicit) {
+    static Map<String, String> varied(TestDefaults defaults, long seed, Map<String, String> explicit) {
         SplittableRandom random = new SplittableRandom(seed);
         Map<String, String> chosen = new HashMap<>();
         new TreeMap<>(defaults.variedSettings(explicit))
@@ -55,7 +55,7 @@ public final class TargetedSettings {
     }
 
     /** Returns the settings that the faults of a stored run were timed for, or none if the plan is not of such a run. */
-    public static Map<String, String> ofReplay(DatabaseProvider system, Path plan, Map<String, String> explicit) {
+    static Map<String, String> ofReplay(DatabaseProvider system, Path plan, Map<String, String> explicit) {
         if (!RunStore.isFaultLog(plan)) {
             return Map.of();
         }

@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  * A child-first class loader for plug-ins, which may need other library versions than Schism. Schism's own classes are
  * always loaded from the parent.
  */
-public final class PluginClassLoader extends URLClassLoader {
+final class PluginClassLoader extends URLClassLoader {
     private static final String CLASS = ".class";
     private static final String SCHISM_PACKAGE = "io.schism.";
     private static final String SERVICES = "META-INF/services/";
@@ -58,7 +58,7 @@ public final class PluginClassLoader extends URLClassLoader {
      * Resolves a class path. Each entry is a jar (with its libraries in a sibling {@code lib} directory), a directory
      * of classes, or the {@code target} directory of a Maven project.
      */
-    public static Plugins.ClassPath resolve(String paths) {
+    static Plugins.ClassPath resolve(String paths) {
         Set<Path> pluginEntries = new LinkedHashSet<>();
         Set<Path> libraries = new LinkedHashSet<>();
         for (String entry : paths.split(File.pathSeparator)) {

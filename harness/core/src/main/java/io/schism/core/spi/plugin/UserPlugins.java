@@ -9,11 +9,11 @@ import java.lang.reflect.Modifier;
 import java.util.ServiceConfigurationError;
 
 /** Loads the user's own classes for the {@code --plugin} option. */
-public final class UserPlugins {
+final class UserPlugins {
     private UserPlugins() {}
 
     /** Implements {@link Plugins#withUsers}. */
-    public static Plugins load(String path) {
+    static Plugins load(String path) {
         PluginClassLoader classes = PluginClassLoader.of(path);
         try {
             Plugins plugins = Plugins.load(

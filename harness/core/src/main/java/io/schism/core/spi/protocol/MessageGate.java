@@ -31,7 +31,7 @@ public final class MessageGate implements MessageControl {
 
     private record Hold(HeldMessage message, long interceptor, CompletableFuture<Fate> fate) {}
 
-    public MessageGate(Optional<String> unsupportedReason) {
+    MessageGate(Optional<String> unsupportedReason) {
         this.unsupportedReason = unsupportedReason;
     }
 
@@ -71,12 +71,12 @@ public final class MessageGate implements MessageControl {
         return hold != null && hold.fate().complete(fate);
     }
 
-    public boolean hasInterceptors() {
+    boolean hasInterceptors() {
         return !interceptors.isEmpty();
     }
 
     /** Returns the fate of a message, once an interceptor has dropped it or all have let it pass. */
-    public CompletableFuture<Fate> decide(Link link, Sent sent) {
+    CompletableFuture<Fate> decide(Link link, Sent sent) {
         Message message = new Message(
                 link, sent.message().type().id(), sent.message().rejected(), ProtocolReport.label(sent.message()));
         return decideAfter(Long.MIN_VALUE, message, sent);

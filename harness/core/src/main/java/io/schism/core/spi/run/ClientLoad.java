@@ -31,7 +31,7 @@ import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /** Drives the workload of a run through its phases. Only {@link #stop} is thread-safe. */
-public final class ClientLoad {
+final class ClientLoad {
     /**
      * The margin by which the engine's call timeout exceeds the client's. The client should time out first, because its
      * error is more informative.
@@ -49,7 +49,7 @@ public final class ClientLoad {
     private volatile @Nullable Engine engine;
     private volatile boolean stopped;
 
-    public ClientLoad(RunContext run) {
+    ClientLoad(RunContext run) {
         this.run = run;
         this.configuration = run.configuration();
         this.workload = configuration.selectedWorkload();
@@ -59,12 +59,12 @@ public final class ClientLoad {
         var unused = workload.generator(options).next(Context.of(options.concurrency(), options.seed()));
     }
 
-    public int concurrency() {
+    int concurrency() {
         return options.concurrency();
     }
 
     /** Preloads a cluster that is ready, and narrows the workload to what its server implements. */
-    public void prepare(Environment environment) {
+    void prepare(Environment environment) {
         long bytes = configuration.get(TestKey.PRELOAD);
         if (bytes > 0) {
             run.progress().enter(Phase.PRELOADING);
@@ -84,7 +84,7 @@ public final class ClientLoad {
     }
 
     /** Returns how the prepared workload is checked. */
-    public OnlineChecking.Options checking() {
+    OnlineChecking.Options checking() {
         return new OnlineChecking.Options(
                 workload.runCheckers(
                         options, SystemWorkloads.of(configuration.system()).guarantees(configuration.settings())),
@@ -94,7 +94,7 @@ public final class ClientLoad {
     }
 
     /** Creates the engine for the main phase and the final reads. The caller closes it. */
-    public Engine connect(Environment environment, RunRecording recording) {
+    Engine connect(Environment environment, RunRecording recording) {
         Engine created = newEngine(environment, recording.recorder);
         engine = created;
         if (stopped) {
@@ -112,12 +112,12 @@ public final class ClientLoad {
     }
 
     /** Runs the main phase until the workload ends or {@code done} holds. */
-    public void runMainPhase(Engine clients, BooleanSupplier done) {
+    void runMainPhase(Engine clients, BooleanSupplier done) {
         ended(clients.run(workload.pacedGenerator(options), run.events()::behind, done));
     }
 
     /** Runs the final phase or, after a violation, only its {@linkplain FinalPhase#finalReads reads}. */
-    public void runFinalReads(Engine clients, boolean failedFast) {
+    void runFinalReads(Engine clients, boolean failedFast) {
         run.progress().enter(Phase.FINAL_READS);
         run.events().catchUp();
         FinalPhase phase = finalPhase.end();
@@ -130,7 +130,7 @@ public final class ClientLoad {
         }
     }
 
-    public RunRecovery.Probe probe(Environment environment) {
+    RunRecovery.Probe probe(Environment environment) {
         return (recorder, done) -> {
             try (Engine probe = newEngine(environment, recorder)) {
                 return probe.run(workload.pacedGenerator(options), () -> false, done);
@@ -139,7 +139,7 @@ public final class ClientLoad {
     }
 
     /** Ends the current phase, or the first one as soon as it starts. Returns whether the clients exist yet. */
-    public boolean stop() {
+    boolean stop() {
         stopped = true;
         Engine current = engine;
         if (current != null) {

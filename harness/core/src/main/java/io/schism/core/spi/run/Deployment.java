@@ -48,7 +48,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The nodes of a run and the sources that observe them, from setup to teardown. Not thread-safe. */
-public final class Deployment implements AutoCloseable {
+final class Deployment implements AutoCloseable {
     private final RunContext run;
     private final RunConfiguration configuration;
     private final Database system;
@@ -64,7 +64,7 @@ public final class Deployment implements AutoCloseable {
     private boolean prepared;
     private String faults = "";
 
-    public Deployment(RunContext run, RunDirectory directory) {
+    Deployment(RunContext run, RunDirectory directory) {
         this.run = run;
         this.configuration = run.configuration();
         this.system = run.system();
@@ -77,7 +77,7 @@ public final class Deployment implements AutoCloseable {
      *
      * @param raftObserver see {@link TestRun#observeRaft}
      */
-    public void prepare(Consumer<RaftEvent> raftObserver) {
+    void prepare(Consumer<RaftEvent> raftObserver) {
         FaultPlanning planning = run.planning();
         boolean disks = planning.needs().contains(Control.DISKS)
                 || (configuration.placement() == Placement.PROCESSES
@@ -107,7 +107,7 @@ public final class Deployment implements AutoCloseable {
     }
 
     /** Returns a phrase that describes the faults, such as {@code with 5 faults}. */
-    public String describeFaults() {
+    String describeFaults() {
         return faults;
     }
 
@@ -122,7 +122,7 @@ public final class Deployment implements AutoCloseable {
 
     /** Starts the nodes and waits until they are ready. Fits the faults again if the nodes turn out to have another
      * election timeout, or to report no leader. */
-    public void start() {
+    void start() {
         Environment environment = environment();
         Consumer<String> progressLog = run.progressLog();
         String verb = configuration.endpoints().isEmpty() ? "starting " : "connecting to ";
@@ -152,46 +152,46 @@ public final class Deployment implements AutoCloseable {
     }
 
     /** Lets the system examine its recovered cluster. */
-    public void inspect() {
+    void inspect() {
         Lifecycle.of(system).inspect(environment());
     }
 
-    public Environment environment() {
+    Environment environment() {
         return Objects.requireNonNull(environment);
     }
 
-    public Controls controls() {
+    Controls controls() {
         return Objects.requireNonNull(controls);
     }
 
-    public MessageGate messages() {
+    MessageGate messages() {
         return Objects.requireNonNull(messages);
     }
 
     /** Publishes log lines and role changes until the nodes have stopped. */
-    public void watchLogs() {
+    void watchLogs() {
         sources.push(RoleWatch.start(system, environment(), events)::close);
     }
 
-    public ResourceWatch watchResources() {
+    ResourceWatch watchResources() {
         return ResourceWatch.start(environment(), events, configuration.get(TestKey.TRACK_HEAP));
     }
 
     /** Starts polling the status of the nodes. Returns null if the system does not support {@link Replica}. */
     @Nullable
-    public ReplicaWatch watchReplicas() {
+    ReplicaWatch watchReplicas() {
         return system.capabilities().contains(Replica.class)
                 ? ReplicaWatch.start(
                         system, environment(), events, configuration.get(TestKey.PRELOAD), configuration.sweeps())
                 : null;
     }
 
-    public Supervisor supervise(IncidentLog incidents) {
+    Supervisor supervise(IncidentLog incidents) {
         return Supervisor.start(environment(), system, controls(), incidents, events);
     }
 
     /** Returns the checkers that the system added when this was closed. */
-    public List<Checker> systemCheckers() {
+    List<Checker> systemCheckers() {
         return systemCheckers;
     }
 
@@ -201,7 +201,7 @@ public final class Deployment implements AutoCloseable {
      *
      * @throws EnvironmentException after a stop request, whose interrupt most likely caused the failure
      */
-    public void abandon(Throwable failure) {
+    void abandon(Throwable failure) {
         try (EventBus stream = run.events()) {
             close();
         }

@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * and does the final reads as usual, which shows whether the damage is permanent. With a baseline, only a violation
  * that it does not accept ends the workload. Thread-safe.
  */
-public final class FailFast {
+final class FailFast {
     /** The shortest time between the starts of two reviews. A new failure ends the workload after two of them. */
     private static final Duration REVIEW_INTERVAL = Duration.ofSeconds(2);
 
@@ -50,7 +50,7 @@ public final class FailFast {
     /** The latest decisions. Only the reviewing thread uses them. */
     private List<Decision> reviewed = List.of();
 
-    public FailFast(RunContext run) {
+    FailFast(RunContext run) {
         this.interactive = run.planning().interactive();
         this.enabled = run.configuration().get(TestKey.FAIL_FAST);
         this.keepsData = run.configuration().test().find(TestKey.KEEP_DATA).orElse(true);
@@ -61,7 +61,7 @@ public final class FailFast {
     }
 
     /** Acts on a violation that preceded the workload, such as one in the first election. Call this once it runs. */
-    public void workloadStarted() {
+    void workloadStarted() {
         progress.verdictSoFar().ifPresent(this::onVerdict);
     }
 
@@ -87,7 +87,7 @@ public final class FailFast {
     }
 
     /** Lets the run continue past the violations that a review accepts. Call this before the workload starts. */
-    public void reviewWith(Review review) {
+    void reviewWith(Review review) {
         reviewer = DaemonThread.of("schism-baseline", () -> reviewWhileRunning(review));
     }
 
@@ -140,7 +140,7 @@ public final class FailFast {
     }
 
     /** Returns whether the workload must end, or has ended, because of a violation. */
-    public boolean triggered() {
+    boolean triggered() {
         return stoppedAfter != null;
     }
 
@@ -152,7 +152,7 @@ public final class FailFast {
     }
 
     /** Ends the reviews. If the run was stopped, keeps the nodes' data beyond the teardown and adds a note. */
-    public void conclude(Environment environment, EventStream events) {
+    void conclude(Environment environment, EventStream events) {
         Optional.ofNullable(reviewer).ifPresent(Thread::interrupt);
         describe().ifPresent(stopped -> {
             String data = "";
@@ -170,7 +170,7 @@ public final class FailFast {
      * Returns the result of the run. If the run was stopped for a violation that the final check retracted, a valid
      * result becomes unknown, because the run did not last as long as requested.
      */
-    public CheckResult confirm(CheckResult result) {
+    CheckResult confirm(CheckResult result) {
         Optional<String> stopped = describe();
         if (stopped.isEmpty() || result.verdict() != Verdict.VALID) {
             return result;

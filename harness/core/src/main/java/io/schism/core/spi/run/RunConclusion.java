@@ -38,7 +38,7 @@ import java.util.Optional;
 import java.util.function.Supplier;
 
 /** Finishes checking a run, and writes its verdict and report. Not thread-safe. */
-public final class RunConclusion {
+final class RunConclusion {
     private final RunContext run;
     private final RunRecording recording;
     private final RunDirectory directory;
@@ -53,7 +53,7 @@ public final class RunConclusion {
      *
      * @param systemCheckers supplies the checkers that the system adds at teardown, which read the whole history again
      */
-    public RunConclusion(RunContext run, RunRecording recording, Supplier<List<Checker>> systemCheckers) {
+    RunConclusion(RunContext run, RunRecording recording, Supplier<List<Checker>> systemCheckers) {
         this.run = run;
         this.recording = recording;
         this.directory = recording.directory;
@@ -79,7 +79,7 @@ public final class RunConclusion {
     }
 
     /** Stores an interactive run, whose workload has just ended, as the run that replays it. */
-    public void storeAsReplay() {
+    void storeAsReplay() {
         TestSpec changes = TestSpec.EMPTY
                 .with(
                         TestKey.TIME_LIMIT,
@@ -91,12 +91,12 @@ public final class RunConclusion {
     }
 
     /** Makes {@link #check} compare the replicas, whose final states have been recorded. */
-    public void compareReplicas() {
+    void compareReplicas() {
         replicas.settled();
     }
 
     /** Returns the combined result of all checkers and sources. Call this once, after the recording has closed. */
-    public CheckResult check() {
+    CheckResult check() {
         run.progress().enter(Phase.CHECKING);
         run.progressLog().accept("checking " + Formats.count(recording.activity.invocations(), "operation"));
         return recording.checking.finish();
@@ -116,7 +116,7 @@ public final class RunConclusion {
     }
 
     /** Stores the result at once, so that it remains whatever follows, and then reaches the verdict. */
-    public RunOutcome write(CheckResult result, Baseline baseline, boolean failedFast) {
+    RunOutcome write(CheckResult result, Baseline baseline, boolean failedFast) {
         run.progress().enter(Phase.REPORTING);
         info = info.endedAt(Instant.now());
         directory.writeInfo(info);

@@ -13,7 +13,7 @@ import java.util.function.Consumer;
  *
  * @param progressLog receives one-line progress messages
  */
-public record RunContext(
+record RunContext(
         RunConfiguration configuration,
         Database system,
         FaultPlanning planning,
@@ -21,7 +21,7 @@ public record RunContext(
         RunProgress progress,
         RunProblems problems,
         Consumer<String> progressLog) {
-    public static RunContext of(RunConfiguration configuration, Consumer<String> progressLog, boolean interactive) {
+    static RunContext of(RunConfiguration configuration, Consumer<String> progressLog, boolean interactive) {
         EventBus events = new EventBus(configuration.checkBudget());
         FaultPlanning planning = new FaultPlanning(configuration, events, interactive);
         boolean versions = planning.needs().contains(Control.VERSIONS);

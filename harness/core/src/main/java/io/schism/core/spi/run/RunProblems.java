@@ -56,7 +56,7 @@ public final class RunProblems implements ResultSource {
     }
 
     /** Records a result that the history alone does not show. */
-    public void add(CheckResult result) {
+    void add(CheckResult result) {
         findings.add(result);
     }
 
@@ -72,7 +72,7 @@ public final class RunProblems implements ResultSource {
      * Records that the harness could not finish the run. This finding is listed first, because it explains other
      * unknown results.
      */
-    public void harnessFailed(String reason) {
+    void harnessFailed(String reason) {
         findings.add(0, CheckResult.unknown("harness", reason));
     }
 

@@ -62,7 +62,7 @@ public final class RunProgress {
         events.subscribeDirect(InterimVerdict.Changed.class, event -> verdict = event.verdict());
     }
 
-    public void enter(Phase phase) {
+    void enter(Phase phase) {
         phaseStart = new PhaseStart(phase, System.nanoTime());
     }
 
@@ -72,16 +72,16 @@ public final class RunProgress {
     }
 
     /** Returns whether the run was stopped early. */
-    public boolean stopped() {
+    boolean stopped() {
         return stoppedAfter != null;
     }
 
     /** Returns how long the phase had been running when the stop was requested, or zero if the run was not stopped. */
-    public Duration stoppedAfter() {
+    Duration stoppedAfter() {
         return Objects.requireNonNullElse(stoppedAfter, Duration.ZERO);
     }
 
-    public void follow(Engine currentEngine) {
+    void follow(Engine currentEngine) {
         engine = currentEngine;
     }
 

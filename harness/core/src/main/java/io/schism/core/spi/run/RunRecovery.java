@@ -31,7 +31,7 @@ import java.util.stream.Stream;
  * Applies the {@link RecoveryCheck} to a run: after healing, all nodes must become ready, every replica must catch up,
  * and both reads and writes must be served. Not thread-safe.
  */
-public final class RunRecovery implements RecoveryCheck.Run {
+final class RunRecovery implements RecoveryCheck.Run {
     private static final Duration MIN_STALL = Duration.ofSeconds(30);
     private static final int MIN_STALL_ELECTIONS = 10;
 
@@ -58,7 +58,7 @@ public final class RunRecovery implements RecoveryCheck.Run {
         PhaseEnd run(Recorder recorder, BooleanSupplier done);
     }
 
-    public RunRecovery(RunContext run, RunRecording recording, Supervisor supervisor, NemesisSummary nemesis) {
+    RunRecovery(RunContext run, RunRecording recording, Supervisor supervisor, NemesisSummary nemesis) {
         this.configuration = run.configuration();
         this.events = run.events();
         this.problems = run.problems();
@@ -76,7 +76,7 @@ public final class RunRecovery implements RecoveryCheck.Run {
     }
 
     /** Waits for all nodes to become ready, and records it in the verdict if they do not. */
-    public void awaitReady() {
+    void awaitReady() {
         Optional<String> problem = check.awaitReady(configuration.readyTimeout());
         ready = problem.isEmpty();
         problem.ifPresent(reason -> {
@@ -88,7 +88,7 @@ public final class RunRecovery implements RecoveryCheck.Run {
     }
 
     /** Waits for the replicas to catch up, and has their final states recorded. */
-    public void awaitReplicas(ReplicaWatch replicas) {
+    void awaitReplicas(ReplicaWatch replicas) {
         List<Node> stuck = replicas.conclude(demandsProgress() ? stallLimit : Duration.ZERO);
         if (!stuck.isEmpty() && demandsProgress()) {
             var unused = check.stalled(
@@ -103,7 +103,7 @@ public final class RunRecovery implements RecoveryCheck.Run {
      * If the history ends in an outage, sends more requests to find out whether it has ended. They are not part of the
      * history, so call this only after the final reads and {@link #awaitReplicas}.
      */
-    public void probeOutages(Probe probe) {
+    void probeOutages(Probe probe) {
         events.catchUp();
         Outages recorded = recording.outages;
         List<Requests> suspects = Stream.of(Requests.values())

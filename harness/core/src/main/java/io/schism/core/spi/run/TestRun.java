@@ -258,7 +258,7 @@ public final class TestRun {
     }
 
     /** Returns whether {@code --fail-fast} ended the workload before its time limit. */
-    public boolean failedFast() {
+    boolean failedFast() {
         return failFast.triggered();
     }
 

@@ -16,7 +16,7 @@ import java.util.Optional;
  * A reference-counted connection shared by all clients of one node. With one connection per client, connection handling
  * would use more CPU than the requests. Thread-safe.
  */
-public final class SharedConnection {
+final class SharedConnection {
     /** The current connection to each node, which {@link #acquire} hands out. Guarded by the map's own monitor. */
     private static final Map<Peer, SharedConnection> CURRENT = new HashMap<>();
 
@@ -54,7 +54,7 @@ public final class SharedConnection {
     }
 
     /** Acquires the connection to a node. The caller must release it with {@link #release}. */
-    public static SharedConnection acquire(InetSocketAddress address, Optional<SslContext> tls) {
+    static SharedConnection acquire(InetSocketAddress address, Optional<SslContext> tls) {
         synchronized (CURRENT) {
             SharedConnection connection = CURRENT.computeIfAbsent(new Peer(address, tls, 0), SharedConnection::new);
             connection.users++;
@@ -63,7 +63,7 @@ public final class SharedConnection {
     }
 
     /** Opens a connection to the same node that is not shared and has a fixed flow-control window. Release it too. */
-    public SharedConnection withWindow(int bytes) {
+    SharedConnection withWindow(int bytes) {
         SharedConnection connection = new SharedConnection(new Peer(peer.address, peer.tls, bytes));
         synchronized (CURRENT) {
             connection.users++;
@@ -71,7 +71,7 @@ public final class SharedConnection {
         return connection;
     }
 
-    public ManagedChannel channel() {
+    ManagedChannel channel() {
         return channel;
     }
 
@@ -79,14 +79,14 @@ public final class SharedConnection {
      * Stops handing this connection to new users. Called when a call times out, because TCP retransmission backoff can
      * stall an existing connection for seconds after a partition heals.
      */
-    public void retire() {
+    void retire() {
         synchronized (CURRENT) {
             CURRENT.remove(peer, this);
         }
     }
 
     /** Releases the connection, and closes it if this was the last user. */
-    public void release() {
+    void release() {
         synchronized (CURRENT) {
             users--;
             if (users > 0) {

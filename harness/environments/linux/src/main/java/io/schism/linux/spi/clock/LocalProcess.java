@@ -12,7 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /** A local process, accessed through {@code /proc}. Needs no privileges for child processes. */
-public final class LocalProcess implements TargetProcess {
+final class LocalProcess implements TargetProcess {
     /**
      * The maximum number of polls, 1 ms apart, while waiting for the process to stop. The limit is high because a
      * thread must be scheduled before it can stop, which takes time on a busy machine.
@@ -22,7 +22,7 @@ public final class LocalProcess implements TargetProcess {
     private final long pid;
     private final Path proc;
 
-    public LocalProcess(long pid) {
+    LocalProcess(long pid) {
         this.pid = pid;
         this.proc = Path.of("/proc", Long.toString(pid));
     }
@@ -40,7 +40,7 @@ public final class LocalProcess implements TargetProcess {
     }
 
     /** Returns the address range of the vDSO in any local process. */
-    public static AddressRange vdsoOf(long pid) throws IOException {
+    static AddressRange vdsoOf(long pid) throws IOException {
         for (String line : Files.readAllLines(Path.of("/proc/" + pid + "/maps"))) {
             if (line.endsWith("[vdso]")) {
                 String[] ends = line.substring(0, line.indexOf(' ')).split("-", 2);
@@ -139,7 +139,7 @@ public final class LocalProcess implements TargetProcess {
     }
 
     /** Sleeps for the given time, so that the target process can make progress. */
-    public static void sleep(int millis) throws IOException {
+    static void sleep(int millis) throws IOException {
         try {
             Thread.sleep(millis);
         } catch (InterruptedException e) {

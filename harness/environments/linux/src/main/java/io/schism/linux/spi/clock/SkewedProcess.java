@@ -20,7 +20,7 @@ import java.util.Optional;
  * <p>The location of the jump and the order of the steps follow Chaos Mesh's TimeChaos. Schism adds the drift, and
  * places the stub in the padding, which needs neither ptrace nor a new memory mapping.
  */
-public final class SkewedProcess {
+final class SkewedProcess {
     private static final int MAX_ATTEMPTS = 50;
 
     private final TargetProcess process;
@@ -60,7 +60,7 @@ public final class SkewedProcess {
      *
      * @throws IOException if the vDSO is unreadable, has an unsupported format, or has no room for the stub
      */
-    public static SkewedProcess of(TargetProcess process) throws IOException {
+    static SkewedProcess of(TargetProcess process) throws IOException {
         AddressRange range = process.vdso();
         byte[] mapped = process.read(range.start(), Math.toIntExact(range.end() - range.start()));
         try {
@@ -90,12 +90,12 @@ public final class SkewedProcess {
     }
 
     /** Returns whether the process still runs the same program. After an exec, the vDSO has a different address. */
-    public boolean current() throws IOException {
+    boolean current() throws IOException {
         return process.vdso().equals(range);
     }
 
     /** Skews both clocks from now on, replacing any previous skew. */
-    public void skew(Skew wall, Skew monotonic) throws IOException {
+    void skew(Skew wall, Skew monotonic) throws IOException {
         whileOutsideTheVdso(() -> {
             byte[] code = stub.code();
             byte[] parameters = ClockParameters.of(wall, wallNow(), monotonic, monotonicNow())
@@ -109,18 +109,18 @@ public final class SkewedProcess {
     }
 
     /** Restores the true time. */
-    public void restore() throws IOException {
+    void restore() throws IOException {
         whileOutsideTheVdso(() -> process.write(range.start(), Arrays.copyOf(original, stubOffset)));
     }
 
     /** Returns the wall clock offset, as read back from the memory of the process. */
-    public Duration offset() throws IOException {
+    Duration offset() throws IOException {
         Optional<ClockParameters> parameters = readParameters();
         return parameters.isEmpty() ? Duration.ZERO : parameters.get().wall().offsetAt(wallNow());
     }
 
     /** Returns the monotonic clock offset, as read back from the memory of the process. */
-    public Duration monotonicOffset() throws IOException {
+    Duration monotonicOffset() throws IOException {
         Optional<ClockParameters> parameters = readParameters();
         return parameters.isEmpty()
                 ? Duration.ZERO

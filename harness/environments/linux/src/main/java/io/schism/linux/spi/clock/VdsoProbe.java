@@ -8,7 +8,7 @@ import java.util.Locale;
 import java.util.Optional;
 
 /** Uses a short-lived child process to check whether this machine allows patching the vDSO. Stateless. */
-public final class VdsoProbe {
+final class VdsoProbe {
     private static final Skew HOUR_AHEAD = new Skew(Duration.ofHours(1), 0);
     private static final Duration EXEC_TIMEOUT = Duration.ofSeconds(2);
 
@@ -17,7 +17,7 @@ public final class VdsoProbe {
     /**
      * Returns why the clock of a local process cannot be skewed, with a hint, or empty if it can. Takes about 50 ms.
      */
-    public static Optional<String> unsupportedReason() {
+    static Optional<String> unsupportedReason() {
         String system = System.getProperty("os.name", "");
         if (!system.toLowerCase(Locale.ROOT).startsWith("linux")) {
             return Optional.of("clock faults patch the vDSO, which requires Linux, but this machine runs " + system
@@ -40,7 +40,7 @@ public final class VdsoProbe {
      * Returns why the clock of the given process cannot be skewed, with a hint, or empty if it can. Restores the true
      * time afterwards.
      */
-    public static Optional<String> unsupportedReason(TargetProcess process) {
+    static Optional<String> unsupportedReason(TargetProcess process) {
         // exec renames a process and releases its parent before it maps the new vDSO.
         Polling.until(mapped -> mapped, () -> hasVdso(process), Duration.ofMillis(10), EXEC_TIMEOUT);
         try {

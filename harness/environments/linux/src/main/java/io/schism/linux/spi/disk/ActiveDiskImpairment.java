@@ -8,7 +8,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 
 /** A disk fault in effect on one disk. It fails or delays some operations and counts the affected ones. Thread-safe. */
-public abstract class ActiveDiskImpairment {
+abstract class ActiveDiskImpairment {
     /**
      * The interval at which a delayed operation checks whether its caller was killed. The caller cannot exit until the
      * operation returns.

@@ -21,7 +21,7 @@ import java.util.Optional;
  * The helper process that mounts and serves the disks of one run. It unmounts them and exits when the harness exits,
  * even after {@code kill -9}. Thread-safe; commands run one at a time.
  */
-public final class DiskProcess implements AutoCloseable {
+final class DiskProcess implements AutoCloseable {
     private static final Duration EXIT_TIMEOUT = Duration.ofSeconds(10);
     /** Ignores terminal signals, so that Ctrl-C does not unmount the disks before the nodes have stopped. */
     private static final String SCRIPT = "trap '' INT HUP TERM QUIT TSTP; exec \"$@\"";
@@ -39,7 +39,7 @@ public final class DiskProcess implements AutoCloseable {
      * @param log the file that receives the server's errors
      * @throws FaultException if the disks cannot be mounted; nothing is left behind
      */
-    public DiskProcess(boolean allowOther, List<String> disks, Path log) throws IOException {
+    DiskProcess(boolean allowOther, List<String> disks, Path log) throws IOException {
         feed = new FeedReceiver();
         List<String> command = new ArrayList<>(List.of(
                 "sh",
@@ -85,7 +85,7 @@ public final class DiskProcess implements AutoCloseable {
      * @return the command's result, such as an impairment ID
      * @throws FaultException if the command failed
      */
-    public synchronized String execute(String line) {
+    synchronized String execute(String line) {
         try {
             process.send(line);
         } catch (IOException e) {
@@ -95,7 +95,7 @@ public final class DiskProcess implements AutoCloseable {
     }
 
     /** See {@link io.schism.nemesis.control.DiskControl#listen}. */
-    public Subscription listen(Node node, Interest interest, FileListener listener) {
+    Subscription listen(Node node, Interest interest, FileListener listener) {
         Runnable remove = feed.add(node, interest, listener);
         selectReported(node);
         return () -> {
@@ -112,7 +112,7 @@ public final class DiskProcess implements AutoCloseable {
         }
     }
 
-    public Optional<InternalFailure> feedFailure() {
+    Optional<InternalFailure> feedFailure() {
         return feed.failure();
     }
 

@@ -22,13 +22,13 @@ import java.util.Random;
 import java.util.stream.Stream;
 
 /** Corrupts the data files of a stopped node. Stateless. */
-public final class FileCorruption {
+final class FileCorruption {
     private static final int CHUNK_BYTES = 1 << 16;
 
     private FileCorruption() {}
 
     /** Corrupts the newest WAL or snapshot file, verifies the change by reading it back, and returns a description. */
-    public static Result corrupt(Path root, DataFiles files, Damage damage, long seed) {
+    static Result corrupt(Path root, DataFiles files, Damage damage, long seed) {
         Random random = new Random(seed);
         try {
             Path file = newest(root, files.of(damage.part()))

@@ -47,7 +47,7 @@ public final class FuseMounts {
     }
 
     /** Unmounts lazily, even if the mount is busy. Returns whether the mount is gone. */
-    public static boolean detach(Path mount) {
+    static boolean detach(Path mount) {
         for (String program : List.of("fusermount3 -u -z", "fusermount -u -z", "umount -l")) {
             if (!all().contains(mount)) {
                 return true;
@@ -70,7 +70,7 @@ public final class FuseMounts {
      * Returns whether {@code allow_other} is permitted: always for root, otherwise only if {@code /etc/fuse.conf}
      * enables it.
      */
-    public static boolean allowOtherPermitted() {
+    static boolean allowOtherPermitted() {
         if (isRoot()) {
             return true;
         }

@@ -20,7 +20,7 @@ import java.nio.file.StandardOpenOption;
  * FeedReceiver}, an append makes no system call and never waits. If the ring is full, the journal ends. Thread-safe,
  * with one reader.
  */
-public final class SharedJournal implements Tappable.Journal {
+final class SharedJournal implements Tappable.Journal {
     private static final VarHandle COUNTER =
             MethodHandles.byteBufferViewVarHandle(long[].class, ByteOrder.nativeOrder());
     private static final int WRITTEN = 0;
@@ -41,7 +41,7 @@ public final class SharedJournal implements Tappable.Journal {
     }
 
     /** Creates an empty journal. The file has no holes, because filling one on a full disk would crash the writer. */
-    public static SharedJournal create(Path file, int mebibytes) throws IOException {
+    static SharedJournal create(Path file, int mebibytes) throws IOException {
         byte[] zeros = new byte[1 << 20];
         try (OutputStream out = Files.newOutputStream(file)) {
             for (int i = 0; i < mebibytes; i++) {

@@ -21,7 +21,7 @@ import java.util.function.Function;
  * node's process is in, so a timeout means that the link is down. Probes use a separate shell on each machine, so that
  * they do not delay rule changes. Thread-safe.
  */
-public final class LinkProbes {
+final class LinkProbes {
     private static final String TIMEOUT_SECONDS = "0.4";
 
     private final Function<Node, ? extends Machine> machine;
@@ -30,19 +30,19 @@ public final class LinkProbes {
     private final ConcurrentMap<Node, MachineShell> shells = new ConcurrentHashMap<>();
 
     /** Creates a prober that connects to {@code port}, on which nothing may listen. */
-    public LinkProbes(Function<Node, ? extends Machine> machine, Machines machines, int port) {
+    LinkProbes(Function<Node, ? extends Machine> machine, Machines machines, int port) {
         this.machine = machine;
         this.machines = machines;
         this.port = port;
     }
 
     /** Opens the shell on a node's machine ahead of time. */
-    public void prepare(Node node) {
+    void prepare(Node node) {
         shell(node);
     }
 
     /** Sends one probe per pair of nodes that the links connect. Returns empty if there are only client links. */
-    public Optional<ProbeResults> probe(Collection<Link> links) {
+    Optional<ProbeResults> probe(Collection<Link> links) {
         Map<Node, List<Link>> pairs = pairs(links);
         if (pairs.isEmpty()) {
             return Optional.empty();
@@ -105,12 +105,12 @@ public final class LinkProbes {
     }
 
     /** Ends a node's shell. The next probe opens another. */
-    public void forget(Node node) {
+    void forget(Node node) {
         Optional.ofNullable(shells.remove(node)).ifPresent(MachineShell::close);
     }
 
     /** Ends the shells. */
-    public void close() {
+    void close() {
         shells.values().forEach(MachineShell::close);
     }
 }

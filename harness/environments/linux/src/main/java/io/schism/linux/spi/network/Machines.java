@@ -17,7 +17,7 @@ import java.util.function.Function;
 import java.util.function.ToLongFunction;
 
 /** The addresses and shells of a run's machines, as used by network faults. Thread-safe. */
-public final class Machines {
+final class Machines {
     /** The prefix of error messages from {@code tc} and {@code ip}. */
     private static final String ERROR = "Error: ";
 
@@ -37,13 +37,13 @@ public final class Machines {
      * @param gateway the source address of clients on the host
      * @param executor runs commands on several machines concurrently
      */
-    public Machines(
+    Machines(
             List<Node> nodes, Function<Node, String> addresses, Shells shells, String gateway, Executor executor) {
         this(nodes, node -> List.of(node.equals(Node.CLIENTS) ? gateway : addresses.apply(node)), shells, executor);
     }
 
     /** Creates a view in which each node, and {@link Node#CLIENTS}, can have several addresses. */
-    public Machines(List<Node> nodes, Function<Node, List<String>> addresses, Shells shells, Executor executor) {
+    Machines(List<Node> nodes, Function<Node, List<String>> addresses, Shells shells, Executor executor) {
         this.nodes = List.copyOf(nodes);
         this.addresses = addresses;
         this.shells = shells;

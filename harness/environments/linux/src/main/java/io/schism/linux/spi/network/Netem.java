@@ -21,7 +21,7 @@ import java.util.stream.IntStream;
  *     empty if all packets of the link pass through it ({@link NetemBands})
  * @param affectedPackets derives the number of affected packets from the qdisc's counters
  */
-public record Netem(String arguments, OptionalDouble fraction, ToLongFunction<Counters> affectedPackets) {
+record Netem(String arguments, OptionalDouble fraction, ToLongFunction<Counters> affectedPackets) {
     /**
      * Runs a command on a machine and returns its output. Throws {@link io.schism.nemesis.FaultException} if the
      * command fails.
@@ -32,7 +32,7 @@ public record Netem(String arguments, OptionalDouble fraction, ToLongFunction<Co
     }
 
     /** The network interface through which packets leave a sidecar. */
-    public static final String DEVICE = "eth0";
+    static final String DEVICE = "eth0";
 
     /** A queue limit so high that netem never drops a packet because the queue is full. */
     private static final String LARGE_QUEUE = "netem limit 100000";

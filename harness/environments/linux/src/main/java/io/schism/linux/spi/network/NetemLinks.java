@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * Impairs links between nodes with netem. Since netem acts on outgoing packets, each direction of a link is impaired
  * separately, in the sender's sidecar. Thread-safe.
  */
-public final class NetemLinks {
+final class NetemLinks {
     private static final String PROBE_DEVICE = "schismprobe";
     private static final String UNUSED_ADDRESS = "192.0.2.1"; // RFC 5737
 
@@ -29,12 +29,12 @@ public final class NetemLinks {
     private final ConcurrentMap<Node, NetemLanes> lanes = new ConcurrentHashMap<>();
     private @Nullable String unsupportedReason; // null until probed, empty if supported
 
-    public NetemLinks(Machines sidecars) {
+    NetemLinks(Machines sidecars) {
         this.sidecars = sidecars;
     }
 
     /** Creates links that must not use netem, for the given reason. */
-    public NetemLinks(Machines sidecars, String unsupportedReason) {
+    NetemLinks(Machines sidecars, String unsupportedReason) {
         this.sidecars = sidecars;
         this.unsupportedReason = unsupportedReason;
     }
@@ -42,7 +42,7 @@ public final class NetemLinks {
     /**
      * Returns why netem is unsupported in the sidecars, or empty if it is supported. Probes once and caches the result.
      */
-    public synchronized Optional<String> unsupportedReason() {
+    synchronized Optional<String> unsupportedReason() {
         String cached = unsupportedReason;
         if (cached == null) {
             cached = probe();
@@ -86,7 +86,7 @@ public final class NetemLinks {
      *
      * @throws FaultException if the setup fails; any partial changes are rolled back
      */
-    public ActiveLinkImpairment impose(Netem netem, Collection<Link> links) {
+    ActiveLinkImpairment impose(Netem netem, Collection<Link> links) {
         Map<Node, List<String>> receivers = new TreeMap<>();
         for (Link link : links) {
             receivers.computeIfAbsent(link.from(), node -> new ArrayList<>()).add(sidecars.address(link.to()));

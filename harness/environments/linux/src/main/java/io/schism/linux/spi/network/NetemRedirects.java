@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  * run's packets through dedicated ifb devices. One device holds the {@link NetemBands}. Packets selected for
  * duplication or corruption use separate devices, as in {@link NetemLanes}, and bypass the bands. Thread-safe.
  */
-public final class NetemRedirects {
+final class NetemRedirects {
     private static final String BANDS_DEVICE = "schism0";
     private static final int PERMYRIAD = 10_000;
 
@@ -41,12 +41,12 @@ public final class NetemRedirects {
      */
     private final CopyOnWriteArrayList<String> bandAddresses = new CopyOnWriteArrayList<>();
 
-    public NetemRedirects(Machines machines) {
+    NetemRedirects(Machines machines) {
         this.machines = machines;
     }
 
     /** Returns why netem is unsupported on some host, or empty if all hosts support it. Each host is probed once. */
-    public Optional<String> unsupportedReason() {
+    Optional<String> unsupportedReason() {
         return machines.nodes().stream()
                 .flatMap(node -> unsupportedReasons.computeIfAbsent(node, this::probe).stream())
                 .findFirst();
@@ -68,7 +68,7 @@ public final class NetemRedirects {
      *
      * @throws FaultException if the setup fails; any partial changes are rolled back
      */
-    public ActiveLinkImpairment impose(Netem netem, Collection<Link> links) {
+    ActiveLinkImpairment impose(Netem netem, Collection<Link> links) {
         if (links.stream()
                 .anyMatch(link -> link.from().equals(Node.CLIENTS) || link.to().equals(Node.CLIENTS))) {
             throw new FaultException("over SSH, client links support only packet loss; omit the links parameter");

@@ -25,7 +25,7 @@ import java.util.regex.Pattern;
  * rather than the 25 ms needed to start nft, which adds up when five containers share two CPUs. If the session does not
  * work, nft is started for each change.
  */
-public final class PacketFilter {
+final class PacketFilter {
     private static final String TABLE = "schism";
     private static final Pattern PACKETS = Pattern.compile("counter packets (\\d+)");
 
@@ -40,7 +40,7 @@ public final class PacketFilter {
      *
      * @param matchers returns mutually exclusive nftables match expressions for the packets of a link
      */
-    public PacketFilter(
+    PacketFilter(
             Function<Node, ? extends Machine> machine, Machines machines, Function<LinkEnd, List<String>> matchers) {
         this.machine = machine;
         this.machines = machines;
@@ -48,7 +48,7 @@ public final class PacketFilter {
     }
 
     /** Opens a machine's nft session ahead of time, so that the first rule change is as fast as later ones. */
-    public void prepare(Node node) {
+    void prepare(Node node) {
         var unused = session(node);
     }
 
@@ -58,7 +58,7 @@ public final class PacketFilter {
      * @param rule the nftables statement for matching packets, such as {@code counter drop}
      * @throws FaultException if the setup fails; any partial changes are rolled back
      */
-    public ActiveLinkImpairment impose(String rule, Collection<Link> links) {
+    ActiveLinkImpairment impose(String rule, Collection<Link> links) {
         String chain = "i" + nextId.incrementAndGet();
         Map<Node, List<LinkEnd>> ends = machines.ends(links);
         return machines.impose(
@@ -94,7 +94,7 @@ public final class PacketFilter {
     }
 
     /** Matches all packets from or to the remote address of the link. */
-    public static List<String> matchAddress(LinkEnd end) {
+    static List<String> matchAddress(LinkEnd end) {
         return List.of((end.outgoing() ? "ip daddr " : "ip saddr ") + end.address());
     }
 
@@ -130,12 +130,12 @@ public final class PacketFilter {
     }
 
     /** Closes a node's session. The next change opens another. */
-    public void forget(Node node) {
+    void forget(Node node) {
         Optional.ofNullable(sessions.remove(node)).flatMap(nft -> nft).ifPresent(NftSession::close);
     }
 
     /** Closes the sessions. The rules are removed when the machines are cleaned up. */
-    public void close() {
+    void close() {
         sessions.values().forEach(nft -> nft.ifPresent(NftSession::close));
     }
 

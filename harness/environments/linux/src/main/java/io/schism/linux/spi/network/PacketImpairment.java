@@ -12,10 +12,10 @@ import java.util.Optional;
  * @param netem the netem configuration, or empty if netem cannot apply it
  * @param shaper the arguments for {@link io.schism.linux.internal.shaper.Shaper}, or empty if the shaper is not needed
  */
-public record PacketImpairment(String kind, Optional<String> rule, Optional<Netem> netem, Optional<String> shaper) {
+record PacketImpairment(String kind, Optional<String> rule, Optional<Netem> netem, Optional<String> shaper) {
     private static final int PERMYRIAD = 10_000;
 
-    public static PacketImpairment of(LinkImpairment impairment) {
+    static PacketImpairment of(LinkImpairment impairment) {
         if (impairment instanceof LinkImpairment.Drop) {
             return byRule(impairment, "counter drop");
         }

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * Impairs links with a {@link io.schism.linux.internal.shaper.Shaper} process in each sidecar, to which firewall rules send
  * the affected packets. The shaper starts on first use. If it dies, packets pass unimpaired. Thread-safe.
  */
-public final class ShaperLinks {
+final class ShaperLinks {
     /** Dummy links to an unused address (RFC 5737), used to test whether NFQUEUE rules can be created. */
     private static final List<LinkEnd> PROBE_LINKS =
             List.of(new LinkEnd(false, Node.CLIENTS, "192.0.2.1"), new LinkEnd(true, Node.CLIENTS, "192.0.2.1"));
@@ -32,7 +32,7 @@ public final class ShaperLinks {
      *
      * @param program the command that runs a shaper in a sidecar, without arguments
      */
-    public ShaperLinks(Machines sidecars, String program) {
+    ShaperLinks(Machines sidecars, String program) {
         this.sidecars = sidecars;
         this.program = program;
     }
@@ -49,7 +49,7 @@ public final class ShaperLinks {
      * Returns why the shaper is unsupported in the sidecars, or empty if it is supported. Probes once and caches the
      * result.
      */
-    public Optional<String> unsupportedReason() {
+    Optional<String> unsupportedReason() {
         return Optional.of(support().unsupportedReason).filter(reason -> !reason.isEmpty());
     }
 
@@ -83,7 +83,7 @@ public final class ShaperLinks {
     }
 
     /** Starts the shaper in a node's sidecar ahead of time. */
-    public void prepare(Node node) {
+    void prepare(Node node) {
         if (unsupportedReason().isEmpty()) {
             start(node);
         }
@@ -116,7 +116,7 @@ public final class ShaperLinks {
      * @param impairment the impairment in the shaper's syntax, such as {@code duplicate 0.1}
      * @throws FaultException if the setup fails; any partial changes are rolled back
      */
-    public ActiveLinkImpairment impose(String impairment, Collection<Link> links) {
+    ActiveLinkImpairment impose(String impairment, Collection<Link> links) {
         int id = nextId.incrementAndGet();
         Map<Node, List<LinkEnd>> ends = sidecars.ends(links);
         String chain = "q" + id;

@@ -1,7 +1,7 @@
 /**
  * Network faults for containers ({@link io.schism.linux.spi.network.ContainerNetwork}) and SSH hosts
  * ({@link io.schism.linux.spi.network.SshNetwork}). Links are impaired with nftables, netem or a userspace
- * shaper, and verified with probes. {@link io.schism.linux.spi.network.PacketImpairment} maps each impairment
+ * shaper, and verified with probes. {@code PacketImpairment} maps each impairment
  * to these mechanisms.
  */
 @NullMarked

@@ -16,7 +16,7 @@ import java.util.Set;
  * <p>That takes two files per thread. {@code stat} shows a thread that waits for a disk as asleep. {@code syscall} shows
  * a thread that has been woken as still blocked, until its core has handled the wake-up ({@code TASK_WAKING}).
  */
-public final class ThreadStates implements AutoCloseable {
+final class ThreadStates implements AutoCloseable {
     private static final Set<SystemCall> POLLS =
             EnumSet.of(SystemCall.EPOLL_WAIT, SystemCall.EPOLL_PWAIT, SystemCall.EPOLL_PWAIT2);
     private static final Set<SystemCall> SLEEPS = EnumSet.of(SystemCall.NANOSLEEP, SystemCall.CLOCK_NANOSLEEP);
@@ -66,7 +66,7 @@ public final class ThreadStates implements AutoCloseable {
     }
 
     /** Observes the traced process. */
-    public ThreadStates(Tracer tracer) {
+    ThreadStates(Tracer tracer) {
         this.tracer = tracer;
         tasks = new File("/proc/" + tracer.pid() + "/task");
     }
@@ -76,7 +76,7 @@ public final class ThreadStates implements AutoCloseable {
      *
      * @param heldSyncs how many threads are known to wait for a sync that will not complete yet
      */
-    public boolean idle(int heldSyncs) throws IOException {
+    boolean idle(int heldSyncs) throws IOException {
         long before = tracer.cpuNanos();
         int syncs = 0;
         for (Task thread : threads) {
@@ -98,7 +98,7 @@ public final class ThreadStates implements AutoCloseable {
     }
 
     /** Makes the threads of an idle process that wait for input look at the clock again. */
-    public void interruptPolls() {
+    void interruptPolls() {
         var unused = interrupt(POLLS);
     }
 
