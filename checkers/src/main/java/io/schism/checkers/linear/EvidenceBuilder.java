@@ -108,7 +108,10 @@ final class EvidenceBuilder {
 
     /** Returns why the failing call {@code target} is illegal, as a clause that follows "but" in the message. */
     private String reasonClause(
-            int target, ViolationReason reason, HistoryShrinker.Counterexample counterexample, List<@Nullable Object> states) {
+            int target,
+            ViolationReason reason,
+            HistoryShrinker.Counterexample counterexample,
+            List<@Nullable Object> states) {
         Action action = counterexample.calls().actionOf(target);
         if (action.impossibleReason() != null) {
             return action.impossibleReason();

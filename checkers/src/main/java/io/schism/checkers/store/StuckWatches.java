@@ -56,7 +56,8 @@ final class StuckWatches {
         boolean reported;
 
         /** The first read that the node served at the awaited revision or later. */
-        @Nullable StoreCall read;
+        @Nullable
+        StoreCall read;
 
         Wait(StoreCall first, Changes watch) {
             this.first = first;
@@ -126,7 +127,9 @@ final class StuckWatches {
                 + Witnesses.time(read.completion());
         KeyRange keys =
                 wait.watch.watched() == null ? null : wait.watch.watched().keys();
-        if (notified > 0 && wait.notifications >= MIN_NOTIFICATIONS && wait.lasted(StoreChecker.PROGRESS_TIMEOUT, poll)) {
+        if (notified > 0
+                && wait.notifications >= MIN_NOTIFICATIONS
+                && wait.lasted(StoreChecker.PROGRESS_TIMEOUT, poll)) {
             report(
                     wait,
                     poll,

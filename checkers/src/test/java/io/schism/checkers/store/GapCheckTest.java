@@ -27,7 +27,8 @@ class GapCheckTest {
             """;
 
     private static CheckResult check(String afterTheGap) {
-        return new StoreChecker().check(Lines.history(BEFORE_THE_GAP + afterTheGap.replace('~', '\n')), Budget.ofDefaults());
+        return new StoreChecker()
+                .check(Lines.history(BEFORE_THE_GAP + afterTheGap.replace('~', '\n')), Budget.ofDefaults());
     }
 
     @Test

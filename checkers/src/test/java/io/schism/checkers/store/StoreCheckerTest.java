@@ -429,7 +429,8 @@ class StoreCheckerTest {
     /** If a store does not report the lease of a key, the missing lease is not a violation. */
     @Test
     void reportsValidWhenStoreOmitsLease() {
-        CheckResult result = new StoreChecker().check(Lines.history(keysOnly("[\"a\",2,\"\",1,2,-1]")), Budget.ofDefaults());
+        CheckResult result =
+                new StoreChecker().check(Lines.history(keysOnly("[\"a\",2,\"\",1,2,-1]")), Budget.ofDefaults());
 
         assertThat(result.verdict()).as(result.reason()).isEqualTo(Verdict.VALID);
     }
@@ -466,7 +467,8 @@ class StoreCheckerTest {
                         op.process() == 8 ? node : "n1"))
                 .toList());
 
-        assertThat(new StoreChecker().check(history, Budget.ofDefaults()).reason()).isEqualTo(message);
+        assertThat(new StoreChecker().check(history, Budget.ofDefaults()).reason())
+                .isEqualTo(message);
     }
 
     @Test

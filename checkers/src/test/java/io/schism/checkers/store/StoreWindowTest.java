@@ -36,7 +36,8 @@ class StoreWindowTest {
     static Verdict assertSameVerdict(History history, String label) {
         CheckResult expected = new StoreChecker(UNBOUNDED).check(history, Budget.ofDefaults());
         for (int revisions : new int[] {1, 6, 40}) {
-            StoreChecker replay = new StoreChecker(new Retention(revisions, Duration.ZERO, Duration.ofMillis(revisions / 2)));
+            StoreChecker replay =
+                    new StoreChecker(new Retention(revisions, Duration.ZERO, Duration.ofMillis(revisions / 2)));
             String description = label + ", window " + revisions + ", expected: " + expected.reason();
             CheckResult result = replay.check(history, Budget.ofDefaults());
             assertThat(result.verdict())
@@ -84,7 +85,9 @@ class StoreWindowTest {
                 seed -> seed % 2 == 0
                         ? Simulation.run(Bug.values()[(int) (seed / 2 % Bug.values().length)], seed, 500)
                         : Mutations.mutate(EndlessStore.history(seed, 400), new Random(seed)),
-                history -> new StoreChecker(SMALL).check(history, Budget.ofDefaults()).verdict());
+                history -> new StoreChecker(SMALL)
+                        .check(history, Budget.ofDefaults())
+                        .verdict());
     }
 
     @ParameterizedTest
@@ -95,8 +98,8 @@ class StoreWindowTest {
 
     @Test
     void checksLongHistoryWithLittleMemoryAndNoArchive() {
-        StoreCheck check =
-                new StoreCheck(SMALL, StoreChecker.LEASE_SLACK, Budget.ofDefaults().withBytes(300_000), DELETED);
+        StoreCheck check = new StoreCheck(
+                SMALL, StoreChecker.LEASE_SLACK, Budget.ofDefaults().withBytes(300_000), DELETED);
         new EndlessStore(1, check::accept).run(40_000);
 
         assertThat(check.violated()).isFalse();
@@ -184,8 +187,8 @@ class StoreWindowTest {
 
     @Test
     void saysThatItHasStoppedWhenTheBudgetIsExhausted() {
-        StoreCheck check =
-                new StoreCheck(SMALL, StoreChecker.LEASE_SLACK, Budget.ofDefaults().withBytes(1_000), DELETED);
+        StoreCheck check = new StoreCheck(
+                SMALL, StoreChecker.LEASE_SLACK, Budget.ofDefaults().withBytes(1_000), DELETED);
         assertThat(check.unchecked()).isEqualTo(Unchecked.NOTHING);
         new EndlessStore(1, check::accept).run(500);
 
@@ -203,7 +206,8 @@ class StoreWindowTest {
                 9 invoke changes {"from":1}
                 9 ok changes {"at":1,"changes":[]}
                 """);
-        StoreCheck check = new StoreCheck(SMALL, StoreChecker.LEASE_SLACK, Budget.ofDefaults(), HistoryArchive.of(history));
+        StoreCheck check =
+                new StoreCheck(SMALL, StoreChecker.LEASE_SLACK, Budget.ofDefaults(), HistoryArchive.of(history));
         history.operations().forEach(check::accept);
 
         assertThat(check.unchecked()).isEqualTo(new Unchecked(false, List.of(new Unchecked.Range(0, Long.MAX_VALUE))));
@@ -266,7 +270,8 @@ class StoreWindowTest {
                 -1 invoke grant {"seconds":2}
                 -1 ok grant {"at":NOW,"lease":7,"seconds":2}
                 """;
-        CheckResult result = new StoreChecker(SMALL).check(longAfter(grant.replace("NOW", "1"), grant), Budget.ofDefaults());
+        CheckResult result =
+                new StoreChecker(SMALL).check(longAfter(grant.replace("NOW", "1"), grant), Budget.ofDefaults());
 
         assertThat(result.evidence()).singleElement().satisfies(evidence -> {
             assertThat(evidence.anomaly().id()).isEqualTo("lease-granted-twice");

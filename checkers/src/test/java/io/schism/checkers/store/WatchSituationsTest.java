@@ -99,7 +99,8 @@ class WatchSituationsTest {
                 error,
                 WRITES + "1 invoke changes " + ALL + " @9\n1 fail changes null @10\n" + polls(1, 1, ALL, LAST, false));
 
-        assertThat(new StoreChecker().check(history, Budget.ofDefaults()).verdict()).isEqualTo(expected);
+        assertThat(new StoreChecker().check(history, Budget.ofDefaults()).verdict())
+                .isEqualTo(expected);
     }
 
     /** The second put is sent at 2 s, and a watch delivers it without prev_kv at 9 s. */

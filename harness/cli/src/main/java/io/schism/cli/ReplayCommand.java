@@ -103,8 +103,9 @@ final class ReplayCommand extends Subcommand {
         }
         Replayer.Recording recording = UsageException.ifInvalid(() -> Replayer.open(path, options(given)));
         boolean once = repeat.isEmpty() && against.isEmpty();
-        ReplaySeries replays =
-                once ? ReplaySeries.untilFailure(recording, binary) : new ReplaySeries(recording, binary, against, times);
+        ReplaySeries replays = once
+                ? ReplaySeries.untilFailure(recording, binary)
+                : new ReplaySeries(recording, binary, against, times);
         try (Interrupts interrupts = Interrupts.handledBy(replays::stop)) {
             Consumer<String> progress = json || (times == 1 && against.isEmpty() && recording.attempts() == 1)
                     ? line -> {}

@@ -91,7 +91,6 @@ class PackageLayoutTest {
                         "results",
                         "state-machine",
                         "simulation",
-                        
                         "core",
                         "cli",
                         "junit",
@@ -101,9 +100,16 @@ class PackageLayoutTest {
 
     @Test
     void noPackageIsSplitIntoSpiAndInternal() {
-        List<String> packages = SOURCES.stream().filter(Source::main).map(Source::packageName).distinct().toList();
+        List<String> packages = SOURCES.stream()
+                .filter(Source::main)
+                .map(Source::packageName)
+                .distinct()
+                .toList();
 
-        assertThat(packages).filteredOn(name -> name.contains(".spi")).isNotEmpty().noneMatch(name -> packages.contains(name.replace(".spi", ".internal")));
+        assertThat(packages)
+                .filteredOn(name -> name.contains(".spi"))
+                .isNotEmpty()
+                .noneMatch(name -> packages.contains(name.replace(".spi", ".internal")));
     }
 
     @Test

@@ -23,7 +23,8 @@ public final class PlanGenerator {
     }
 
     /** Returns the plan for the seed, with {@link QuietPeriods} of the given length; empty if no fault is available. */
-    public static Plan plan(AvailableFaults availableFaults, FaultDistribution options, long seed, Duration quietPeriod) {
+    public static Plan plan(
+            AvailableFaults availableFaults, FaultDistribution options, long seed, Duration quietPeriod) {
         if (availableFaults.isEmpty()) {
             return Plan.NONE;
         }

@@ -53,7 +53,8 @@ class PlanGeneratorTest {
         }
 
         assertThat(periods).isEqualTo(11);
-        assertThat(PlanGenerator.plan(THREE, MEDIUM, 1, quiet)).isEqualTo(PlanGenerator.plan(THREE, MEDIUM, 1, Duration.ZERO));
+        assertThat(PlanGenerator.plan(THREE, MEDIUM, 1, quiet))
+                .isEqualTo(PlanGenerator.plan(THREE, MEDIUM, 1, Duration.ZERO));
     }
 
     @Test

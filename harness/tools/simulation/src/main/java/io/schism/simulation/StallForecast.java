@@ -81,7 +81,8 @@ public record StallForecast(Estimate elections, Estimate unavailableSeconds) {
         double[] unavailable = new double[replays];
         SplittableRandom random = new SplittableRandom(seed);
         for (int i = 0; i < replays; i++) {
-            StallSimulation replay = new StallSimulation(model, thresholds, seconds(recovery), i % model.nodes, random.split());
+            StallSimulation replay =
+                    new StallSimulation(model, thresholds, seconds(recovery), i % model.nodes, random.split());
             replay.play(place(placed, timeline, span, random.split()));
             elections[i] = replay.elections * (seconds(period) / span);
             unavailable[i] = Math.min(1, replay.blocked / span + briefShare) * seconds(period);

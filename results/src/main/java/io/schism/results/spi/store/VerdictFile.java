@@ -34,9 +34,11 @@ record VerdictFile(
         String reason,
         int formatVersion,
 
-        @JsonProperty("firstViolationNanos") @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Long firstViolationNanos,
+        @JsonProperty("firstViolationNanos") @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable
+        Long firstViolationNanos,
 
-        @JsonProperty("knownBug") @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable BugLabel knownBug,
+        @JsonProperty("knownBug") @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable
+        BugLabel knownBug,
 
         @JsonInclude(JsonInclude.Include.NON_EMPTY) String cause,
         @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean failedFast,
@@ -49,8 +51,7 @@ record VerdictFile(
         Objects.requireNonNull(verdict, "verdict");
     }
 
-    static VerdictFile of(
-            CheckResult result, List<String> notes, Classification classification, boolean failedFast) {
+    static VerdictFile of(CheckResult result, List<String> notes, Classification classification, boolean failedFast) {
         return new VerdictFile(
                 result.verdict(),
                 result.reason(),

@@ -307,8 +307,8 @@ final class WatchSituations {
                 return follow(watcher, poll.revision() + 1, watch.until(), watch.watched(), then);
             }
             Idle idle = before.after(poll);
-            Duration timeout =
-                    (watch.watched() == null ? StoreChecker.EVENT_TIMEOUT : StoreChecker.PROGRESS_TIMEOUT).plusSeconds(1);
+            Duration timeout = (watch.watched() == null ? StoreChecker.EVENT_TIMEOUT : StoreChecker.PROGRESS_TIMEOUT)
+                    .plusSeconds(1);
             if (idle.failures > 1 || (idle.polls >= STUCK_POLLS && poll.time() - idle.since > timeout.toNanos())) {
                 return then.apply(new Position(watch.from() - 1, false));
             }

@@ -37,8 +37,7 @@ final class Machines {
      * @param gateway the source address of clients on the host
      * @param executor runs commands on several machines concurrently
      */
-    Machines(
-            List<Node> nodes, Function<Node, String> addresses, Shells shells, String gateway, Executor executor) {
+    Machines(List<Node> nodes, Function<Node, String> addresses, Shells shells, String gateway, Executor executor) {
         this(nodes, node -> List.of(node.equals(Node.CLIENTS) ? gateway : addresses.apply(node)), shells, executor);
     }
 

@@ -41,7 +41,8 @@ public final class EtcdMembership implements Learners {
     private final MemberData data;
 
     /** Creates the membership control; {@code peerUrl} returns the peer URL that a node advertises. */
-    public EtcdMembership(OperatorClient<PinnedChannel> operator, EtcdRoster roster, Function<NodeConfig, String> peerUrl) {
+    public EtcdMembership(
+            OperatorClient<PinnedChannel> operator, EtcdRoster roster, Function<NodeConfig, String> peerUrl) {
         this.operator = operator;
         this.roster = roster;
         this.peerUrl = peerUrl;

@@ -95,7 +95,8 @@ enum EtcdSymptom implements Symptom {
                         && field(operation, "previous") instanceof List<?> previous
                         && !previous.isEmpty());
         return unless(
-                        Boolean.TRUE.equals(violation.evidence().details().get(StoreChecker.LEADING_EVENTS_LACK_PREVIOUS)),
+                        Boolean.TRUE.equals(
+                                violation.evidence().details().get(StoreChecker.LEADING_EVENTS_LACK_PREVIOUS)),
                         "the violation is not confined to the first events of a new watch")
                 .or(() -> unless(othersHavePrevious, "no watch of the run delivered any prev_kv"))
                 .or(() -> unless(total <= MAX_RACES, total + " watches are affected, and that race is rare"));

@@ -30,7 +30,8 @@ public final class ServerBugs {
     private static final Requirement NEEDS_KINE =
             Requirement.described("kine 0.17.8 (schism fetch kine 0.17.8), and etcd 3.7 for the control run");
 
-    public static final List<KnownBug> OF_PROXY = List.of(entry("grpc-proxy-lost-backlog", "etcd 3.7.5, grpc-proxy", "none")
+    public static final List<KnownBug> OF_PROXY = List.of(entry(
+                    "grpc-proxy-lost-backlog", "etcd 3.7.5, grpc-proxy", "none")
             .breaks("a watch delivers every event", """
                             When two watches cover the same keys and one has over 1,000 revisions to catch up on, the proxy \
                             silently drops its backlog after the first batch. It mistakes the revision in that batch's \

@@ -95,7 +95,8 @@ public final class EtcdStore implements MultiVersionStore, FilteredWatchStore, L
             Replica.class);
 
     /** The workloads that watch all keys from revision 1, and whose checker predicts the version of each. */
-    public static final Set<String> REPLAYED_WORKLOADS = Set.of("store", "watch", "kubernetes", "lease", "service-discovery");
+    public static final Set<String> REPLAYED_WORKLOADS =
+            Set.of("store", "watch", "kubernetes", "lease", "service-discovery");
 
     /** The features that clients use only with etcd's own members, and only in a cluster that the run has started. */
     public static final Set<Feature> MEMBERS_ONLY = Set.of(

@@ -27,7 +27,8 @@ class ScheduleFileTest {
         }
         ScheduleFile written = new ScheduleFile("etcd", new ClusterShape(4, 1, true, Map.of("pre-vote", "off")), lines);
 
-        assertThat(ScheduleFile.parse(written.format(List.of("A comment\nheal")))).isEqualTo(written);
+        assertThat(ScheduleFile.parse(written.format(List.of("A comment\nheal"))))
+                .isEqualTo(written);
     }
 
     @Test
