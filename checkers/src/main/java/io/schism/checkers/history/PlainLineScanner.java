@@ -92,8 +92,7 @@ final class PlainLineScanner {
      *     by {@link #PADDING} bytes of any value
      * @param defaultIndex the index to use if the object has none
      */
-    @Nullable
-    Operation scan(byte[] input, int offset, long defaultIndex) {
+    @Nullable Operation scan(byte[] input, int offset, long defaultIndex) {
         bytes = input;
         at = offset + 1;
         declined = false;

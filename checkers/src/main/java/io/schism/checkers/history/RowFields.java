@@ -42,19 +42,16 @@ final class RowFields {
         return names.stream().anyMatch(values::containsKey);
     }
 
-    @Nullable
-    Object peek(String name) {
+    @Nullable Object peek(String name) {
         return values.get(name);
     }
 
-    @Nullable
-    Object take(String name) {
+    @Nullable Object take(String name) {
         return values.remove(name);
     }
 
     /** Removes the first of these fields that is present and returns its value. */
-    @Nullable
-    Object take(List<String> names) {
+    @Nullable Object take(List<String> names) {
         return names.stream()
                 .filter(values::containsKey)
                 .findFirst()

@@ -180,8 +180,7 @@ final class Pass {
     }
 
     /** Returns the limit that this pass has exceeded, after which it ignores further operations, or null. */
-    @Nullable
-    String budgetError() {
+    @Nullable String budgetError() {
         return budgetError;
     }
 

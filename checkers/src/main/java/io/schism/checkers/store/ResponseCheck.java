@@ -113,8 +113,7 @@ final class ResponseCheck {
      * Completes a call, and returns its response if it succeeded. A response that cannot be used makes the call
      * indeterminate. It is a violation if the store is to blame, and unchecked if the format of the history is.
      */
-    @Nullable
-    StoreResponse complete(StoreCall call, Operation completion) {
+    @Nullable StoreResponse complete(StoreCall call, Operation completion) {
         call.complete(completion, 0);
         if (completion.type() != Operation.Type.OK) {
             return null;

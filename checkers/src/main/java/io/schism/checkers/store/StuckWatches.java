@@ -56,8 +56,7 @@ final class StuckWatches {
         boolean reported;
 
         /** The first read that the node served at the awaited revision or later. */
-        @Nullable
-        StoreCall read;
+        @Nullable StoreCall read;
 
         Wait(StoreCall first, Changes watch) {
             this.first = first;

@@ -35,8 +35,7 @@ final class LeaderLogs {
     /** The last of the entries that all members start with. The first vote request reveals it. */
     long bootstrapIndex = Long.MAX_VALUE;
     /** The first message with the highest commit index of any leader. */
-    @Nullable
-    Traced announcement;
+    @Nullable Traced announcement;
 
     final Quorums quorums;
 
@@ -67,8 +66,7 @@ final class LeaderLogs {
     }
 
     /** Returns the state of a term, or null if it is 0 or has been forgotten. */
-    @Nullable
-    TermState term(long number) {
+    @Nullable TermState term(long number) {
         TermState term = terms.get(number);
         if (term == null && number > forgottenTerm) {
             if (terms.size() >= MAX_TERMS) {
@@ -313,8 +311,7 @@ final class LeaderLogs {
     }
 
     /** Returns a term up to the given one whose leader could commit the index, even if it never said so, or null. */
-    @Nullable
-    TermState committer(long index, long upToTerm) {
+    @Nullable TermState committer(long index, long upToTerm) {
         for (TermState term : terms.headMap(upToTerm, true).descendingMap().values()) {
             long own = Math.max(index, term.baseIndex + 1);
             if (index <= term.commit() || own <= term.replicated) {

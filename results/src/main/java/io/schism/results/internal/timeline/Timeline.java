@@ -37,8 +37,7 @@ public record Timeline(
             String where,
             String operations,
 
-            @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable
-            String error,
+            @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable String error,
 
             @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean marked) {}
 

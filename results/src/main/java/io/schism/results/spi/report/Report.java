@@ -350,14 +350,12 @@ public final class Report {
             String repeat,
             @Nullable String replayCommand,
             String checkAgain) {
-        @Nullable
-        String notTested() {
+        @Nullable String notTested() {
             return guarantees.notTested().orElse(null);
         }
 
         /** Counts the broken rules of Raft that leave the verdict alone; null if there are none. */
-        @Nullable
-        String brokenRules() {
+        @Nullable String brokenRules() {
             return protocol.isEmpty() ? null : Formats.count(protocol.size(), "rule");
         }
 

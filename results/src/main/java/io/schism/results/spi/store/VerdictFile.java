@@ -34,11 +34,9 @@ record VerdictFile(
         String reason,
         int formatVersion,
 
-        @JsonProperty("firstViolationNanos") @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable
-        Long firstViolationNanos,
+        @JsonProperty("firstViolationNanos") @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Long firstViolationNanos,
 
-        @JsonProperty("knownBug") @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable
-        BugLabel knownBug,
+        @JsonProperty("knownBug") @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable BugLabel knownBug,
 
         @JsonInclude(JsonInclude.Include.NON_EMPTY) String cause,
         @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean failedFast,

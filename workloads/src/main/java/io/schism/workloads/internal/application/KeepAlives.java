@@ -69,11 +69,9 @@ public final class KeepAlives implements IncrementalChecker {
         final long seconds;
         final @Nullable OperationPair grant;
 
-        @Nullable
-        OperationPair lastHeard;
+        @Nullable OperationPair lastHeard;
         /** The inspection that found the lease gone. */
-        @Nullable
-        OperationPair expiry;
+        @Nullable OperationPair expiry;
 
         long silentNanos;
         long unrenewedNanos;
@@ -111,8 +109,7 @@ public final class KeepAlives implements IncrementalChecker {
         }
 
         @Override
-        @Nullable
-        KeepAlive subscribed(OperationPair call, Value request) {
+        @Nullable KeepAlive subscribed(OperationPair call, Value request) {
             if (!request.is("to", "lease")) {
                 return null;
             }

@@ -24,11 +24,9 @@ final class HistoryProfile {
         final long firstIndex;
         long unfailed;
 
-        @Nullable
-        Operation argument;
+        @Nullable Operation argument;
 
-        @Nullable
-        Operation result;
+        @Nullable Operation result;
 
         Usage(long firstIndex) {
             this.firstIndex = firstIndex;

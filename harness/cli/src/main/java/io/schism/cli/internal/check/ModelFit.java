@@ -1,6 +1,5 @@
 package io.schism.cli.internal.check;
 
-
 import io.schism.checkers.history.Operation;
 import java.util.Collections;
 import java.util.HashSet;

@@ -29,8 +29,7 @@ final class Strand {
     final List<Object> monitors = new ArrayList<>();
 
     /** The monitor that it has released to wait for a notification. */
-    @Nullable
-    Object released;
+    @Nullable Object released;
 
     boolean notified;
     boolean interrupted;
@@ -106,8 +105,7 @@ final class Strand {
     }
 
     /** Runs the task to its end, and returns the strand whose turn it is then. */
-    @Nullable
-    Strand run(Carrier on) {
+    @Nullable Strand run(Carrier on) {
         carrier = on;
         try {
             task.run();

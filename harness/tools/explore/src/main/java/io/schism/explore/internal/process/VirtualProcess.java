@@ -151,8 +151,7 @@ public final class VirtualProcess implements ControlledProcess {
         this.node = node;
     }
 
-    @Nullable
-    Object node() {
+    @Nullable Object node() {
         return node;
     }
 
@@ -186,8 +185,7 @@ public final class VirtualProcess implements ControlledProcess {
     }
 
     /** Removes and returns the strand whose turn it is, or returns null if it is the engine's. */
-    @Nullable
-    Strand next() {
+    @Nullable Strand next() {
         if (unwinding()) {
             waiting.removeIf(strand -> !strand.begun());
             return waiting.isEmpty() ? null : waiting.remove(0);
