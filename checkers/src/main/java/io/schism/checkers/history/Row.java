@@ -211,6 +211,9 @@ final class Row {
             Object value = plainOutput != null ? plainOutput : output.take(VALUE);
             Object version = output.take("version");
             boolean absent = isZero(value) && (ABSENT.contains(status) ? isZero(version) : Objects.equals(version, 0L));
+            if (ABSENT.contains(status) && !absent) {
+                unmodeled.accept(Unmodeled.error(status + " beside a result of " + f, location()));
+            }
             call = new Call(
                     "read",
                     Arrays.asList(null, null),

@@ -284,4 +284,12 @@ class UnmodeledContentTest {
 
         assertCheck(directory, null, 2, "the field Shard");
     }
+
+    @Test
+    void isUnknownWhenAGetReportsAMissingKeyBesideAValue() throws IOException {
+        String history =
+                rows("Op:1,Value:\"a\",Version:0 -> {Err:\"OK\"}; Op:0 -> {Value:\"a\",Version:1,Err:\"ErrNoKey\"}");
+
+        assertCheck(file("rows.json", history), null, 2, "beside a result");
+    }
 }
