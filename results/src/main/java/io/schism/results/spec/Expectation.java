@@ -6,7 +6,7 @@ import java.util.List;
  * The value of {@link TestKey#EXPECT}: the failure that a reproducer shows. Immutable.
  *
  * @param guarantee the violated guarantee, such as {@code linearizability}; empty if any violation counts
- * @param bug the known bug that explains it; if empty, known bugs do not count as reproductions
+ * @param bug the known bug that explains it; if a recorded {@code violation} has none, known bugs do not reproduce it
  * @param violation its description in the original run
  * @param build the build on which it was recorded
  * @param failed how many of the {@code runs} on that build had it

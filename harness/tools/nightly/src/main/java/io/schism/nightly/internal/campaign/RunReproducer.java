@@ -59,8 +59,11 @@ record RunReproducer(TestSpec test) {
         if (guarantee.isEmpty()) {
             return bug.isEmpty() || failure.bug().isEmpty() || failure.bug().equals(bug);
         }
-        return Fingerprint.guarantee(failure).equals(guarantee)
-                && (!bug.isEmpty() || failure.bug().isEmpty());
+        // Only a recording, which describes its violation, says that no known bug explained it.
+        boolean recordedAsNew = bug.isEmpty() && !expected().violation().isEmpty();
+        return (Fingerprint.guarantee(failure).equals(guarantee)
+                        || failure.anomaly().id().equals(guarantee))
+                && (!recordedAsNew || failure.bug().isEmpty());
     }
 
     /** Returns the faults that the test lists. */

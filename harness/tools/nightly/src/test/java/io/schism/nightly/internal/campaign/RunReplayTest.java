@@ -180,6 +180,21 @@ class RunReplayTest {
     }
 
     @ParameterizedTest
+    @CsvSource({
+        "linearizability, stale-read, true",
+        "torn-write, torn-write, true",
+        "'{guarantee: linearizability, violation: recorded}', stale-read, false"
+    })
+    void aKnownBugMeetsAnExpectationUnlessTheFailureWasRecordedAsNew(String expect, String anomaly, boolean met) {
+        Failure failure = Json.read(
+                        Json.line(Map.of("checker", "replay", "anomaly", anomaly, "bug", "known")), Failure.class)
+                .orElseThrow();
+
+        assertThat(new RunReproducer(TestFile.parse("expect: " + expect)).isReproducedBy(failure))
+                .isEqualTo(met);
+    }
+
+    @ParameterizedTest
     @CsvSource({"linearizability, FAILED", "stale-read, FAILED", "lost-write, PASSED"})
     void expectsAGuaranteeOrThatOfAnAnomaly(String expected, Finding finding) throws IOException {
         Trial trial = play(
