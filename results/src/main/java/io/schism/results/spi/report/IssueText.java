@@ -7,8 +7,10 @@ import io.schism.results.BugLabel;
 import io.schism.results.RunInfo;
 import io.schism.results.RunRecord;
 import io.schism.results.logs.MergedLog;
+import io.schism.results.spec.TestFile;
 import io.schism.results.spi.cluster.FaultStep;
 import io.schism.results.spi.cluster.RunDiagram;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -52,6 +54,7 @@ final class IssueText {
         } else {
             issue.steps();
         }
+        issue.testFile(directory.resolve(TestFile.NAME));
         bug.filter(BugLabel::confirmed)
                 .map(BugLabel::standalone)
                 .filter(file -> !file.isEmpty())
@@ -154,6 +157,16 @@ final class IssueText {
         code("sh", CommandLine.of(paths.portableCommand()));
         if (RunDescription.hasReproducer(run)) {
             paragraph("The search wrote the steps to `reproducer.schedule`, which `schism replay` plays again.");
+        }
+    }
+
+    /** Adds the stored test if the command names a test file, which the reader does not have. */
+    private void testFile(Path stored) {
+        List<String> command = paths.portableCommand();
+        int file = Math.max(command.indexOf("test"), command.indexOf("explore")) + 1;
+        if (file < command.size() && command.get(file).matches("[^-].*\\.ya?ml") && Files.isRegularFile(stored)) {
+            paragraph("Save this as " + escape(command.get(file)) + ":");
+            code("yaml", paths.removeFrom(TestFile.format(TestFile.read(stored)).stripTrailing()));
         }
     }
 

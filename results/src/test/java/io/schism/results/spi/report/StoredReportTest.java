@@ -153,8 +153,16 @@ class StoredReportTest {
                 new Operation(1, 2_000_000_000, 0, Operation.Type.OK, "put", null, Map.of("at", 77L), null));
         ViolationCollector violations = new ViolationCollector("replay");
         violations.add(Anomaly.of("revoked"), "lease " + lease + " was revoked", calls, Map.of());
-        List<String> command =
-                List.of("/opt/me/schism", "test", "--json", "--runs", "out", "--binary=/opt/me/server", "--seed", "1");
+        List<String> command = List.of(
+                "/opt/me/schism",
+                "test",
+                "/opt/me/a.yaml",
+                "--json",
+                "--runs",
+                "out",
+                "--binary=/opt/me/server",
+                "--seed",
+                "1");
         RunInfo info = new RunInfo(
                 "store",
                 "s",
@@ -175,6 +183,7 @@ class StoredReportTest {
             log.append(Instant.EPOCH.plusMillis(10L * i) + " INFO request stats " + i + "\n");
         }
         Files.writeString(Files.createDirectories(runs.resolve("nodes/n1")).resolve("output.log"), log);
+        Files.writeString(runs.resolve("test.yaml"), "nodes: 1\nbinary: /opt/me/server\n");
         LogFormat hexadecimal = new LogFormat() {
             @Override
             public String formatLeaseId(long id) {
@@ -189,7 +198,7 @@ class StoredReportTest {
         assertThat(issue)
                 .contains("/registry/kkk", value, "(lease=694d9a0c51e3f207) → revision 77", "findings/early.sh")
                 .contains("n1 WARN  revoking 694d9a0c51e3f207 in ./db", "[+99 similar] request stats 100")
-                .contains("\nschism test --binary ./server --seed 1\n")
+                .contains("\nschism test ./a.yaml --binary ./server --seed 1\n", "\nnodes: 1\n", "binary: ./server")
                 .doesNotContain("lease " + lease, "…", "bugs.md", "/opt", runs.toString());
     }
 
