@@ -30,7 +30,7 @@ import java.util.zip.ZipEntry;
  * are the only Schism code in it, so other code changes do not trigger a rebuild.
  */
 final class SidecarImage {
-    private static final String MODULES = "java.base,jdk.unsupported";
+    private static final String MODULES = "java.base,java.logging,jdk.unsupported";
     private static final String JARS = "/opt/shaper";
     private static final String CLASSES = JARS + "/classes";
 
@@ -76,6 +76,8 @@ final class SidecarImage {
     private static ImageSpec spec(String base, String origin, Supplier<RootFilesystem> programs) {
         Map<String, byte[]> own = ownFiles();
         own.put(JARS + "/Dockerfile", base.getBytes(StandardCharsets.UTF_8));
+        // The tag derives from these files, and must change with the runtime.
+        own.put(JARS + "/modules", MODULES.getBytes(StandardCharsets.UTF_8));
         return new ImageSpec(
                 LocalImages.REPOSITORY_PREFIX + "pod:" + ImageSpec.digest(List.of(), own),
                 "network tools " + origin,
