@@ -6,6 +6,7 @@ import io.schism.api.process.StateMachineCluster;
 import io.schism.api.system.ElectionTimeout;
 import io.schism.api.system.EmbeddedLibrary;
 import io.schism.api.system.NodeIsolation;
+import io.schism.api.system.SettingSpace;
 import io.schism.checkers.raft.Quorums;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -90,8 +91,8 @@ public class JgroupsStore extends StateMachineCluster implements ElectionTimeout
 
     /** Sends reads through the log in lock-step, because the known bug of {@code get} would hide all others. */
     @Override
-    public List<Map<String, String>> lockStepSettings() {
-        return List.of(Map.of("read", "logged"), Map.of("read", "logged", "votes", "raft"));
+    public SettingSpace lockStepSettings(Map<String, String> explicit) {
+        return SettingSpace.EMPTY.always("read", "logged").always(List.of(Map.of(), Map.of("votes", "raft")));
     }
 
     @Override

@@ -11,6 +11,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -196,6 +197,13 @@ public final class Parameter<T> {
     /** Returns the name used in plans. */
     public String name() {
         return name;
+    }
+
+    /** Returns whether a key names this parameter. A name such as {@code raft.*} stands for all keys with that prefix. */
+    public boolean matches(String key) {
+        return name.endsWith("*")
+                ? key.matches(Pattern.quote(name.substring(0, name.length() - 1)) + "[\\w.-]+")
+                : name.equals(key);
     }
 
     /** Returns the default as written in a plan, or a description of the random default. */

@@ -4,7 +4,6 @@ import io.schism.checkers.raft.Quorums;
 import io.schism.checkers.raft.RaftRule.Deviation;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 
 /**
  * A system whose nodes use a Java Raft library, and also run in lock-step. With this interface and an {@link
@@ -42,12 +41,6 @@ public interface EmbeddedLibrary extends DatabaseProvider, LockStep {
     /** Returns the known ways in which the library breaks the rules. They are counted, and fail no run. */
     default List<Deviation> raftDeviations() {
         return List.of();
-    }
-
-    /** By default, every episode has the default settings. */
-    @Override
-    default List<Map<String, String>> lockStepSettings() {
-        return List.of(Map.of());
     }
 
     @Override

@@ -21,15 +21,10 @@ import java.util.function.Consumer;
  * threads or timers, and use only connections that wake their receiver before a write returns, such as Unix sockets.
  * A Java library needs no driver; see {@link EmbeddedLibrary}.
  */
-public interface LockStep {
-    /**
-     * Returns the combinations of settings that episodes draw from; never empty. The user's {@code --set} overrides
-     * them.
-     */
-    List<Map<String, String>> lockStepSettings();
+public interface LockStep extends VariedSettings {
 
     /**
-     * Selects the servers without starting one.
+     * Selects the servers without starting one. A search calls this for most episodes, so it should be fast.
      *
      * @throws IllegalArgumentException if the options are invalid or rule out lock-step; the message is one line
      */

@@ -7,6 +7,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.TreeMap;
 
 /** The validated settings of a system: its defaults, overridden by {@code --set key=value}. Immutable. */
 public final class Settings {
@@ -23,21 +24,41 @@ public final class Settings {
     public static Settings of(List<Parameter<?>> declared, Map<String, String> overrides) {
         List<String> names = declared.stream().<String>map(Parameter::name).toList();
         for (String name : overrides.keySet()) {
-            if (!names.contains(name)) {
+            if (declared.stream().noneMatch(setting -> setting.matches(name))) {
                 throw unknown(name, names);
             }
         }
         Settings settings = new Settings();
         for (Parameter<?> setting : declared) {
-            String text = overrides.getOrDefault(setting.name(), setting.defaultValue());
-            if (!setting.accepts(text)) {
-                throw new IllegalArgumentException(
-                        "--set " + setting.name() + "=" + text + " is not allowed; it takes " + setting.range());
+            if (setting.matches(setting.name()) && !overrides.containsKey(setting.name())) {
+                settings.put(setting, setting.name(), setting.defaultValue());
             }
-            settings.values.put(setting.name(), setting.parse(text));
-            settings.texts.put(setting.name(), text);
+            new TreeMap<>(overrides).forEach((name, text) -> {
+                if (setting.matches(name)) {
+                    settings.put(setting, name, text);
+                }
+            });
         }
         return settings;
+    }
+
+    private void put(Parameter<?> setting, String name, String text) {
+        if (!setting.accepts(text)) {
+            throw new IllegalArgumentException(
+                    "--set " + name + "=" + text + " is not allowed; it takes " + setting.range());
+        }
+        values.put(name, setting.parse(text));
+        texts.put(name, text);
+    }
+
+    /**
+     * Returns the unparsed values of a family of settings, such as {@code raft.*}, by their full names. A family passes a
+     * system's native settings through, and has no defaults.
+     */
+    public Map<String, String> matching(Parameter<?> family) {
+        Map<String, String> found = new TreeMap<>(texts);
+        found.keySet().removeIf(name -> !family.matches(name));
+        return found;
     }
 
     /** Returns the parsed value of a setting. */

@@ -2,7 +2,6 @@ package io.schism.api.system;
 
 import io.schism.workloads.Workload;
 import java.time.Duration;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
@@ -94,16 +93,6 @@ public interface TestDefaults {
      */
     default Map<String, String> crashPointSettings() {
         return frequentSnapshotSettings();
-    }
-
-    /**
-     * Returns the values of settings that should vary between runs. Local runs with {@code --faults targeted} or
-     * {@code crash-point} choose one value of each by their seed, unless the user sets it. None by default.
-     *
-     * @param explicit the user's {@code --set} values, with which every returned value must be compatible
-     */
-    default Map<String, List<String>> variedSettings(Map<String, String> explicit) {
-        return Map.of();
     }
 
     /** Returns settings that enable the system's internal assertions. Some runs of a campaign apply them. */

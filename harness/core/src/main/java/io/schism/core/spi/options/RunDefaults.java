@@ -7,6 +7,7 @@ import io.schism.api.environment.provider.Placement;
 import io.schism.api.spi.client.ClientProgramProvider;
 import io.schism.api.system.DatabaseProvider;
 import io.schism.api.system.TestDefaults;
+import io.schism.api.system.VariedSettings;
 import io.schism.nemesis.plan.Intensity;
 import io.schism.nemesis.spi.crash.CrashPointSweep;
 import io.schism.nemesis.spi.run.Scenarios;
@@ -19,6 +20,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.SplittableRandom;
 import java.util.TreeMap;
 
 /** Completes a test with the defaults that depend on its system, its workload and its environment. */
@@ -94,7 +96,9 @@ record RunDefaults(
             // The timers of a client library do not shrink with those of the servers, and other machines are not
             // measured.
             if (!workload.testsClients() && environment.placement() == Placement.PROCESSES) {
-                implied.putAll(TargetedSettings.varied(defaults, test.get(TestKey.SEED), explicit));
+                implied.putAll(VariedSettings.of(system)
+                        .realTimeSettings(explicit)
+                        .draw(new SplittableRandom(test.get(TestKey.SEED))));
                 if (!test.get(TestKey.KEEP_TIMEOUTS)) {
                     implied.putAll(TargetedSettings.shortTimeouts(defaults, nodes(), explicit));
                 }

@@ -2,6 +2,7 @@ package io.schism.core.spi.options;
 
 import io.schism.api.system.DatabaseProvider;
 import io.schism.api.system.TestDefaults;
+import io.schism.api.system.VariedSettings;
 import io.schism.core.internal.supervisor.MachineLoad;
 import io.schism.results.RunInfo;
 import io.schism.results.spi.store.RunStore;
@@ -11,8 +12,6 @@ import java.util.Collections;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
-import java.util.SplittableRandom;
-import java.util.TreeMap;
 
 /** Chooses the settings that a targeted run, and its replay, add to those of the user. */
 final class TargetedSettings {
@@ -45,15 +44,6 @@ final class TargetedSettings {
         return Duration.ofMillis(10 * Math.round(Math.min(millis, (double) LONGEST.toMillis()) / 10));
     }
 
-    /** Returns the seed's choice among the {@link TestDefaults#variedSettings}. */
-    static Map<String, String> varied(TestDefaults defaults, long seed, Map<String, String> explicit) {
-        SplittableRandom random = new SplittableRandom(seed);
-        Map<String, String> chosen = new HashMap<>();
-        new TreeMap<>(defaults.variedSettings(explicit))
-                .forEach((name, values) -> chosen.put(name, values.get(random.nextInt(values.size()))));
-        return chosen;
-    }
-
     /** Returns the settings that the faults of a stored run were timed for, or none if the plan is not of such a run. */
     static Map<String, String> ofReplay(DatabaseProvider system, Path plan, Map<String, String> explicit) {
         if (!RunStore.isFaultLog(plan)) {
@@ -71,8 +61,8 @@ final class TargetedSettings {
             recorded.keySet().removeAll(timeouts);
         }
         recorded.keySet()
-                .removeIf(name -> defaults.variedSettings(Map.of()).containsKey(name)
-                        && !defaults.variedSettings(explicit).containsKey(name));
+                .removeIf(name -> varied(system, Map.of()).contains(name)
+                        && !varied(system, explicit).contains(name));
         return among(system, recorded);
     }
 
@@ -83,8 +73,12 @@ final class TargetedSettings {
         chosen.keySet()
                 .removeIf(name -> !defaults.frequentSnapshotSettings().containsKey(name)
                         && !defaults.crashPointSettings().containsKey(name)
-                        && !defaults.variedSettings(Map.of()).containsKey(name)
+                        && !varied(system, Map.of()).contains(name)
                         && !defaults.shortTimeoutSettings(LONGEST).containsKey(name));
         return chosen;
+    }
+
+    private static Set<String> varied(DatabaseProvider system, Map<String, String> explicit) {
+        return VariedSettings.of(system).realTimeSettings(explicit).names();
     }
 }

@@ -13,6 +13,7 @@ import io.schism.api.system.DatabaseProvider;
 import io.schism.api.system.Documented;
 import io.schism.api.system.LockStep;
 import io.schism.api.system.Packaging;
+import io.schism.api.system.SettingSpace;
 import io.schism.api.system.SystemOptions;
 import io.schism.api.system.SystemWorkloads;
 import io.schism.api.system.TestDefaults;
@@ -130,12 +131,11 @@ public final class EtcdProvider
      * test the permission checks.
      */
     @Override
-    public Map<String, List<String>> variedSettings(Map<String, String> explicit) {
-        Map<String, List<String>> varied = new TreeMap<>(Map.of(EtcdSettings.CORRUPT_CHECK.name(), List.of("10s")));
-        if (EtcdSettings.allowsAuth(explicit)) {
-            varied.put(EtcdSettings.AUTH.name(), List.of("on", "on", "on", "off"));
-        }
-        return varied;
+    public SettingSpace realTimeSettings(Map<String, String> explicit) {
+        SettingSpace space = SettingSpace.EMPTY.always(EtcdSettings.CORRUPT_CHECK.name(), "10s");
+        return EtcdSettings.allowsAuth(explicit)
+                ? space.always(EtcdSettings.AUTH.name(), "on", "on", "on", "off")
+                : space;
     }
 
     /**
@@ -195,7 +195,7 @@ public final class EtcdProvider
     }
 
     @Override
-    public List<Map<String, String>> lockStepSettings() {
+    public SettingSpace lockStepSettings(Map<String, String> explicit) {
         return SteppedEtcd.variants();
     }
 

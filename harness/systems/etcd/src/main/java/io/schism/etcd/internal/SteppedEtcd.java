@@ -1,6 +1,7 @@
 package io.schism.etcd.internal;
 
 import io.schism.api.system.LockStep;
+import io.schism.api.system.SettingSpace;
 import io.schism.api.system.Settings;
 import io.schism.checkers.raft.RaftRule.Deviation;
 import io.schism.etcd.internal.raft.EtcdDriver;
@@ -13,7 +14,6 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -54,18 +54,17 @@ final class SteppedEtcd implements LockStep.Servers {
     }
 
     /** Returns the shortest election timeout that etcd allows, with and without pre-vote and frequent snapshots. */
-    static List<Map<String, String>> variants() {
-        List<Map<String, String>> variants = new ArrayList<>();
-        for (String preVote : List.of("on", "off")) {
-            Map<String, String> variant = new HashMap<>();
-            variant.put(EtcdSettings.ELECTION_TIMEOUT.name(), "500ms");
-            variant.put(EtcdSettings.PRE_VOTE.name(), preVote);
-            variants.add(Map.copyOf(variant));
-            variant.put(EtcdSettings.SNAPSHOT_THRESHOLD.name(), "3");
-            variant.put(EtcdSettings.CATCH_UP_ENTRIES.name(), "1");
-            variants.add(Map.copyOf(variant));
-        }
-        return variants;
+    static SettingSpace variants() {
+        return SettingSpace.EMPTY
+                .always(EtcdSettings.ELECTION_TIMEOUT.name(), "500ms")
+                .always(EtcdSettings.PRE_VOTE.name(), "on", "off")
+                .always(List.of(
+                        Map.of(),
+                        Map.of(
+                                EtcdSettings.SNAPSHOT_THRESHOLD.name(),
+                                "3",
+                                EtcdSettings.CATCH_UP_ENTRIES.name(),
+                                "1")));
     }
 
     @Override

@@ -8,6 +8,7 @@ import io.schism.api.system.DatabaseProvider;
 import io.schism.api.system.Documented;
 import io.schism.api.system.LockStep;
 import io.schism.api.system.Packaging;
+import io.schism.api.system.SettingSpace;
 import io.schism.api.system.SystemOptions;
 import io.schism.api.system.TestDefaults;
 import io.schism.api.system.timeouts.TimeoutModel;
@@ -109,8 +110,8 @@ public final class RatisProvider
     }
 
     @Override
-    public List<Map<String, String>> lockStepSettings() {
-        return SteppedRatis.variants();
+    public SettingSpace lockStepSettings(Map<String, String> explicit) {
+        return RatisVariations.LOCK_STEP;
     }
 
     @Override
@@ -206,20 +207,8 @@ public final class RatisProvider
                 millis + "ms");
     }
 
-    /**
-     * Varies only what must not affect correctness. A lease is measured on the monotonic clock, which no fault changes
-     * for Ratis. {@code RaftClient} is left to its own workload, which tells its known bugs from others.
-     */
     @Override
-    public Map<String, List<String>> variedSettings(Map<String, String> explicit) {
-        return Map.of(
-                RatisSettings.SNAPSHOT_THRESHOLD.name(), List.of("60", "100", "200"),
-                RatisSettings.SEGMENT_SIZE.name(), List.of("8", "16", "32"),
-                RatisSettings.BATCH_SIZE.name(), List.of("0", "8", "32"),
-                RatisSettings.PURGE.name(), List.of("snapshot", "snapshot", "snapshot", "replicated"),
-                RatisSettings.STEP_DOWN_WAIT.name(), List.of("500ms", "2s"),
-                RatisSettings.READ.name(), List.of("linearizable", "linearizable", "lease"),
-                RatisSettings.CLIENT.name(), List.of("idempotent", "idempotent", "idempotent", "pinned"),
-                RatisSettings.SPARES.name(), List.of("on"));
+    public SettingSpace realTimeSettings(Map<String, String> explicit) {
+        return RatisVariations.REAL_TIME;
     }
 }

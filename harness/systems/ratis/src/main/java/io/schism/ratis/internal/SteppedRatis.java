@@ -11,7 +11,6 @@ import io.schism.nemesis.control.Node;
 import io.schism.ratis.internal.node.EmbeddedRatis;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -40,25 +39,6 @@ final class SteppedRatis implements EmbeddedServers {
         nodeSettings = Map.of(
                 EmbeddedRatis.ARGUMENTS,
                 String.join("\n", system.options(any, List.of()).arguments()));
-    }
-
-    /** Returns a narrow range of election timeouts, with and without pre-vote and frequent snapshots. */
-    static List<Map<String, String>> variants() {
-        List<Map<String, String>> variants = new ArrayList<>();
-        for (String preVote : List.of("on", "off")) {
-            for (String snapshotThreshold : List.of("10", "10000")) {
-                variants.add(Map.of(
-                        RatisSettings.ELECTION_TIMEOUT.name(),
-                        "300ms",
-                        RatisSettings.STEP_DOWN_WAIT.name(),
-                        "0s",
-                        RatisSettings.PRE_VOTE.name(),
-                        preVote,
-                        RatisSettings.SNAPSHOT_THRESHOLD.name(),
-                        snapshotThreshold));
-            }
-        }
-        return variants;
     }
 
     @Override

@@ -1,5 +1,6 @@
 package io.schism.explore.internal.run;
 
+import io.schism.api.system.SettingSpace;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Verdict;
 import io.schism.checkers.spi.Formats;
@@ -137,19 +138,19 @@ public final class Exploration {
      * @throws IllegalArgumentException if the system rejects the options; nothing has been created then
      */
     public Result execute() throws IOException {
-        List<Map<String, String>> variants = target.lockStep().lockStepSettings().stream()
-                .map(target::over)
-                .distinct()
-                .toList();
+        SettingSpace variants = target.lockStep().lockStepSettings(target.settings());
         EpisodePool pool = new EpisodePool(
-                target.lockStep(), target.program(), Runtime.getRuntime().availableProcessors());
-        variants.forEach(pool::servers);
-        LockStepRun run = new LockStepRun(target, "explore", options.seed(), pool, variants.get(0));
+                target.lockStep(),
+                target.program(),
+                target.settings(),
+                Runtime.getRuntime().availableProcessors());
+
+        LockStepRun run = new LockStepRun(target, "explore", options.seed(), pool, variants.usual());
         run.storeTest(options);
         Optional<String> problem = Optional.empty();
         // Closing the pool frees the nodes' memory, which concluding may need.
         try (pool) {
-            pool.open(Optional.of(pool.servers(variants.get(0)).raftDecoder().files()));
+            pool.open(Optional.of(pool.servers(variants.usual()).raftDecoder().files()));
             RandomSearch search = new RandomSearch(pool, options.seed());
             Optional<Hit> hit = search(search, variants, pool, run).or(this::firstKnown);
             if (hit.isPresent()) {
@@ -184,8 +185,7 @@ public final class Exploration {
                 pool.disksUnsupportedReason());
     }
 
-    private Optional<Hit> search(
-            RandomSearch search, List<Map<String, String>> variants, EpisodePool pool, LockStepRun run)
+    private Optional<Hit> search(RandomSearch search, SettingSpace variants, EpisodePool pool, LockStepRun run)
             throws IOException {
         phase = "searching";
         long start = System.nanoTime();

@@ -93,7 +93,10 @@ final class LockStepRun {
 
     /** Writes or replaces a schedule file, and returns its path. */
     Path save(String name, Episode episode, String failure) throws IOException {
-        ScheduleFile reproducer = new ScheduleFile(info.system(), episode.shape(), episode.lines());
+        ScheduleFile reproducer = new ScheduleFile(
+                info.system(),
+                episode.shape().withSettings(target.over(episode.shape().settings())),
+                episode.lines());
         Path file = directory.path().resolve(name + ".schedule");
         Path partial = directory.path().resolve(name + ".partial");
         Files.writeString(partial, reproducer.format(List.of("Recorded on " + info.software() + ".", failure)));

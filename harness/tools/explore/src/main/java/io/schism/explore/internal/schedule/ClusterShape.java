@@ -39,4 +39,9 @@ public record ClusterShape(int voters, int learners, boolean disks, Map<String, 
     public int size() {
         return voters + learners;
     }
+
+    /** Returns this shape with other settings. */
+    public ClusterShape withSettings(Map<String, String> others) {
+        return new ClusterShape(voters, learners, disks, others);
+    }
 }

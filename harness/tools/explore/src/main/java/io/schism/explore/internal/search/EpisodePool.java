@@ -3,6 +3,7 @@ package io.schism.explore.internal.search;
 import io.schism.api.system.EmbeddedServers;
 import io.schism.api.system.LockStep;
 import io.schism.api.system.NodeIsolation;
+import io.schism.api.system.SettingSpace;
 import io.schism.api.system.SystemOptions;
 import io.schism.core.spi.jvm.Heap;
 import io.schism.explore.internal.engine.ClassLoading;
@@ -14,6 +15,7 @@ import io.schism.linux.spi.step.SteppedProcess;
 import io.schism.nemesis.spi.thread.DaemonThread;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -32,7 +34,10 @@ import java.util.regex.Pattern;
 
 /** Runs episodes of one build in parallel, each on a thread and in a workspace of its own. Thread-safe. */
 public final class EpisodePool implements AutoCloseable {
+    private static final int MAX_CACHED_SERVERS = 256;
+
     private final LockStep system;
+    private final Map<String, String> overrides;
     private final Optional<String> program;
     private final int size;
     private final Map<Map<String, String>, LockStep.Servers> servers = new ConcurrentHashMap<>();
@@ -49,13 +54,25 @@ public final class EpisodePool implements AutoCloseable {
      * Creates a pool without starting anything.
      *
      * @param program the value of {@code --binary}
+     * @param overrides the user's settings, which override those of every episode
      * @param size how many episodes run at once
      */
-    public EpisodePool(LockStep system, Optional<String> program, int size) {
+    public EpisodePool(LockStep system, Optional<String> program, Map<String, String> overrides, int size) {
+        this.overrides = Map.copyOf(overrides);
         this.system = system;
         this.program = program;
         this.size = size;
         threads = Executors.newFixedThreadPool(size, DaemonThread.named("schism-episode"));
+    }
+
+    /** Creates a pool without overrides. */
+    public EpisodePool(LockStep system, Optional<String> program, int size) {
+        this(system, program, Map.of(), size);
+    }
+
+    /** Returns the settings that episodes draw from. */
+    SettingSpace settingSpace() {
+        return system.lockStepSettings(overrides);
     }
 
     /**
@@ -64,8 +81,13 @@ public final class EpisodePool implements AutoCloseable {
      * @throws IllegalArgumentException if the system rejects the settings
      */
     public LockStep.Servers servers(Map<String, String> settings) {
+        if (servers.size() > MAX_CACHED_SERVERS) {
+            servers.clear();
+        }
         return servers.computeIfAbsent(settings, first -> {
-            LockStep.Servers selected = system.lockStep(SystemOptions.local(settings, program));
+            Map<String, String> all = new HashMap<>(settings);
+            all.putAll(overrides);
+            LockStep.Servers selected = system.lockStep(SystemOptions.local(all, program));
             Optional<String> unsupported = SteppedProcess.unsupportedReason();
             if (unsupported.isPresent() && !(selected instanceof EmbeddedServers)) {
                 throw new IllegalArgumentException(unsupported.get() + "; use schism test here");

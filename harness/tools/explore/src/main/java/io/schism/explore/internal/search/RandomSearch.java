@@ -1,5 +1,6 @@
 package io.schism.explore.internal.search;
 
+import io.schism.api.system.SettingSpace;
 import io.schism.checkers.spi.raft.ProtocolReport;
 import io.schism.explore.internal.engine.Episode;
 import io.schism.explore.internal.engine.Stepper;
@@ -9,7 +10,6 @@ import io.schism.results.Failure;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Queue;
@@ -65,22 +65,21 @@ public final class RandomSearch {
      * Runs episodes on new clusters.
      *
      * @param voters the number of voters, or empty to draw it along with the learners
-     * @param settings the combinations of settings to draw from
+     * @param settings the settings to draw from
      * @param proceed whether to take another step; must be thread-safe
      */
-    public Optional<Hit> explore(
-            OptionalInt voters, List<Map<String, String>> settings, Examiner examiner, BooleanSupplier proceed)
+    public Optional<Hit> explore(OptionalInt voters, SettingSpace settings, Examiner examiner, BooleanSupplier proceed)
             throws IOException {
         boolean disks = pool.disksUnsupportedReason().isEmpty();
         return search(random -> draw(random, voters, disks, settings), examiner, proceed);
     }
 
-    static Draw draw(RandomGenerator random, OptionalInt voters, boolean disks, List<Map<String, String>> settings) {
+    static Draw draw(RandomGenerator random, OptionalInt voters, boolean disks, SettingSpace settings) {
         ClusterShape shape = new ClusterShape(
                 voters.orElseGet(() -> anyOf(VOTERS, random)),
                 voters.isEmpty() && random.nextInt(8) == 0 ? 1 : 0,
                 random.nextBoolean() && disks,
-                settings.get(random.nextInt(settings.size())));
+                settings.draw(random));
         int length = anyOf(LENGTHS, random);
         return new Draw(shape, cluster -> Policy.play(cluster, random, length));
     }

@@ -61,6 +61,9 @@ public final class ScheduleShrinker {
             removeInChunks(item -> item.cause() == 0);
             removeInChunks(item -> item.cause() > 0);
             removeChunks(item -> current.causesDelivery(item), ShrinkTrial::without, 1);
+            do {
+                simplified = indexOfFailing(simplerSettings());
+            } while (simplified >= 0);
         }
         // The best episode may have gone on after its failure.
         if (!best.episode().steps().equals(current.steps())) {
@@ -102,6 +105,12 @@ public final class ScheduleShrinker {
             }
         }
         return trials;
+    }
+
+    private List<ShrinkTrial> simplerSettings() {
+        return pool.settingSpace().simplerThan(current.shape().settings()).stream()
+                .map(settings -> new ShrinkTrial(current.shape().withSettings(settings), current.items()))
+                .toList();
     }
 
     private void removeClasses() throws IOException {

@@ -2,6 +2,7 @@ package io.schism.explore.internal.search;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.schism.api.system.SettingSpace;
 import io.schism.explore.ToyStore;
 import io.schism.explore.internal.engine.Episode;
 import io.schism.explore.internal.engine.Stepper;
@@ -26,7 +27,7 @@ class RandomSearchTest {
             new RandomSearch(pool, seed)
                     .explore(
                             OptionalInt.of(1),
-                            List.of(Map.of("flaw", flaw)),
+                            SettingSpace.EMPTY.always("flaw", flaw),
                             episode -> {
                                 episodes.add(episode);
                                 return episode.failures().stream()

@@ -165,7 +165,9 @@ public final class PlayCommand extends Subcommand {
         StringBuilder text = new StringBuilder("system " + provider.name() + "\ncluster voters="
                 + Objects.requireNonNullElse(nodes, DEFAULT_NODES) + "\n");
         if (provider instanceof LockStep stepped) {
-            stepped.lockStepSettings().get(0).forEach((name, value) -> text.append("set " + name + "=" + value + "\n"));
+            stepped.lockStepSettings(Map.of())
+                    .usual()
+                    .forEach((name, value) -> text.append("set " + name + "=" + value + "\n"));
         }
         return text.toString();
     }

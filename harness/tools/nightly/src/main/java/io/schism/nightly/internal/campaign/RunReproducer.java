@@ -111,7 +111,7 @@ record RunReproducer(TestSpec test) {
     /** Returns whether a setting exists and takes no free text. */
     private static boolean isChoice(DatabaseProvider provider, String name) {
         return provider.parameters().stream()
-                .anyMatch(parameter -> parameter.name().equals(name)
+                .anyMatch(parameter -> parameter.matches(name)
                         && Stream.of("any-program", "/any/file", "--any-flag").noneMatch(parameter::accepts));
     }
 

@@ -1,0 +1,35 @@
+package io.schism.api.system;
+
+import java.util.Map;
+
+/**
+ * A {@link DatabaseProvider} whose settings vary with the seed. List only values that the system documents as safe,
+ * because a failure under them counts against it. The user's {@code --set} overrides whatever is drawn.
+ */
+public interface VariedSettings {
+
+    /**
+     * Returns the settings that each local run with {@code --faults targeted} or {@code crash-point} draws from. None by
+     * default.
+     *
+     * @param explicit the user's {@code --set} values, with which every draw must be compatible
+     */
+    default SettingSpace realTimeSettings(Map<String, String> explicit) {
+        return SettingSpace.EMPTY;
+    }
+
+    /**
+     * Returns the settings that each episode of {@code explore} draws from. None by default. A reference build runs with
+     * the drawn settings alone, so they must also be valid without the user's.
+     *
+     * @param explicit the user's {@code --set} values, with which every draw must be compatible
+     */
+    default SettingSpace lockStepSettings(Map<String, String> explicit) {
+        return SettingSpace.EMPTY;
+    }
+
+    /** Returns the provider's implementation, or one that varies nothing. */
+    static VariedSettings of(DatabaseProvider provider) {
+        return provider instanceof VariedSettings varied ? varied : new VariedSettings() {};
+    }
+}
