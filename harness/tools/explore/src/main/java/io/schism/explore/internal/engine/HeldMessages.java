@@ -76,7 +76,7 @@ public final class HeldMessages {
 
     private static boolean matches(ScheduleStep delivery, Held held) {
         Message message = held.message();
-        return message.kind().equals(delivery.message())
+        return message.kind().equals(delivery.argument())
                 && message.from().equals(delivery.nodes().get(0))
                 && message.to().equals(delivery.nodes().get(1));
     }

@@ -143,7 +143,7 @@ public final class Stepper {
         Map<List<Node>, Integer> heartbeats = new HashMap<>();
         for (int i = 0; i < MAX_DRAINED && !messages.all().isEmpty() && !ended(); i++) {
             ScheduleStep next = messages.stepFor(messages.all().get(0));
-            if (next.message().equals("heartbeat") && heartbeats.merge(next.nodes(), 1, Integer::sum) > MAX_ECHOES) {
+            if (next.argument().equals("heartbeat") && heartbeats.merge(next.nodes(), 1, Integer::sum) > MAX_ECHOES) {
                 var unused = messages.discard(next);
             } else {
                 perform(next);
@@ -274,7 +274,7 @@ public final class Stepper {
         if (held.isEmpty()) {
             return false;
         }
-        if (step.message().equals("snapshot")) {
+        if (step.argument().equals("snapshot")) {
             cluster.log.milestone(step.nodes().get(1) + " received a snapshot");
         }
         cluster.deliver(held.get());

@@ -13,16 +13,16 @@ import java.util.stream.Stream;
  * One step of a schedule. A step that does not apply does nothing, and a message that no step delivers is lost, so every
  * subsequence of a schedule is a schedule. Immutable.
  *
- * @param message the kind of message to deliver, otherwise empty
+ * @param argument the kind of message to deliver or drop; for other steps the text after the nodes, if any
  * @param newer how many messages of that kind were sent on the link later and still wait. Counting from the newest
  *     keeps the step meaningful when earlier steps are removed.
  */
-public record ScheduleStep(StepKind kind, List<Node> nodes, String message, int newer) {
+public record ScheduleStep(StepKind kind, List<Node> nodes, String argument, int newer) {
     /** The highest number in a node's name. */
     public static final int MAX_NODES = 9;
 
     private static final Pattern NODE = Pattern.compile("n[1-" + MAX_NODES + "]");
-    private static final Pattern DELIVERY = Pattern.compile("deliver ([a-z-]+) (\\S+)>(\\S+)(?: newer=(\\d{1,6}))?");
+    private static final Pattern DELIVERY = Pattern.compile("\\w+ ([a-z-]+) (\\S+)>(\\S+)(?: newer=(\\d{1,6}))?");
 
     public ScheduleStep {
         nodes = List.copyOf(nodes);
@@ -49,13 +49,22 @@ public record ScheduleStep(StepKind kind, List<Node> nodes, String message, int 
                 .findFirst()
                 .orElseThrow(() -> new IllegalArgumentException("unknown step; use one of "
                         + Stream.of(StepKind.values()).map(StepKind::id).collect(Collectors.joining(", "))));
-        if (kind != StepKind.DELIVER) {
-            return new ScheduleStep(
-                    kind, Stream.of(words).skip(1).map(ScheduleStep::node).toList(), "", 0);
+        if (!kind.namesMessage()) {
+            int end = kind.example().isEmpty() ? words.length : Math.min(words.length, 1 + kind.nodes());
+            ScheduleStep step = new ScheduleStep(
+                    kind,
+                    Stream.of(words).limit(end).skip(1).map(ScheduleStep::node).toList(),
+                    String.join(" ", List.of(words).subList(end, words.length)),
+                    0);
+            if (!kind.accepts(step.argument())) {
+                throw new IllegalArgumentException(kind.id() + " has the form " + step.with(kind.example()));
+            }
+            return step;
         }
         Matcher delivery = DELIVERY.matcher(String.join(" ", words));
         if (!delivery.matches()) {
-            throw new IllegalArgumentException("a delivery has the form deliver vote n1>n2, optionally with newer=1");
+            throw new IllegalArgumentException(
+                    kind.id() + " has the form " + kind.id() + " vote n1>n2, optionally with newer=1");
         }
         return new ScheduleStep(
                 kind,
@@ -71,6 +80,25 @@ public record ScheduleStep(StepKind kind, List<Node> nodes, String message, int 
         return new Node(name);
     }
 
+    /** Returns this step with another argument. */
+    public ScheduleStep with(String newArgument) {
+        return new ScheduleStep(kind, nodes, newArgument, newer);
+    }
+
+    /** Returns the first word of the argument. */
+    public String subject() {
+        return argument.split(" ", 2)[0];
+    }
+
+    /** Returns the number after {@code name=} in the argument, or 0. */
+    public int option(String name) {
+        return Stream.of(argument.split(" "))
+                .filter(word -> word.matches(name + "=\\d{1,9}"))
+                .mapToInt(word -> Integer.parseInt(word.substring(name.length() + 1)))
+                .findFirst()
+                .orElse(0);
+    }
+
     /** Returns the node that this step proposes as a new member, if it does. */
     public Optional<Node> newcomer() {
         boolean adds = kind == StepKind.ADD_VOTER || kind == StepKind.ADD_LEARNER || kind == StepKind.REPLACE;
@@ -79,12 +107,13 @@ public record ScheduleStep(StepKind kind, List<Node> nodes, String message, int 
 
     @Override
     public String toString() {
-        if (kind == StepKind.DELIVER) {
-            return "deliver " + message + " " + nodes.get(0) + ">" + nodes.get(1)
+        if (kind.namesMessage()) {
+            return kind.id() + " " + argument + " " + nodes.get(0) + ">" + nodes.get(1)
                     + (newer == 0 ? "" : " newer=" + newer);
         }
         List<String> words = new ArrayList<>(List.of(kind.id()));
         nodes.forEach(node -> words.add(node.name()));
-        return String.join(" ", words);
+        words.add(argument);
+        return String.join(" ", words).strip();
     }
 }

@@ -1,11 +1,18 @@
 package io.schism.explore.internal.schedule;
 
 import java.util.Locale;
+import java.util.regex.Pattern;
 
 /** What a {@link ScheduleStep} does. A, B and C are the step's nodes, in order. */
 public enum StepKind {
     /** Hands B a message that A has sent. */
     DELIVER(2),
+    /** Discards a message that A has sent to B. */
+    DROP(2),
+    /** Discards all messages from A to B: those that wait, and later ones. */
+    CUT(2),
+    /** Ends {@link #CUT}. */
+    HEAL_LINK(2),
     /** Advances A's clock by one heartbeat interval. */
     TICK(1),
     /** Ticks for the shortest election timeout, after which A no longer ignores candidates. */
@@ -24,8 +31,21 @@ public enum StepKind {
     READ_LOCAL(1),
     /** Kills and restarts A. */
     CRASH(1),
-    /** Like {@link #CRASH}, but A's disk also loses what is not synced. */
-    POWER(1),
+    /** Like {@link #CRASH}, but A's disk also loses what is not synced. A may have been stopped. */
+    POWER(1, "(pages=[1-9]\\d{0,3}|undo=(100|\\d\\d?))?", "pages=1"),
+    /** Kills A, which stays down. */
+    STOP(1),
+    /** Starts A after {@link #STOP} or {@link #CRASH_AT}. */
+    START(1),
+    /** Stops A just before a later file operation, which may be one of its recovery. */
+    CRASH_AT(
+            1,
+            "(any|create|write|sync|truncate|rename|link|unlink|mkdir|rmdir|sync-directory)( skip=\\d{1,4})?",
+            "sync skip=1"),
+    /** Parks the next thread of A that reaches a site. The source line is only shown. */
+    PARK(1, "[^\\s:]+:\\S+( skip=\\d{1,4})?( \\(\\S+\\))?", "Server.vote:synchronized#2"),
+    /** Resumes the threads of A that are parked at a site, or all of them. */
+    UNPARK(1, "([^\\s:]+:\\S+)?", "Server.vote:synchronized#2"),
     /** Keeps A's next log sync from completing. */
     HOLD_SYNC(1),
     /** Ends {@link #HOLD_SYNC}. */
@@ -51,8 +71,31 @@ public enum StepKind {
 
     private final int nodes;
 
+    private final Pattern argument;
+    private final String example;
+
     StepKind(int nodes) {
+        this(nodes, "", "");
+    }
+
+    StepKind(int nodes, String argument, String example) {
         this.nodes = nodes;
+        this.argument = Pattern.compile(argument);
+        this.example = example;
+    }
+
+    boolean accepts(String text) {
+        return argument.matcher(text).matches();
+    }
+
+    /** Returns an example of the text that follows the nodes, or an empty string if nothing may. */
+    String example() {
+        return example;
+    }
+
+    /** Returns whether a step of this kind names a waiting message. */
+    public boolean namesMessage() {
+        return this == DELIVER || this == DROP;
     }
 
     /** Returns how many nodes a step of this kind names. */

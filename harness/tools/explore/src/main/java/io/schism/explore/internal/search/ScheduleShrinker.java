@@ -125,8 +125,8 @@ public final class ScheduleShrinker {
             classes.add(item -> item.step().nodes().contains(node));
         }
         for (String message :
-                current.steps().stream().map(ScheduleStep::message).distinct().toList()) {
-            classes.add(item -> item.step().message().equals(message) && !current.causesDelivery(item));
+                current.steps().stream().map(ScheduleStep::argument).distinct().toList()) {
+            classes.add(item -> item.step().argument().equals(message) && !current.causesDelivery(item));
         }
         while (!classes.isEmpty()) {
             int last = current.items().size();

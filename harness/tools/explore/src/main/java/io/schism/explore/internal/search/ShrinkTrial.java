@@ -73,7 +73,7 @@ record ShrinkTrial(ClusterShape shape, List<Item> items) implements Stepper.Scri
     ShrinkTrial swapping(Node one, Node other) {
         UnaryOperator<Node> swap = node -> node.equals(one) ? other : node.equals(other) ? one : node;
         return map(step ->
-                new ScheduleStep(step.kind(), step.nodes().stream().map(swap).toList(), step.message(), step.newer()));
+                new ScheduleStep(step.kind(), step.nodes().stream().map(swap).toList(), step.argument(), step.newer()));
     }
 
     private ShrinkTrial map(UnaryOperator<ScheduleStep> change) {
@@ -112,6 +112,6 @@ record ShrinkTrial(ClusterShape shape, List<Item> items) implements Stepper.Scri
         Optional<ScheduleStep> same = sentThen.contains(original)
                 ? Optional.of(original)
                 : sentThen.stream().findFirst();
-        return same.orElse(new ScheduleStep(StepKind.DELIVER, original.nodes(), original.message(), 0));
+        return same.orElse(new ScheduleStep(StepKind.DELIVER, original.nodes(), original.argument(), 0));
     }
 }

@@ -19,9 +19,9 @@ class ScheduleFileTest {
     void readsEveryKindOfStepThatItWrites() {
         List<Line> lines = new ArrayList<>();
         for (StepKind kind : StepKind.values()) {
-            boolean delivers = kind == StepKind.DELIVER;
+            boolean delivers = kind.namesMessage();
             ScheduleStep step = new ScheduleStep(
-                    kind, ClusterShape.nodes(kind.nodes()), delivers ? "pre-vote" : "", delivers ? 2 : 0);
+                    kind, ClusterShape.nodes(kind.nodes()), delivers ? "pre-vote" : kind.example(), delivers ? 2 : 0);
             lines.add(new Line(step, Optional.of("vote to n2 (term=3); write 1 succeeds")));
             lines.add(new Line(step, Optional.empty()));
         }
@@ -47,8 +47,11 @@ class ScheduleFileTest {
         "timeout, line 3: timeout takes one node",
         "heal n1, line 3: heal takes no node",
         "crash ../n1, line 3: nodes are named n1 to n9",
-        "deliver vote n1 n2, line 3: a delivery has the form",
-        "deliver vote n1>n2 newer=-1, line 3: a delivery has the form",
+        "deliver vote n1 n2, line 3: deliver has the form",
+        "deliver vote n1>n2 newer=-1, line 3: deliver has the form",
+        "crash-at n1 fsync, line 3: crash-at has the form crash-at n1 sync skip=1",
+        "power n1 undo=101, line 3: power has the form",
+        "park n1, line 3: park has the form",
         "cluster voters=5, line 3: expected",
         "set election-timeout, line 3: expected",
         "'', at least one step"
