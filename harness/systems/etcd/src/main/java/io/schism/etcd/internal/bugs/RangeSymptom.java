@@ -10,7 +10,7 @@ import io.schism.checkers.store.StoreRequest.Get;
 import io.schism.checkers.store.StoreRequest.Txn;
 import io.schism.checkers.store.StoreResponse;
 import io.schism.checkers.store.StoreResponse.GetResult;
-import io.schism.etcd.internal.client.EtcdStore;
+import io.schism.etcd.internal.client.StoreRpcs;
 import io.schism.results.RecordedCall;
 import java.util.Objects;
 
@@ -56,7 +56,7 @@ enum RangeSymptom implements Symptom {
         boolean severalChunks = result.entries().size() >= FIRST_CHUNK;
         return this == SORTED_STREAM
                 ? severalChunks
-                        && EtcdStore.omitsSortOrder(get)
+                        && StoreRpcs.omitsSortOrder(get)
                         && Objects.requireNonNull(get.order()).column() != Column.KEY
                 : get.at() < 0 && (severalChunks || result.more()); // the keys beyond a limit are counted separately
     }

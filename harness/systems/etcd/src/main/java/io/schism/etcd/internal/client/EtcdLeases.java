@@ -67,13 +67,7 @@ public final class EtcdLeases implements Leases {
                 channel.stream(LeaseGrpc.getLeaseKeepAliveMethod(), future::complete, future::completeExceptionally);
         try {
             stream.onNext(LeaseKeepAliveRequest.newBuilder().setID(lease).build());
-            LeaseKeepAliveResponse response =
-                    awaitResponse(future, channel.timeout().toNanos());
-            if (response.getTTL() <= 0) {
-                throw new StoreException(
-                        Kind.NOT_FOUND, "lease " + Long.toHexString(lease) + " has expired or was revoked", null);
-            }
-            return response;
+            return requireAlive(awaitResponse(future, channel.timeout().toNanos()));
         } finally {
             stream.cancel("keep-alive finished", null);
         }
@@ -101,6 +95,17 @@ public final class EtcdLeases implements Leases {
         return channel.call(LEASES, MemberListRequest.getDefaultInstance()).getMembersList().stream()
                 .map(Member::getID)
                 .toList();
+    }
+
+    /** etcd reports a missing lease as a TTL of 0. */
+    static LeaseKeepAliveResponse requireAlive(LeaseKeepAliveResponse response) {
+        if (response.getTTL() <= 0) {
+            throw new StoreException(
+                    Kind.NOT_FOUND,
+                    "lease " + Long.toHexString(response.getID()) + " has expired or was revoked",
+                    null);
+        }
+        return response;
     }
 
     private List<String> keys(long lease) {
@@ -144,6 +149,6 @@ public final class EtcdLeases implements Leases {
 
     @Override
     public void put(String key, String value, long lease) {
-        var unused = channel.call(KVGrpc.getPutMethod(), EtcdStore.put(new Put(key, value, lease, false)));
+        var unused = channel.call(KVGrpc.getPutMethod(), StoreRpcs.put(new Put(key, value, lease, false)));
     }
 }

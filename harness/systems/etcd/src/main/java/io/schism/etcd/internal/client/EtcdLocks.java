@@ -100,7 +100,7 @@ final class EtcdLocks {
         LeaderResponse response = leader.observed()
                 ? channel.first(ElectionGrpc.getObserveMethod(), request)
                 : channel.call(ElectionGrpc.getLeaderMethod(), request);
-        return new GetResult(response.getHeader().getRevision(), 1, false, List.of(EtcdStore.entry(response.getKv())));
+        return new GetResult(response.getHeader().getRevision(), 1, false, List.of(StoreRpcs.entry(response.getKv())));
     }
 
     private static LeaderKey.Builder leaderKey(String name, String key, long created, long lease) {

@@ -105,7 +105,7 @@ public final class PinnedLibrary implements ClientLibrary, AutoCloseable {
     @Override
     public Optional<Entry> leader(String election, Duration limit) {
         try {
-            return Optional.of(EtcdStore.entry(channel(limit)
+            return Optional.of(StoreRpcs.entry(channel(limit)
                     .call(ElectionGrpc.getLeaderMethod(), leaderRequest(election))
                     .getKv()));
         } catch (StoreException e) {
@@ -134,7 +134,7 @@ public final class PinnedLibrary implements ClientLibrary, AutoCloseable {
     public Subscription observe(String election, Listener listener) {
         ClientCallStreamObserver<LeaderRequest> stream = channel(timeout).stream(
                 ElectionGrpc.getObserveMethod(),
-                response -> listener.leader(EtcdStore.entry(response.getKv())),
+                response -> listener.leader(StoreRpcs.entry(response.getKv())),
                 error -> listener.ended(String.valueOf(error.getMessage())));
         stream.onNext(leaderRequest(election));
         stream.onCompleted();

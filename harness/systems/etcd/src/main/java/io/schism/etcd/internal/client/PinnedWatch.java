@@ -53,7 +53,7 @@ final class PinnedWatch implements ClientLibrary.Subscription {
         }
         WatchCreateRequest.Builder create = WatchCreateRequest.newBuilder()
                 .setKey(Bytes.of(request.keys().first()))
-                .setRangeEnd(EtcdStore.end(request.keys()))
+                .setRangeEnd(StoreRpcs.end(request.keys()))
                 .setStartRevision(next);
         if (!request.puts()) {
             create.addFilters(FilterType.NOPUT);
@@ -88,7 +88,7 @@ final class PinnedWatch implements ClientLibrary.Subscription {
             listener.progress(revision);
         } else {
             List<Entry> events =
-                    response.getEventsList().stream().map(EtcdStore::change).toList();
+                    response.getEventsList().stream().map(StoreRpcs::change).toList();
             next = Math.max(next, events.get(events.size() - 1).modRevision() + 1);
             listener.events(events);
         }

@@ -47,7 +47,7 @@ public final class RangeStream implements StreamingStore {
     public GetResult stream(KeyRange keys) {
         RangeRequest request = RangeRequest.newBuilder()
                 .setKey(Bytes.of(keys.first()))
-                .setRangeEnd(EtcdStore.end(keys))
+                .setRangeEnd(StoreRpcs.end(keys))
                 .build();
         return merge(channel.collect(METHOD, request).stream()
                 .map(ResponseOp::getResponseRange)
@@ -76,7 +76,7 @@ public final class RangeStream implements StreamingStore {
         }
         List<Entry> entries = chunks.stream()
                 .flatMap(chunk -> chunk.getKvsList().stream())
-                .map(EtcdStore::entry)
+                .map(StoreRpcs::entry)
                 .toList();
         return new GetResult(last.getHeader().getRevision(), entries.size(), false, entries);
     }
