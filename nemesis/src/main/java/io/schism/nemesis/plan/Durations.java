@@ -1,5 +1,6 @@
 package io.schism.nemesis.plan;
 
+import io.schism.nemesis.input.InputValue;
 import java.math.BigDecimal;
 import java.time.Duration;
 import java.util.Optional;
@@ -66,5 +67,19 @@ public final class Durations {
         return parse(text)
                 .orElseThrow(() -> new IllegalArgumentException(
                         name + " (" + text + ") must be a duration, written like " + EXAMPLES));
+    }
+
+    /**
+     * Reads a duration from a file or an option.
+     *
+     * @throws IllegalArgumentException if it is malformed or negative
+     */
+    public static Duration read(InputValue input) {
+        Duration duration =
+                parse(input.text()).orElseThrow(() -> input.invalid("is not a duration; write it as " + EXAMPLES));
+        if (duration.isNegative()) {
+            throw input.invalid("must not be negative; use a duration such as 30s");
+        }
+        return duration;
     }
 }

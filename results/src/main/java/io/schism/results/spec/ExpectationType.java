@@ -1,5 +1,6 @@
 package io.schism.results.spec;
 
+import io.schism.nemesis.input.InputValue;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -24,13 +25,13 @@ final class ExpectationType implements ValueType<Expectation> {
         }
         input.requireKeysAmong(MEMBERS.keySet());
         return new Expectation(
-                input.member("guarantee", ValueTypes.TEXT).orElse(""),
-                input.member("bug", ValueTypes.TEXT).orElse(""),
-                input.member("violation", ValueTypes.TEXT).orElse(""),
-                input.member("build", ValueTypes.TEXT).orElse(""),
-                input.member("failed", ValueTypes.INTEGER).orElse(0),
-                input.member("runs", ValueTypes.INTEGER).orElse(0),
-                input.member("conditions", ValueTypes.NAMES).orElse(List.of()));
+                input.find("guarantee").map(ValueTypes.TEXT::read).orElse(""),
+                input.find("bug").map(ValueTypes.TEXT::read).orElse(""),
+                input.find("violation").map(ValueTypes.TEXT::read).orElse(""),
+                input.find("build").map(ValueTypes.TEXT::read).orElse(""),
+                input.find("failed").map(ValueTypes.INTEGER::read).orElse(0),
+                input.find("runs").map(ValueTypes.INTEGER::read).orElse(0),
+                input.find("conditions").map(ValueTypes.NAMES::read).orElse(List.of()));
     }
 
     @Override

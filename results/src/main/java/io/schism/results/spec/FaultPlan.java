@@ -1,8 +1,17 @@
 package io.schism.results.spec;
 
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.ObjectReader;
 import io.schism.nemesis.plan.Plan;
 import io.schism.nemesis.plan.PlannedFault;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 
 /** The value of {@link TestKey#PLAN}: the faults of a test, or where to find them. Immutable. */
 public sealed interface FaultPlan {
@@ -19,6 +28,35 @@ public sealed interface FaultPlan {
 
         public Inline {
             steps = List.copyOf(steps);
+        }
+
+        /**
+         * Reads the planned faults of a {@code faults.jsonl}. Those that a run has recorded are optional.
+         *
+         * @throws IllegalArgumentException if the file is unreadable or damaged; the message names it and the line
+         */
+        public static Inline readLog(Path file) {
+            ObjectReader json = new ObjectMapper().readerForMapOf(Object.class);
+            List<Step> steps = new ArrayList<>();
+            int number = 0;
+            try {
+                for (String line : Files.readAllLines(file)) {
+                    number++;
+                    Map<String, Object> event = json.readValue(line);
+                    FaultPlanType.readLogged(Objects.requireNonNullElse(event, Map.of()), number)
+                            .ifPresent(steps::add);
+                }
+            } catch (JsonProcessingException e) {
+                throw new IllegalArgumentException(
+                        file + " is not a fault plan: line " + number
+                                + " is not a JSON object; use a .yaml file or the faults.jsonl of a run",
+                        e);
+            } catch (IOException e) {
+                throw new IllegalArgumentException(file + " cannot be read; check the path", e);
+            } catch (IllegalArgumentException e) {
+                throw new IllegalArgumentException(file + ": line " + number + ": " + e.getMessage(), e);
+            }
+            return new Inline(steps);
         }
 
         /**

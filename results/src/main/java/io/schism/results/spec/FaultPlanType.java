@@ -1,14 +1,15 @@
 package io.schism.results.spec;
 
-import io.schism.nemesis.plan.Durations;
-import io.schism.nemesis.plan.FaultLabel;
+import io.schism.nemesis.input.InputValue;
+import io.schism.nemesis.plan.FaultNotation;
 import io.schism.nemesis.plan.PlannedFault;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.TreeMap;
 
 /** Reads and writes a {@link FaultPlan}: a location, or a list of faults. */
@@ -45,27 +46,34 @@ final class FaultPlanType implements ValueType<FaultPlan> {
 
     private static FaultPlan.Step readStep(InputValue item, int position) {
         item.requireKeysAmong(MEMBERS.keySet());
-        int id = item.member("id", ValueTypes.INTEGER).orElse(position);
-        FaultLabel label = item.member("fault", ValueTypes.TEXT)
-                .map(FaultLabel::parse)
-                .filter(parsed -> !parsed.variant().isEmpty())
-                .orElseThrow(
-                        () -> item.invalid("needs a fault with its target or variant, such as fault: kill@leader"));
-        PlannedFault fault = new PlannedFault(
-                id,
-                item.member("at", ValueTypes.DURATION).orElse(Duration.ZERO),
-                item.member("hold", ValueTypes.DURATION)
-                        .orElseThrow(() -> item.invalid("needs the duration of the fault, such as hold: 3s")),
-                label.fault(),
-                label.variant(),
-                item.member("seed", ValueTypes.LONG).orElse((long) id),
-                item.member("parameters", ValueTypes.MAPPING).orElse(Map.of()),
-                item.member("on", ValueTypes.MAPPING).map(PlannedFault.Trigger::of),
-                item.member("until", ValueTypes.MAPPING).map(PlannedFault.Trigger::of));
-        return new FaultPlan.Step(
-                fault,
-                item.member("hits", ROLE).orElse(""),
-                item.member("optional", ValueTypes.SWITCH).orElse(false));
+        PlannedFault fault = FaultNotation.read(item, position, value -> value);
+        if (item.find("hold").isEmpty()) {
+            throw item.invalid("needs the duration of the fault, such as hold: 3s");
+        }
+        return new FaultPlan.Step(fault, item.find("hits").map(ROLE::read).orElse(""), item.flag("optional"));
+    }
+
+    /** Reads a line of {@code faults.jsonl}; empty if it records another event than {@code planned}. */
+    static Optional<FaultPlan.Step> readLogged(Map<String, Object> line, int number) {
+        Map<String, Object> step = new LinkedHashMap<>(line);
+        boolean recorded = line.containsKey("time");
+        if (!"planned".equals(step.remove("event"))) {
+            if (recorded && !line.containsKey("hold")) {
+                return Optional.empty();
+            }
+            throw new IllegalArgumentException("event must be planned");
+        }
+        step.put("fault", line.get("fault") + ":" + Objects.requireNonNullElse(step.remove("variant"), ""));
+        for (String time : List.of("at", "hold")) {
+            if (line.get(time) instanceof Number nanos && (recorded || nanos.doubleValue() == 0)) {
+                step.put(time, nanos + "ns");
+            }
+        }
+        if (recorded) {
+            step.keySet().retainAll(MEMBERS.keySet());
+            step.put("optional", true); // a replay never meets quite the same events
+        }
+        return Optional.of(readStep(InputValue.of("the line", step), number));
     }
 
     @Override
@@ -76,18 +84,7 @@ final class FaultPlanType implements ValueType<FaultPlan> {
     }
 
     private static Map<String, Object> writeStep(FaultPlan.Step step) {
-        PlannedFault fault = step.fault();
-        Map<String, Object> members = new LinkedHashMap<>();
-        members.put("id", fault.id());
-        members.put("at", Durations.format(fault.at()));
-        members.put("fault", fault.label());
-        members.put("hold", Durations.format(fault.hold()));
-        members.put("seed", fault.seed());
-        if (!fault.parameters().isEmpty()) {
-            members.put("parameters", fault.parameters());
-        }
-        fault.on().ifPresent(trigger -> members.put("on", trigger.fields()));
-        fault.until().ifPresent(trigger -> members.put("until", trigger.fields()));
+        Map<String, Object> members = FaultNotation.write(step.fault());
         if (!step.hits().isEmpty()) {
             members.put("hits", step.hits());
         }

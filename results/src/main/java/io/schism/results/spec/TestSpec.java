@@ -2,7 +2,8 @@ package io.schism.results.spec;
 
 import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.annotation.JsonValue;
-import io.schism.checkers.spi.Spelling;
+import io.schism.nemesis.input.InputValue;
+import io.schism.nemesis.input.Spelling;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Iterator;

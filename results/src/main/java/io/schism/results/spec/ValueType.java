@@ -1,5 +1,6 @@
 package io.schism.results.spec;
 
+import io.schism.nemesis.input.InputValue;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -25,7 +26,7 @@ interface ValueType<T> {
         if (arguments.size() != 1) {
             throw InputValue.of(option, arguments).invalid("must be given once; remove the others");
         }
-        return read(new InputValue(option, arguments.get(0)));
+        return read(InputValue.of(option, arguments.get(0)));
     }
 
     /** The inverse of {@link #parse}. */

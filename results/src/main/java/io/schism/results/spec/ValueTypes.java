@@ -1,6 +1,7 @@
 package io.schism.results.spec;
 
 import io.schism.checkers.spi.Formats;
+import io.schism.nemesis.input.InputValue;
 import io.schism.nemesis.plan.Durations;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -28,20 +29,22 @@ final class ValueTypes {
     static final ValueType<String> TEXT = new Scalar<>(InputValue::text, text -> text, ANY_SCALAR);
 
     static final ValueType<Integer> INTEGER =
-            new Scalar<>(input -> number(input, Integer::valueOf), number -> number, Map.of("type", "integer"));
+            new Scalar<>(input -> input.number(Integer::valueOf), number -> number, Map.of("type", "integer"));
 
     static final ValueType<Long> LONG =
-            new Scalar<>(input -> number(input, Long::valueOf), number -> number, Map.of("type", "integer"));
+            new Scalar<>(input -> input.number(Long::valueOf), number -> number, Map.of("type", "integer"));
 
     static final ValueType<Double> NUMBER = new Scalar<>(
-            input -> number(input, Double::valueOf), ValueTypes::withoutZeroFraction, Map.of("type", "number"));
+            input -> input.number(Double::valueOf), ValueTypes::withoutZeroFraction, Map.of("type", "number"));
 
-    static final ValueType<Duration> DURATION = new Scalar<>(
-            input -> duration(input, ""), Durations::format, Map.of("type", "string", "pattern", "^" + TIME + "$"));
+    static final ValueType<Duration> DURATION =
+            new Scalar<>(Durations::read, Durations::format, Map.of("type", "string", "pattern", "^" + TIME + "$"));
 
     /** A duration in which a bare number means seconds, as in Jepsen. */
     static final ValueType<Duration> DURATION_OR_SECONDS = new Scalar<>(
-            input -> duration(input, input.text().matches(AMOUNT) ? "s" : ""), Durations::format, numberOr(TIME));
+            input -> Durations.read(input.text().matches(AMOUNT) ? input.withText(input.text() + "s") : input),
+            Durations::format,
+            numberOr(TIME));
 
     /** A size in bytes. */
     static final ValueType<Long> SIZE = new Scalar<>(
@@ -104,28 +107,11 @@ final class ValueTypes {
         return Map.of("type", List.of("string", "number"), "pattern", "^(" + regex + ")$");
     }
 
-    private static <T> T number(InputValue input, Function<String, T> parser) {
-        try {
-            return parser.apply(input.text());
-        } catch (NumberFormatException e) {
-            throw input.invalid("is not a valid number");
-        }
-    }
-
     private static Object withoutZeroFraction(double number) {
         if (number == Math.rint(number) && Math.abs(number) < 1e15) {
             return (long) number;
         }
         return number;
-    }
-
-    private static Duration duration(InputValue input, String unit) {
-        Duration duration = Durations.parse(input.text() + unit)
-                .orElseThrow(() -> input.invalid("is not a duration; write it as " + Durations.EXAMPLES));
-        if (duration.isNegative()) {
-            throw input.invalid("must not be negative; use a duration such as 30s");
-        }
-        return duration;
     }
 
     private record Scalar<T>(Function<InputValue, T> reader, Function<T, Object> writer, Map<String, Object> schema)
@@ -146,11 +132,7 @@ final class ValueTypes {
 
         @Override
         public Boolean read(InputValue input) {
-            return switch (input.text()) {
-                case "true" -> true;
-                case "false" -> false;
-                default -> throw input.invalid("must be true or false");
-            };
+            return input.isTrue();
         }
 
         @Override
@@ -173,7 +155,7 @@ final class ValueTypes {
 
         @Override
         public List<String> read(InputValue input) {
-            Stream<String> texts = (input.isScalar() ? Stream.of(input) : input.items().stream()).map(InputValue::text);
+            Stream<String> texts = input.oneOrMore().stream().map(InputValue::text);
             return commaSeparated
                     ? texts.flatMap(text -> Stream.of(text.split(",", -1)))
                             .map(String::strip)
@@ -242,7 +224,7 @@ final class ValueTypes {
             for (String argument : arguments) {
                 String[] pair = argument.split("=", 2);
                 if (pair.length < 2) {
-                    throw new InputValue(option, argument).invalid("has no value; write it as KEY=VALUE");
+                    throw InputValue.of(option, argument).invalid("has no value; write it as KEY=VALUE");
                 }
                 values.put(pair[0], pair[1]);
             }

@@ -18,7 +18,7 @@ import java.util.Optional;
  * is labeled with the bug that it shows, and a campaign can accept them.
  *
  * <p>A reproduction can use {@code --plan builtin:NAME}, which reads the resource
- * {@code META-INF/schism/plans/NAME.jsonl} from any module or plug-in.
+ * {@code META-INF/schism/plans/NAME.yaml} from any module or plug-in.
  */
 @FunctionalInterface
 public interface KnownBugs {

@@ -1,6 +1,6 @@
 package io.schism.api.system;
 
-import io.schism.checkers.spi.Spelling;
+import io.schism.nemesis.input.Spelling;
 import io.schism.nemesis.plan.Parameter;
 import java.util.Collections;
 import java.util.LinkedHashMap;

@@ -2,16 +2,13 @@ package io.schism.distribution.commands;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.fasterxml.jackson.core.type.TypeReference;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.schism.api.bugs.KnownBug;
 import io.schism.api.bugs.KnownBugs;
 import io.schism.api.system.Settings;
 import io.schism.cli.Main;
-import io.schism.core.internal.faults.BugPlans;
 import io.schism.core.spi.plugin.Plugins;
+import io.schism.core.spi.run.Replayer;
 import io.schism.nemesis.catalog.FaultCatalog;
 import io.schism.nemesis.plan.Plan;
 import io.schism.nightly.internal.campaign.BugCatalog;
@@ -68,8 +65,7 @@ class KnownBugsTest {
             switch (arguments.get(i)) {
                 case "--workload" -> assertThat(Workloads.named(value).name()).isEqualTo(value);
                 case "--faults" -> FaultCatalog.standard().parse(value);
-                case "--plan" ->
-                    assertPlanIsValid(BugPlans.lines(Plugins.installed(), value).orElseThrow());
+                case "--plan" -> assertPlanIsValid(Path.of(value));
                 case "--set" ->
                     settings.put(value.substring(0, value.indexOf('=')), value.substring(value.indexOf('=') + 1));
                 default -> {}
@@ -91,16 +87,8 @@ class KnownBugsTest {
 
         assertThat(plans).isNotEmpty();
         for (Path plan : plans) {
-            assertPlanIsValid(Files.readAllLines(plan));
+            assertPlanIsValid(plan);
         }
-    }
-
-    @Test
-    void rejectsUnknownBuiltinPlan() {
-        assertThatThrownBy(() -> BugPlans.lines(Plugins.installed(), "builtin:no-such-plan"))
-                .isInstanceOf(IllegalArgumentException.class)
-                .hasMessageContaining("builtin:no-such-plan");
-        assertThat(BugPlans.lines(Plugins.installed(), "faults.jsonl")).isEmpty();
     }
 
     private static List<Object[]> commandLines() {
@@ -113,17 +101,11 @@ class KnownBugsTest {
         return commandLines;
     }
 
-    private static void assertPlanIsValid(List<String> text) {
-        ObjectMapper json = new ObjectMapper();
-        List<Map<String, Object>> lines = new ArrayList<>();
-        text.forEach(line -> {
-            try {
-                lines.add(json.readValue(line, new TypeReference<Map<String, Object>>() {}));
-            } catch (IOException e) {
-                throw new AssertionError(line, e);
-            }
-        });
-        Plan plan = Plan.fromMaps(lines);
+    private static void assertPlanIsValid(Path file) {
+        Plan plan = Replayer.testOfPlan(Plugins.installed(), file)
+                .inlinePlan()
+                .orElseThrow()
+                .plan();
         assertThat(plan.faults()).isNotEmpty();
         FaultCatalog.standard().check(plan);
     }

@@ -49,16 +49,17 @@ final class FaultPage {
             ## Plans
 
             `--plan` injects the faults of a plan: the `faults.jsonl` of an earlier run, `builtin:NAME` for the plan of a [known bug](bugs.md),
-            or a file that you write. Each line describes one fault. The run is *unknown* if one is skipped, as a pause of a killed node would be, or has no effect:
+            or a test file, which lists them under `plan`. The run is *unknown* if one is skipped, as a pause of a killed node would be, or has no effect:
 
-            ```
-            {"event":"planned","id":1,"at":"4s","hold":"6s","fault":"packet","variant":"delay","seed":1,"parameters":{"target":"leader","delay":"800ms","links":"peers-in"}}
+            ```yaml
+            plan:
+              - {at: 4s, fault: packet:delay, hold: 6s, parameters: {target: leader, delay: 800ms, links: peers-in}}
             ```
 
-            - `id` is unique.
+            - `id` is unique, and by default the position in the list.
             - `at` is the time since the start of the run, `hold` is how long the fault lasts. Write `500ms`, `4s` or
               `5m`.
-            - `"optional":true` lets another fault of the same family stand in for this one. The lines that a run has recorded are all optional.
+            - `optional: true` lets another fault of the same family stand in for this one. In a `faults.jsonl`, the lines that a run has recorded are all optional, unlike a line without `time` that you add.
             - `on` and `until` are optional [triggers](#triggers).
             - `seed` determines random choices, such as the affected node.
             - `parameters` are optional. Each family below lists its own. Every fault also takes KEEP_QUORUM.

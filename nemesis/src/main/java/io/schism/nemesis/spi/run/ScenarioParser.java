@@ -1,43 +1,32 @@
 package io.schism.nemesis.spi.run;
 
-import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.core.json.JsonReadFeature;
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.schism.nemesis.Coverage;
 import io.schism.nemesis.catalog.FaultCatalog;
+import io.schism.nemesis.input.InputValue;
 import io.schism.nemesis.plan.Durations;
+import io.schism.nemesis.plan.FaultNotation;
 import io.schism.nemesis.plan.Parameter;
 import io.schism.nemesis.plan.Plan;
 import io.schism.nemesis.plan.PlannedFault;
 import io.schism.nemesis.plan.PlannedFault.Trigger;
 import io.schism.nemesis.spi.run.FaultScenario.Step;
 import io.schism.nemesis.spi.run.FaultScenario.Template;
-import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
-import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
-import java.util.TreeMap;
 import java.util.function.IntUnaryOperator;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
+import java.util.stream.Collectors;
 
-/** Parses scenarios: JSON objects, of which one with the key {@code scenario} is followed by one for each step. */
+/** Parses a YAML list of scenarios. Each has a plan in {@link FaultNotation}, whose values may be ranges and alternatives. */
 final class ScenarioParser {
-    private static final JsonMapper JSON =
-            JsonMapper.builder().enable(JsonReadFeature.ALLOW_YAML_COMMENTS).build();
-
     private static final List<String> SCENARIO_KEYS =
-            List.of("scenario", "coverage", "repeatFor", "fallbackFor", "notBefore", "optional");
-    private static final List<String> STEP_KEYS = List.of(
-            "at", "on", "hold", "until", "fault", "variant", "parameters", "optional", "background", "ifMissing");
+            List.of("scenario", "coverage", "repeat-for", "fallback-for", "not-before", "optional", "plan");
+    private static final List<String> STEP_KEYS =
+            List.of("at", "fault", "hold", "parameters", "on", "until", "optional", "background", "if-missing");
 
     /** A multiple of the election timeout with an optional constant, such as {@code 2T+500ms}. */
     private static final Pattern RELATIVE_TIME = Pattern.compile("(\\d{1,6}(?:\\.\\d+)?)T(?:\\+(.+))?");
@@ -52,137 +41,82 @@ final class ScenarioParser {
      *
      * @throws IllegalArgumentException if it is invalid; the message names the file and the line
      */
-    static List<FaultScenario> parse(String file, String text, FaultCatalog catalog) throws IOException {
-        List<FaultScenario> scenarios = new ArrayList<>();
-        int line = 1;
-        try (JsonParser parser = JSON.createParser(text)) {
-            while (parser.nextToken() != null) {
-                line = parser.currentLocation().getLineNr();
-                JsonNode object = JSON.readTree(parser);
-                if (object.has("scenario")) {
-                    scenarios.add(scenario(object));
-                } else if (scenarios.isEmpty()) {
-                    throw new IllegalArgumentException(
-                            "a step precedes its scenario; begin with {\"scenario\": \"NAME\"}");
-                } else {
-                    FaultScenario current = scenarios.remove(scenarios.size() - 1);
-                    Template step = template(object, current.templates().size() + 1, catalog);
-                    scenarios.add(current.with(Stream.concat(current.templates().stream(), Stream.of(step))
-                            .toList()));
-                }
+    static List<FaultScenario> parse(String file, String text, FaultCatalog catalog) {
+        try {
+            InputValue root = InputValue.parse(text);
+            if (!root.isList() || root.items().isEmpty()) {
+                throw root.error("expected a list of scenarios, each starting with '- scenario: NAME'");
             }
-        } catch (JsonProcessingException e) {
-            int at = e.getLocation() == null ? line : e.getLocation().getLineNr();
-            throw new IllegalArgumentException(file + ":" + at + ": malformed JSON; write one object per step", e);
+            return root.items().stream().map(item -> scenario(item, catalog)).toList();
         } catch (IllegalArgumentException e) {
-            throw new IllegalArgumentException(file + ":" + line + ": " + e.getMessage(), e);
+            throw new IllegalArgumentException(file + ": " + e.getMessage(), e);
         }
-        if (scenarios.isEmpty()
-                || scenarios.stream().anyMatch(scenario -> scenario.templates().isEmpty())) {
-            throw new IllegalArgumentException(file + " has no scenario, or one without steps; add a fault to each");
-        }
-        return scenarios;
     }
 
-    private static FaultScenario scenario(JsonNode object) {
-        checkKeys(object, SCENARIO_KEYS);
-        JsonNode ids = object.path("coverage");
-        Set<Coverage> coverage = new HashSet<>();
-        (ids.isValueNode() ? List.of(ids) : ids).forEach(id -> coverage.add(condition("coverage", id)));
+    private static FaultScenario scenario(InputValue scenario, FaultCatalog catalog) {
+        scenario.requireKeysAmong(SCENARIO_KEYS);
+        List<Template> templates = new ArrayList<>();
+        for (InputValue step : scenario.get("plan").items()) {
+            templates.add(template(step, templates.size() + 1, catalog));
+        }
+        if (templates.isEmpty()) {
+            throw scenario.get("plan").invalid("has no faults; add one");
+        }
         return new FaultScenario(
-                object.path("scenario").asText(),
-                coverage,
-                duration("repeatFor").parse(object.path("repeatFor").asText("0s")),
-                Optional.ofNullable(object.path("fallbackFor").textValue()),
-                duration("notBefore").parse(object.path("notBefore").asText("0s")),
-                object.path("optional").asBoolean(),
-                List.of());
+                scenario.get("scenario").text(),
+                scenario.find("coverage").stream()
+                        .flatMap(ids -> ids.oneOrMore().stream())
+                        .map(ScenarioParser::condition)
+                        .collect(Collectors.toSet()),
+                scenario.find("repeat-for").map(Durations::read).orElse(Duration.ZERO),
+                scenario.find("fallback-for").map(InputValue::text),
+                scenario.find("not-before").map(Durations::read).orElse(Duration.ZERO),
+                scenario.flag("optional"),
+                templates);
     }
 
-    private static Template template(JsonNode object, int number, FaultCatalog catalog) {
-        checkKeys(object, STEP_KEYS);
-        Template template = (timeout, choice) -> new Resolver(timeout, choice).step(object, number);
-        for (int i = 0; i < mostAlternatives(object); i++) {
+    private static Template template(InputValue step, int number, FaultCatalog catalog) {
+        step.requireKeysAmong(STEP_KEYS);
+        Template template = (timeout, choice) -> new Step(
+                FaultNotation.read(step, number, new Resolver(timeout, choice)::resolve),
+                step.flag("optional"),
+                step.flag("background"),
+                step.find("if-missing").map(ScenarioParser::condition));
+        for (int i = 0; i < mostAlternatives(step); i++) {
             int index = i;
             PlannedFault fault = template.resolve(Duration.ofSeconds(1), size -> index % size)
                     .fault();
-            catalog.check(new Plan(List.of(fault)));
+            step.check(() -> catalog.check(new Plan(List.of(fault))));
         }
-        if (object.has("on") && !object.path("on").has(Trigger.WITHIN.name())) {
-            throw new IllegalArgumentException("\"on\" could hold up all later scenarios; add \"within\"");
-        }
+        step.find("on").filter(on -> on.find(Trigger.WITHIN.name()).isEmpty()).ifPresent(on -> {
+            throw on.invalid("could hold up all later scenarios; add within");
+        });
         return template;
     }
 
-    private static int mostAlternatives(JsonNode node) {
-        int most = node.isArray() ? node.size() : 1;
-        for (JsonNode child : node) {
-            most = Math.max(most, mostAlternatives(child));
-        }
-        return most;
+    private static int mostAlternatives(InputValue value) {
+        return value.isScalar() || value.isList()
+                ? value.oneOrMore().size()
+                : value.members().values().stream()
+                        .mapToInt(ScenarioParser::mostAlternatives)
+                        .reduce(1, Math::max);
     }
 
-    private static void checkKeys(JsonNode object, List<String> known) {
-        if (!object.isObject()) {
-            throw new IllegalArgumentException("this is not a JSON object; write one object per step");
-        }
-        object.fieldNames().forEachRemaining(key -> {
-            if (!known.contains(key)) {
-                throw new IllegalArgumentException(
-                        "key (" + key + ") is not known; use one of " + String.join(", ", known));
-            }
-        });
-    }
-
-    private static Coverage condition(String key, JsonNode id) {
-        return Parameter.choice(key, "", "", List.of(Coverage.values()), Coverage::id)
-                .parse(id.asText());
-    }
-
-    private static Parameter<Duration> duration(String key) {
-        return Parameter.duration(key, "0s", "");
+    private static Coverage condition(InputValue id) {
+        return Parameter.choice(id.name(), "", "", List.of(Coverage.values()), Coverage::id)
+                .parse(id.text());
     }
 
     /** Chooses among alternatives and within ranges, and converts election timeouts to durations. */
     private record Resolver(Duration electionTimeout, IntUnaryOperator choice) {
-        Step step(JsonNode object, int number) {
-            PlannedFault fault = new PlannedFault(
-                    number,
-                    time(object, "at"),
-                    time(object, "hold"),
-                    object.path("fault").asText(),
-                    object.path("variant").asText(),
-                    0,
-                    fields(object, "parameters").orElse(Map.of()),
-                    fields(object, "on").map(Trigger::of),
-                    fields(object, "until").map(Trigger::of));
-            return new Step(
-                    fault,
-                    object.path("optional").asBoolean(),
-                    object.path("background").asBoolean(),
-                    Optional.ofNullable(object.get("ifMissing")).map(id -> condition("ifMissing", id)));
+        InputValue resolve(InputValue value) {
+            InputValue chosen = value.isList() && !value.items().isEmpty()
+                    ? value.items().get(choice.applyAsInt(value.items().size()))
+                    : value;
+            return value.withText(resolveTime(chosen.text()));
         }
 
-        private Duration time(JsonNode object, String key) {
-            return object.has(key) ? duration(key).parse(value(object.path(key))) : Duration.ZERO;
-        }
-
-        private Optional<Map<String, String>> fields(JsonNode parent, String key) {
-            JsonNode object = parent.path(key);
-            if (object.isMissingNode()) {
-                return Optional.empty();
-            }
-            if (!object.isObject() || object.path("event").isArray()) {
-                throw new IllegalArgumentException("\"" + key + "\" must be an object, with at most one event");
-            }
-            Map<String, String> fields = new TreeMap<>();
-            object.properties().forEach(field -> fields.put(field.getKey(), value(field.getValue())));
-            return Optional.of(fields);
-        }
-
-        private String value(JsonNode node) {
-            String text =
-                    (node.isArray() && !node.isEmpty() ? node.path(choice.applyAsInt(node.size())) : node).asText();
+        private String resolveTime(String text) {
             Matcher range = RANGE.matcher(text);
             if (range.matches()) {
                 return parseTime(range.group(1))

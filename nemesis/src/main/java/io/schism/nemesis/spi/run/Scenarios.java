@@ -79,7 +79,7 @@ public record Scenarios(List<FaultScenario> all) {
     }
 
     private static URL builtIn(String name) {
-        return Objects.requireNonNull(ScenarioParser.class.getResource(name + ".scenarios"), name);
+        return Objects.requireNonNull(ScenarioParser.class.getResource(name + "-scenarios.yaml"), name);
     }
 
     /**

@@ -52,10 +52,13 @@ class ScenarioChooserTest {
     }
 
     private static final String TWO = """
-            {"scenario": "a", "coverage": "stale-leader"}
-            {"hold": "2T+1s", "fault": "pause", "variant": "leader"}
-            {"scenario": "b"}
-            {"hold": "1T", "fault": "kill", "variant": "leader", "until": {"event": "role"}}
+            - scenario: a
+              coverage: stale-leader
+              plan:
+                - {fault: pause@leader, hold: 2T+1s}
+            - scenario: b
+              plan:
+                - {fault: kill@leader, hold: 1T, until: {event: role}}
             """;
 
     @Test
@@ -81,7 +84,7 @@ class ScenarioChooserTest {
     @Test
     void prefersTheCheaperOfTwoScenariosThatPromiseTheSame() throws IOException {
         ScenarioChooser chooser =
-                chooser(TWO.replace(", \"coverage\": \"stale-leader\"", "").replace("1T", "20T"), 1000);
+                chooser(TWO.replace("coverage: stale-leader", "").replace("1T", "20T"), 1000);
 
         assertThat(round(chooser, 2)).extracting(PlannedFault::fault).containsExactly("pause", "kill");
     }
@@ -132,7 +135,7 @@ class ScenarioChooserTest {
 
     @Test
     void repeatsAQuickScenarioForItsTime() throws IOException {
-        ScenarioChooser chooser = chooser(TWO.replace("\"a\",", "\"a\", \"repeatFor\": \"2s\","), 1000);
+        ScenarioChooser chooser = chooser(TWO.replace("scenario: a", "scenario: a\n  repeat-for: 2s"), 1000);
 
         assertThat(List.of(0, 1, 2))
                 .map(now -> next(chooser, now, FixedFeedback.ALL).get(0).fault())
@@ -141,15 +144,15 @@ class ScenarioChooserTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
-            "role"}      | "rol"}                     | test:4: event (rol) is not known; use one of role, log, file
-            "role"}      | "role", "count": [1, 0]}   | test:4: condition count (0)
-            "until"      | "on"                       | add "within"
-            "until"      | "till"                     | test:4: key (till) is not known
-            2T+1s        | 2T+1                       | test:2: hold (2T+1) must be a duration
-            2T+1s        | 1T..soon                   | test:2: hold (1T..soon) must be a duration
-            "b"}         | "b", "fromRound": 2}       | test:3: key (fromRound) is not known
-            "b"}         | b}                         | test:3: malformed JSON
-            stale-leader | stale                      | test:1: coverage (stale) must be one of
+            role}        | rol}                 | test: line 7: event (rol) is not known; use one of role, log, file
+            role}        | role, count: [1, 0]} | test: line 7: condition count (0)
+            until        | on                   | add within
+            until        | untill               | test: line 7: untill is not a known key; did you mean until?
+            2T+1s        | 2T+1                 | test: line 4: hold (2T+1) is not a duration
+            2T+1s        | 1T..soon             | test: line 4: hold (1T..soon) is not a duration
+            coverage     | from-round           | test: line 2: from-round is not a known key
+            role}        | role]                | test: line 7: invalid YAML
+            stale-leader | stale                | test: line 2: coverage (stale) must be one of
             """)
     void rejectsInvalidScenarioWithItsLine(String valid, String invalid, String message) {
         assertThatIllegalArgumentException()
@@ -290,8 +293,10 @@ class ScenarioChooserTest {
     @Test
     void choosesAScenarioOnlyFromItsTimeOn() throws IOException {
         ScenarioChooser chooser = chooser("""
-                {"scenario": "late", "notBefore": "60s"}
-                {"hold": "1T", "fault": "kill", "variant": "leader"}
+                - scenario: late
+                  not-before: 60s
+                  plan:
+                    - {fault: kill@leader, hold: 1T}
                 """, 1000);
 
         assertThat(next(chooser, 59, FixedFeedback.ALL)).isEmpty();
@@ -301,8 +306,10 @@ class ScenarioChooserTest {
     @Test
     void reportsAnOptionalScenarioAsSkippedOnlyIfTheUserNamedIt() throws IOException {
         FaultScenario scenario = ScenarioParser.parse("test", """
-                {"scenario": "own", "optional": true}
-                {"hold": "1T", "fault": "retune", "variant": "revert"}
+                - scenario: own
+                  optional: true
+                  plan:
+                    - {fault: retune:revert, hold: 1T}
                 """, catalog).get(0);
 
         assertThat(List.of(scenario, scenario.required()))

@@ -35,9 +35,10 @@ class ScenarioSchedulerTest {
 
     /** Pauses a node, and kills it at its next sync. */
     private static final String TRIGGERED = """
-            {"scenario": "a"}
-            {"hold": "10ms", "fault": "pause", "variant": "one"}
-            {"fault": "kill", "variant": "one", "on": {"event": "file", "operation": "sync", "within": "%s"}}
+            - scenario: a
+              plan:
+                - {fault: pause@one, hold: 10ms}
+                - {fault: kill@one, on: {event: file, operation: sync, within: %s}}
             """;
 
     private final FaultCatalog catalog = FaultCatalog.standard();
@@ -139,7 +140,7 @@ class ScenarioSchedulerTest {
     @Test
     void missesANamedScenarioThatIsUnsupported() throws IOException {
         ScenarioScheduler scheduler =
-                start(parse(TRIGGERED.formatted("1s").replace("\"file\", \"operation\": \"sync\"", "\"role\"")), true);
+                start(parse(TRIGGERED.formatted("1s").replace("file, operation: sync", "role")), true);
         nemesis.stop();
 
         assertThat(scheduler.missing(nemesis.summary()))

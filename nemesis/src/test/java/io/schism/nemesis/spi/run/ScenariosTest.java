@@ -128,9 +128,9 @@ class ScenariosTest {
 
     private static PlannedFault killOnLine(String pattern) throws IOException {
         String text = """
-                {"scenario": "a"}
-                {"fault": "kill", "variant": "one", "parameters": {"nodes": "event"},
-                 "on": {"event": "log", "pattern": "%s", "within": "1ms"}}
+                - scenario: a
+                  plan:
+                    - {fault: kill@one, parameters: {nodes: event}, on: {event: log, pattern: "%s", within: 1ms}}
                 """.formatted(pattern);
         return ScenarioParser.parse("test", text, CATALOG)
                 .get(0)

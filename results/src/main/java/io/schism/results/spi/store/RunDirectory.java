@@ -20,15 +20,14 @@ import io.schism.results.RunRecord;
 import io.schism.results.Traffic;
 import io.schism.results.logs.LogFormat;
 import io.schism.results.logs.NodeEvents;
+import io.schism.results.spec.FaultPlan;
 import io.schism.results.spec.TestFile;
 import io.schism.results.spec.TestSpec;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -295,15 +294,7 @@ public final class RunDirectory {
      * @throws IllegalArgumentException if {@code faults.jsonl} is unreadable or is not a valid plan
      */
     public Plan readPlan() {
-        try {
-            List<Map<String, Object>> lines = new ArrayList<>();
-            for (String line : Files.readAllLines(faultsFile())) {
-                lines.add(Json.object(line));
-            }
-            return Plan.fromMaps(lines);
-        } catch (IOException e) {
-            throw new IllegalArgumentException(faultsFile() + " is missing or damaged; choose another run", e);
-        }
+        return FaultPlan.Inline.readLog(faultsFile()).plan();
     }
 
     /** Returns the faults, ordered by id. */

@@ -1,6 +1,5 @@
 package io.schism.core.internal.faults;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
 import io.schism.checkers.spi.Formats;
 import io.schism.core.spi.plugin.Plugins;
 import io.schism.nemesis.catalog.FaultCatalog;
@@ -15,22 +14,23 @@ import io.schism.results.spec.FaultPlan;
 import io.schism.results.spec.TestFile;
 import io.schism.results.spec.TestKey;
 import io.schism.results.spec.TestSpec;
-import io.schism.results.spi.store.Json;
 import io.schism.results.spi.store.RunStore;
 import java.io.IOException;
-import java.nio.file.Files;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
-/** The faults of {@code --plan}: a run's {@code faults.jsonl}, a handwritten file, or a built-in plan. */
+/**
+ * The faults of {@code --plan}: those of a test file, or of a run's {@code faults.jsonl}. Any module or plug-in can ship
+ * a test file as {@code META-INF/schism/plans/NAME.yaml}, which is then {@code builtin:NAME}.
+ */
 public final class PlanFile implements FaultSource {
 
     /** The load that follows the last fault of a plan that is run on its own. */
@@ -67,26 +67,38 @@ public final class PlanFile implements FaultSource {
                 .map(fault -> fault.end().plus(fault.on().isPresent() ? TestSpec.EMPTY.get(TestKey.TIME_LIMIT) : TAIL))
                 .max(Comparator.naturalOrder())
                 .orElse(TAIL);
-        return TestSpec.EMPTY.with(TestKey.TIME_LIMIT, limit).withPlan(faults);
+        return testIn(plugins, file)
+                .orElseGet(() -> TestSpec.EMPTY.withPlan(faults))
+                .withDefault(TestKey.TIME_LIMIT, limit);
     }
 
-    /** Reads a built-in plan, a file in JSON Lines, or the plan of a test file. */
     private static FaultPlan.Inline read(Plugins plugins, Path file) {
-        if (TestFile.hasExtension(file)) {
-            return TestFile.read(file)
-                    .inlinePlan()
-                    .orElseThrow(() -> new IllegalArgumentException(
-                            "--plan " + file + " lists no faults under plan; run it with schism test FILE"));
-        }
-        List<Map<String, Object>> lines = objects(plugins, file);
-        List<PlannedFault> faults = Plan.fromMaps(lines).faults();
-        if (faults.isEmpty() && !RunStore.isFaultLog(file)) {
+        FaultPlan.Inline faults = testIn(plugins, file)
+                .map(test -> test.inlinePlan()
+                        .orElseThrow(() -> new IllegalArgumentException(
+                                "--plan " + file + " lists no faults under plan; run it with schism test FILE")))
+                .orElseGet(() -> FaultPlan.Inline.readLog(file));
+        if (faults.steps().isEmpty() && !RunStore.isFaultLog(file)) {
             throw new IllegalArgumentException("--plan " + file + " has no faults; add one, or use --faults none");
         }
-        Set<Integer> optional = Plan.optionalIds(lines);
-        return new FaultPlan.Inline(faults.stream()
-                .map(fault -> new FaultPlan.Step(fault, "", optional.contains(fault.id())))
-                .toList());
+        return faults;
+    }
+
+    /** Reads a test file, which may be built in; empty for another kind of file. */
+    private static Optional<TestSpec> testIn(Plugins plugins, Path file) {
+        if (!file.toString().startsWith(TestSpec.BUILTIN)) {
+            return Optional.of(file).filter(TestFile::hasExtension).map(TestFile::read);
+        }
+        String name = file.toString().substring(TestSpec.BUILTIN.length());
+        try (InputStream found = plugins.classLoader().getResourceAsStream("META-INF/schism/plans/" + name + ".yaml")) {
+            if (found == null) {
+                throw new IllegalArgumentException(
+                        file + " does not exist; add the --plugin that has it, or see schism replay --list");
+            }
+            return Optional.of(TestFile.parse(new String(found.readAllBytes(), StandardCharsets.UTF_8)));
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 
     @Override
@@ -130,30 +142,5 @@ public final class PlanFile implements FaultSource {
             }
         }
         return Optional.empty();
-    }
-
-    private static List<Map<String, Object>> objects(Plugins plugins, Path file) {
-        List<Map<String, Object>> lines = new ArrayList<>();
-        int number = 0;
-        try {
-            for (String line : linesOf(plugins, file)) {
-                number++;
-                lines.add(Json.object(line));
-            }
-        } catch (JsonProcessingException e) {
-            throw new IllegalArgumentException(
-                    "--plan " + file + " is not a fault plan: line " + number
-                            + " is not a JSON object; use the faults.jsonl of a run or builtin:NAME",
-                    e);
-        } catch (IOException e) {
-            throw new IllegalArgumentException(
-                    "--plan " + file + " cannot be read; use the faults.jsonl of a run or builtin:NAME", e);
-        }
-        return lines;
-    }
-
-    private static List<String> linesOf(Plugins plugins, Path file) throws IOException {
-        Optional<List<String>> builtin = BugPlans.lines(plugins, file.toString());
-        return builtin.isPresent() ? builtin.get() : Files.readAllLines(file);
     }
 }

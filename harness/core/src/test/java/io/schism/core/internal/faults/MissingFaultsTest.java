@@ -132,7 +132,7 @@ class MissingFaultsTest {
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> new PlanFile(
                         Plugins.installed(), new FaultPlan.Reference(plan.toString()), Duration.ofMinutes(1)))
-                .withMessageStartingWith("plan line 2: \"event\"");
+                .withMessageEndingWith("line 2: event must be planned");
     }
 
     private static RunOptions run() {

@@ -85,9 +85,10 @@ class StoreRunIT {
     @Test
     void usesTargetedFaultsByDefaultAndRecordsReplayablePlan() throws IOException {
         assertThat(store("ratis").build().faults()).isEqualTo("targeted");
-        Path scenarios = Files.writeString(runs.resolve("own.scenarios"), """
-                {"scenario": "isolated-clients"}
-                {"hold": "1T", "fault": "partition", "variant": "client-node", "until": {"event": "role"}}
+        Path scenarios = Files.writeString(runs.resolve("own-scenarios.yaml"), """
+                - scenario: isolated-clients
+                  plan:
+                    - {fault: partition:client-node, hold: 1T, until: {event: role}}
                 """);
 
         RunOutcome outcome = WholeRun.of(store("ratis")

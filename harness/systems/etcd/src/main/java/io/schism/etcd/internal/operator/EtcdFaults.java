@@ -26,7 +26,7 @@ public final class EtcdFaults implements FaultProvider {
 
     @Override
     public List<URL> scenarios() {
-        return List.of(Objects.requireNonNull(EtcdFaults.class.getResource("operator.scenarios")));
+        return List.of(Objects.requireNonNull(EtcdFaults.class.getResource("operator-scenarios.yaml")));
     }
 
     /** Starts to describe a variant that has the given further reason to be unsupported. */

@@ -1,0 +1,7 @@
+system: etcd
+nodes: 3
+plan:
+  - {at: 2s, fault: partition@one, hold: 6s, parameters: {nodes: n3}}
+  - {at: 7500ms, fault: reset@all, hold: 0s, seed: 1}
+  - {at: 7s, fault: power@one, hold: 200ms, seed: 1, parameters: {nodes: n3, stall: 0s, undo: all},
+     on: {event: log, node: n3, pattern: "closed old backend", after: 50ms, within: 8s}}

@@ -1,0 +1,2 @@
+plan:
+  - {at: 2s, fault: partition@leader, hold: 1500ms}

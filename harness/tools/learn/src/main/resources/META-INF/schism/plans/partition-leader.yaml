@@ -1,0 +1,2 @@
+plan:
+  - {at: 3s, fault: partition@leader, hold: 8s}

@@ -1,0 +1,2 @@
+plan:
+  - {at: 2s, fault: pause@leader, hold: 1500ms}

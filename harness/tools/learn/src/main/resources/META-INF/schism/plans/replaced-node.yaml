@@ -1,0 +1,2 @@
+plan:
+  - {at: 2s, fault: wipe@one, hold: 0s}

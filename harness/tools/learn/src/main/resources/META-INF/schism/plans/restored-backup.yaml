@@ -1,0 +1,2 @@
+plan:
+  - {at: 1s, fault: restore:snapshot, hold: 0s, parameters: {age: 3s}}
