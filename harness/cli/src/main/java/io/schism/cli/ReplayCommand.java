@@ -92,7 +92,7 @@ final class ReplayCommand extends Subcommand {
         }
         Path path = source.orElseThrow(() ->
                 new UsageException("there is nothing to replay; give a file, a run or builtin:NAME, or use --list"));
-        TestSpec given = TestOptions.given(spec);
+        TestSpec given = TestOptions.given(spec).without(TestKey.AGAINST);
         Optional<String> binary = given.find(TestKey.BINARY);
         int times = repeat.orElse(against.isPresent() ? DEFAULT_COMPARISONS : 1);
         if (times < 1) {

@@ -6,6 +6,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.stream.Stream;
 import picocli.CommandLine;
 import picocli.CommandLine.Help;
@@ -45,10 +46,11 @@ public final class TestHelp {
         StringBuilder text = new StringBuilder();
         for (TestKey.Section section : TestKey.Section.values()) {
             Stream<String> keys = TestKey.all().stream()
-                    .filter(key -> key.section() == section && key.isOption() && (all || key.is(TestKey.Trait.COMMON)))
+                    .filter(key -> key.section() == section && (all || key.is(TestKey.Trait.COMMON)))
                     .map(TestKey::option);
             List<OptionSpec> options = Stream.concat(keys, COMMAND_OPTIONS.getOrDefault(section, List.of()).stream())
                     .map(help.commandSpec()::findOption)
+                    .filter(Objects::nonNull)
                     .toList();
             remaining.removeAll(options);
             if (!options.isEmpty()) {

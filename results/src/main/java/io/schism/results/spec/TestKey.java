@@ -263,6 +263,12 @@ public final class TestKey<T> {
             .declare(
                     "Name from which the ids of failures are derived (default: the system, its version, its settings and the environment).");
 
+    public static final TestKey<String> AGAINST = key(Section.COMPARISON, "against", ValueTypes.PROGRAM)
+            .label("BUILD")
+            .withTraits(Trait.EXTERNAL, Trait.OPERATIONAL)
+            .declare(
+                    "Reference build, named as for --binary. It runs without --set, and the failures that it has too do not fail the run.");
+
     public static final TestKey<Expectation> EXPECT = key(Section.REPRODUCER, "expect", new ExpectationType())
             .declare("The failure that this test reproduces, which replay and bisect look for.");
 
@@ -278,6 +284,8 @@ public final class TestKey<T> {
         LIMITS,
         LONG_RUNS,
         OUTPUT,
+        /** Keys of the commands that compare two builds, which a single real-time run does not. */
+        COMPARISON,
         /** Keys that only files have. */
         REPRODUCER
     }

@@ -5,9 +5,12 @@ import io.schism.checkers.raft.Quorums;
 import io.schism.checkers.raft.RaftMessage;
 import io.schism.checkers.raft.RaftRule.Deviation;
 import io.schism.nemesis.control.Node;
+import java.nio.file.Path;
 import java.time.Duration;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.regex.Pattern;
 
@@ -17,6 +20,7 @@ final class LibraryServers implements EmbeddedServers, RaftProtocol.Decoder {
 
     private final EmbeddedLibrary library;
     private final Map<String, String> description;
+    private final Optional<LibraryBuild> build;
     private final Duration tick;
     private final Duration electionTimeout;
     private final Quorums quorums;
@@ -26,12 +30,14 @@ final class LibraryServers implements EmbeddedServers, RaftProtocol.Decoder {
         this.library = library;
         // A system may hold the settings of its latest creation, and episodes with other settings run in parallel.
         synchronized (library) {
-            description = library.create(options).description();
+            description = new LinkedHashMap<>(library.create(options).description());
             tick = library.heartbeatInterval();
             electionTimeout = library.electionTimeout();
             quorums = library.quorums();
             deviations = List.copyOf(library.raftDeviations());
         }
+        build = options.program().map(path -> LibraryBuild.of(Path.of(path), library.nodeClass()));
+        build.ifPresent(other -> description.put("sha256", other.sha256()));
         if (tick.isNegative() || tick.isZero() || electionTimeout.compareTo(tick) < 0) {
             throw new IllegalArgumentException("the heartbeat interval (" + tick.toMillis() + " ms) of "
                     + library.name() + " must be positive, and at most its election timeout ("
@@ -42,6 +48,11 @@ final class LibraryServers implements EmbeddedServers, RaftProtocol.Decoder {
     @Override
     public Class<? extends EmbeddedNode> nodeClass() {
         return library.nodeClass();
+    }
+
+    @Override
+    public List<Path> classPath() {
+        return build.map(LibraryBuild::classPath).orElse(List.of());
     }
 
     @Override

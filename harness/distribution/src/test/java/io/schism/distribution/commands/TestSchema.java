@@ -20,8 +20,9 @@ final class TestSchema {
         Map<String, Object> properties = new HashMap<>();
         for (TestKey<?> key : TestKey.all()) {
             Map<String, Object> property = new HashMap<>(key.schema());
-            List<String> help =
-                    key.isOption() ? List.of(test.findOption(key.option()).description()) : key.help();
+            List<String> help = test.findOption(key.option()) != null
+                    ? List.of(test.findOption(key.option()).description())
+                    : key.help();
             property.put("description", String.join(" ", help));
             Optional.ofNullable(defaults.get(key.name())).ifPresent(value -> property.put("default", value));
             properties.put(key.name(), property);

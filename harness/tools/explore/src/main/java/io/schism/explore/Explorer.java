@@ -41,6 +41,8 @@ public final class Explorer {
 
     private final DatabaseProvider system;
     private final Map<String, String> settings = new LinkedHashMap<>();
+    private Optional<String> binary = Optional.empty();
+    private Optional<String> against = Optional.empty();
     private OptionalInt nodes = OptionalInt.empty();
     private Duration timeLimit = Duration.ofSeconds(60);
     private Duration shrinkLimit = Duration.ofSeconds(60);
@@ -75,6 +77,23 @@ public final class Explorer {
         return this;
     }
 
+    /** Selects the tested build, as {@code --binary} does. By default, a library is taken from the class path. */
+    public Explorer binary(String build) {
+        binary = Optional.of(build);
+        return this;
+    }
+
+    /**
+     * Sets the reference build, as {@code --against} does. It runs without the {@linkplain #set settings}, and the failures
+     * that it has too do not fail the search.
+     *
+     * @param build a version or a path; for a library, a jar or a directory of jars or classes
+     */
+    public Explorer against(String build) {
+        against = Optional.of(build);
+        return this;
+    }
+
     /** Sets the duration of the search. At least one episode runs. */
     public Explorer timeLimit(Duration limit) {
         timeLimit = limit;
@@ -100,16 +119,18 @@ public final class Explorer {
     }
 
     /**
-     * Searches for a failure, and returns the run directory if there is none.
+     * Searches for a failure, and returns the run directory if there is none, or only {@linkplain #against old} ones.
      *
-     * @throws AssertionError unless the verdict is valid; the message has the story and the path of the schedule
+     * @throws AssertionError if a failure is new or undecided, or the verdict is unknown; the message has the story and the path of the schedule
      * @throws IllegalArgumentException if the system rejects the settings
      * @throws UncheckedIOException if the run cannot be stored
      */
     public Path explore() {
         try {
             Exploration.Result result = new Exploration(
-                            target(), new Exploration.Options(nodes, timeLimit, shrinkLimit, seed), line -> {})
+                            target(),
+                            new Exploration.Options(nodes, timeLimit, shrinkLimit, seed, against, against.isPresent()),
+                            line -> {})
                     .execute();
             Optional<Exploration.Saved> saved = result.found().map(Exploration.Found::reproducer);
             return requireValid(
@@ -145,7 +166,7 @@ public final class Explorer {
 
     private LockStepTarget target() {
         return new LockStepTarget(
-                system, Optional.empty(), Map.copyOf(settings), Optional.empty(), Baseline.EMPTY, runs, List.of());
+                system, binary, Map.copyOf(settings), Optional.empty(), Baseline.EMPTY, runs, List.of());
     }
 
     private static Path requireValid(

@@ -32,7 +32,7 @@ public final class TestOptions {
     /** Adds the option of every key to a command. Its help lists only those that are {@code shown}. */
     public static void addTo(CommandSpec command, Predicate<TestKey<?>> shown) {
         TestKey.all().stream()
-                .filter(TestKey::isOption)
+                .filter(key -> key.isOption() && key.section() != TestKey.Section.COMPARISON)
                 .forEach(key ->
                         command.addOption(option(key).hidden(!shown.test(key)).build()));
     }

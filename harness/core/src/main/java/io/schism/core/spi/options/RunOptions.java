@@ -46,6 +46,10 @@ public final class RunOptions {
                 throw new IllegalArgumentException("the test needs --" + name + "; add --" + name + " VALUE");
             }
         }
+        if (test.has(TestKey.AGAINST)) {
+            throw new IllegalArgumentException(
+                    "one real-time run cannot compare builds; remove the key against, or use explore or nightly");
+        }
         Plugins registry = Objects.requireNonNullElseGet(plugins, Plugins::installed);
         DatabaseProvider system = selectedSystem(registry);
         SessionWorkload workload = selectedWorkload(system);

@@ -4,6 +4,7 @@ import io.schism.checkers.history.FaultPeriod;
 import io.schism.checkers.spi.Formats;
 import io.schism.nemesis.plan.FaultLabel;
 import io.schism.results.Failure;
+import io.schism.results.ReferenceComparison;
 import java.time.LocalDate;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -133,6 +134,9 @@ public record Baseline(List<Entry> entries) {
     }
 
     private Decision decision(String id, Failure failure, List<String> faults, LocalDate today) {
+        if (id.equals(ReferenceComparison.OLD)) {
+            return new Decision(id, failure, true, "the reference build has it too");
+        }
         Optional<Entry> entry = find(id);
         if (entry.isEmpty()) {
             return new Decision(id, failure, false, "not in the baseline");

@@ -16,6 +16,7 @@ import io.schism.core.spi.jvm.Heap;
 import io.schism.results.BugLabel;
 import io.schism.results.Classification;
 import io.schism.results.Failure;
+import io.schism.results.ReferenceComparison;
 import io.schism.results.RunRecord;
 import io.schism.results.logs.LogFormat;
 import io.schism.results.spi.report.Report;
@@ -57,12 +58,19 @@ public record CheckedRun(
         Classification classification;
         try {
             classification = Recognition.classify(
-                    record, archive, system.map(KnownBugs::of).orElse(List::of), checkers, budget);
+                    record,
+                    archive,
+                    system.filter(any -> !record.info().inLockStep())
+                            .map(KnownBugs::of)
+                            .orElse(List::of),
+                    checkers,
+                    budget);
         } catch (RuntimeException | OutOfMemoryError e) {
             onProblem.accept("the run could not be compared with the known bugs: " + describe(e));
             classification = Classification.of(Failure.in(result()));
         }
 
+        classification = ReferenceComparison.classify(result(), classification);
         List<Baseline.Decision> decisions = baseline.decide(
                 target(),
                 Baseline.verifiedLabels(record.faults()),

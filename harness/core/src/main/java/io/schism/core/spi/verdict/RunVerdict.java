@@ -8,6 +8,7 @@ import io.schism.results.Assessment;
 import io.schism.results.Assessment.Result;
 import io.schism.results.Classification;
 import io.schism.results.Failure;
+import io.schism.results.ReferenceComparison;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
@@ -94,6 +95,9 @@ public record RunVerdict(
         }
         if (!onlyAccepted()) {
             return rejected().get(0).failure().message();
+        }
+        if (decisions.stream().allMatch(decision -> decision.id().equals(ReferenceComparison.OLD))) {
+            return result.reason();
         }
         Assessment results = assessment();
         return "the baseline accepts every failure: "

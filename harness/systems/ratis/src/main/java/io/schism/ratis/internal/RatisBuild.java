@@ -62,7 +62,8 @@ record RatisBuild(String version, String sha256, boolean isRelease, List<Path> j
      * @throws EnvironmentException if a release cannot be downloaded
      */
     static RatisBuild select(Optional<String> program, Consumer<String> progress) {
-        if (program.isEmpty() || program.get().equals(current().version())) {
+        if (program.isEmpty()
+                || (current().isRelease() && program.get().equals(current().version()))) {
             return current();
         }
         RatisBuild build = of(RatisJars.select(program.get(), progress));

@@ -1,6 +1,7 @@
 package io.schism.explore.internal.command;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
+import io.schism.checkers.Anomaly;
 import io.schism.checkers.Verdict;
 import io.schism.checkers.spi.Formats;
 import io.schism.cli.spi.console.HelpPosition;
@@ -17,6 +18,7 @@ import io.schism.explore.internal.run.LockStepTarget;
 import io.schism.explore.internal.schedule.ClusterShape;
 import io.schism.explore.internal.schedule.StepKind;
 import io.schism.explore.internal.search.SearchTotals;
+import io.schism.results.ReferenceComparison;
 import io.schism.results.spec.TestKey;
 import io.schism.results.spec.TestSpec;
 import io.schism.results.spi.store.Json;
@@ -75,7 +77,7 @@ public final class ExploreCommand extends LockStepCommand {
         TestOptions.add(
                 command, TestKey.TIME_LIMIT, "Duration of the search, such as 60 (seconds) or 5m (default: 60s).");
         TestOptions.add(command, TestKey.SET, "A setting of the system, for every episode; repeatable.");
-        Stream.of(TestKey.BINARY, TestKey.SEED, TestKey.TARGET_NAME, TestKey.RUNS)
+        Stream.of(TestKey.BINARY, TestKey.AGAINST, TestKey.SEED, TestKey.TARGET_NAME, TestKey.RUNS)
                 .forEach(key -> TestOptions.add(command, key));
     }
 
@@ -106,7 +108,12 @@ public final class ExploreCommand extends LockStepCommand {
         LockStepTarget target =
                 target(test, test.has(TestKey.SEED) ? List.of() : List.of("--seed", Long.toString(drawnSeed)));
         Exploration.Options options = new Exploration.Options(
-                nodes == null ? OptionalInt.empty() : OptionalInt.of(nodes), timeLimit, shrinkLimit, drawnSeed);
+                nodes == null ? OptionalInt.empty() : OptionalInt.of(nodes),
+                timeLimit,
+                shrinkLimit,
+                drawnSeed,
+                test.find(TestKey.AGAINST),
+                test.has(TestKey.AGAINST) || acceptsKnownBugs());
         Exploration.Result result;
         try (ProgressLine line = ProgressLine.onErr(json ? new PrintWriter(Writer.nullWriter()) : err())) {
             Exploration exploration = new Exploration(target, options, line::println);
@@ -130,10 +137,7 @@ public final class ExploreCommand extends LockStepCommand {
                 ", seed " + outcome.record().info().seed(),
                 result.found().map(found -> found.reproducer().story()));
         result.found().ifPresent(this::printFailure);
-        result.others().forEach((bug, saved) -> {
-            row("also", bug + ": " + saved.story().violation());
-            command("", Formats.count(saved.steps(), "step") + " in " + saved.file());
-        });
+        result.comparison().ifPresent(comparison -> printComparison(comparison, result));
         SearchTotals totals = result.totals();
         row(
                 "search",
@@ -151,7 +155,7 @@ public final class ExploreCommand extends LockStepCommand {
         if (result.unconfirmed() > 0) {
             row("unknown", Formats.count(result.unconfirmed(), "failure") + " could not be confirmed");
         }
-        printCounts("known", totals.deviations(), "violation");
+
         printCounts("accepted", result.accepted(), "episode");
         for (Decision decision : outcome.verdict().rejected()) {
             row("id", decision.id() + "  " + decision.failure().name());
@@ -171,6 +175,7 @@ public final class ExploreCommand extends LockStepCommand {
                                 ? "; not replayed"
                                 : "; " + found.confirmed() + " of "
                                         + found.replays().size() + " replays were the same"));
+        new LockStepOutput(out()).steps(reproducer.lines());
         if (found.harm().isPresent()) {
             Saved harm = found.harm().get();
             row("harm", harm.story().violation());
@@ -178,6 +183,52 @@ public final class ExploreCommand extends LockStepCommand {
         } else if (reproducer.story().rule().isPresent()) {
             row("harm", "no continuation was found that harms a client; a longer --shrink-limit tries more");
         }
+    }
+
+    private void printComparison(ReferenceComparison comparison, Exploration.Result result) {
+        ReferenceComparison.Build build = comparison.reference();
+        String finding = result.found()
+                .map(found ->
+                        found.old() ? "; the failure is old, and --against would accept it" : "; the failure is new")
+                .orElse("");
+        row(
+                "against",
+                build.software()
+                        + (build.sha256().isEmpty()
+                                ? ""
+                                : " (sha256 " + build.sha256().substring(0, 12) + ")")
+                        + (build.unchanged() ? ", the tested build itself" : "")
+                        + finding);
+        comparison.undecided().forEach(undecided -> printFinding("unknown", undecided, result));
+        if (result.found().filter(found -> !found.old()).isEmpty()) {
+            comparison.old().forEach(old -> printFinding("old", old, result));
+        } else if (comparison.oldEpisodes() > 0) {
+            row(
+                    "old",
+                    "failures in " + Formats.count(comparison.oldEpisodes(), "episode") + "; see "
+                            + ReferenceComparison.FILE);
+        }
+        if (comparison.slipped() > 0) {
+            row(
+                    "",
+                    "The reference reproduced " + comparison.slipped() + " of "
+                            + Formats.count(comparison.oldEpisodes(), "old episode") + " only in other steps.");
+        }
+    }
+
+    private void printFinding(String label, ReferenceComparison.Finding finding, Exploration.Result result) {
+        List<String> harm = finding.harm().stream()
+                .filter(anomaly -> !anomaly.equals(finding.anomaly()))
+                .map(Anomaly::id)
+                .toList();
+        row(
+                label,
+                finding.anomaly() + " in " + Formats.count(finding.episodes(), "episode")
+                        + (harm.isEmpty() ? "" : ", followed by " + String.join(", ", harm)));
+        command(
+                "",
+                Formats.count(finding.steps(), "step") + " in "
+                        + result.outcome().directory().resolve(finding.reproducer()));
     }
 
     private void printThoroughness(Exploration.Result result) {
@@ -227,7 +278,7 @@ public final class ExploreCommand extends LockStepCommand {
             long elections,
             long searchMillis,
             Map<String, Long> cases,
-            Map<String, Long> deviations,
+
             Map<String, Long> accepted,
             int unconfirmed,
             @Nullable String disksUnsupportedReason,
@@ -236,7 +287,8 @@ public final class ExploreCommand extends LockStepCommand {
             @Nullable Integer reproducerSteps,
             @Nullable Integer confirmedReplays,
             @Nullable String harm,
-            Map<String, String> otherReproducers) {
+            String status,
+            @Nullable ReferenceComparison comparison) {
         static JsonOutput of(Exploration.Result result) {
             RunOutcome outcome = result.outcome();
             Optional<Saved> saved = result.found().map(Found::reproducer);
@@ -251,7 +303,6 @@ public final class ExploreCommand extends LockStepCommand {
                     result.totals().elections(),
                     result.searchTime().toMillis(),
                     result.totals().cases(),
-                    result.totals().deviations(),
                     result.accepted(),
                     result.unconfirmed(),
                     result.disksUnsupportedReason().orElse(null),
@@ -263,10 +314,8 @@ public final class ExploreCommand extends LockStepCommand {
                             .flatMap(Found::harm)
                             .map(harm -> harm.file().toString())
                             .orElse(null),
-                    result.others().entrySet().stream()
-                            .collect(Collectors.toMap(
-                                    Map.Entry::getKey,
-                                    other -> other.getValue().file().toString())));
+                    outcome.verdict().status(),
+                    result.comparison().orElse(null));
         }
     }
 }

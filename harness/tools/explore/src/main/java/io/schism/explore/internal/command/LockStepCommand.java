@@ -81,6 +81,11 @@ abstract class LockStepCommand extends Subcommand {
                 command);
     }
 
+    /** Returns whether the user accepts the bugs of the release, which only a reference can identify in lock-step. */
+    final boolean acceptsKnownBugs() {
+        return baselines.contains("builtin:known-bugs");
+    }
+
     /** Returns the command that replays a schedule on the same build. */
     final String replayCommand(TestSpec test, Path schedule) {
         return CommandLine.replay(((Main) spec.root().userObject()).globalOptions(), test, schedule.toString());

@@ -2,8 +2,10 @@ package io.schism.explore.internal.command;
 
 import io.schism.core.spi.verdict.RunOutcome;
 import io.schism.explore.internal.run.FailureStory;
+import io.schism.explore.internal.schedule.ScheduleFile;
 import io.schism.results.RunInfo;
 import java.io.PrintWriter;
+import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.regex.Matcher;
@@ -13,6 +15,8 @@ import java.util.regex.Pattern;
 record LockStepOutput(PrintWriter out) {
     /** The words that fit into a line of 80 columns after a label, or one word that does not. */
     private static final Pattern LINE = Pattern.compile("\\S.{0,71}(?= |$)|\\S+");
+
+    private static final int MAX_STEPS = 30;
 
     /** Prints the verdict, and the story of the failure or else the reason. */
     void headline(RunOutcome outcome, String suffix, Optional<FailureStory> story) {
@@ -29,6 +33,13 @@ record LockStepOutput(PrintWriter out) {
         } else {
             row("", FailureStory.inSteps(outcome.verdict().reason()));
             out.println();
+        }
+    }
+
+    /** Prints the last steps of a schedule with their numbers and reactions. */
+    void steps(List<ScheduleFile.Line> lines) {
+        for (int number = Math.max(1, lines.size() - MAX_STEPS + 1); number <= lines.size(); number++) {
+            command("%6d".formatted(number), lines.get(number - 1).toString());
         }
     }
 

@@ -120,7 +120,8 @@ public final class ScheduleReplayer implements Replayer, Replayer.Stepwise {
                 return Finding.FAILED;
             }
             boolean tookEveryStep = result.episode()
-                    .filter(episode -> episode.result().verdict() == Verdict.VALID)
+                    .filter(episode ->
+                            episode.result().parts().stream().noneMatch(part -> part.verdict() == Verdict.UNKNOWN))
                     .filter(episode ->
                             episode.lines().size() == schedule.lines().size())
                     .isPresent();

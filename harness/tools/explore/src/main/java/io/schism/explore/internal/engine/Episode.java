@@ -1,23 +1,32 @@
 package io.schism.explore.internal.engine;
 
+import io.schism.checkers.Anomaly;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Checker;
 import io.schism.checkers.Evidence;
 import io.schism.checkers.history.History;
 import io.schism.checkers.raft.RaftEvent;
 import io.schism.checkers.spi.raft.ProtocolReport;
+import io.schism.checkers.spi.raft.RaftChecker;
 import io.schism.checkers.txn.ListAppend;
 import io.schism.explore.internal.schedule.ClusterShape;
+import io.schism.explore.internal.schedule.Occurrence;
 import io.schism.explore.internal.schedule.ScheduleFile.Line;
 import io.schism.explore.internal.schedule.ScheduleStep;
 import io.schism.explore.internal.schedule.StepKind;
 import io.schism.nemesis.control.Node;
 import io.schism.results.Failure;
 import io.schism.results.RoleChange;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
 
 /**
  * An episode that has ended and been checked. In its history and trace, the time in whole seconds is the number of the
@@ -58,7 +67,7 @@ public record Episode(
     /** An event in the given step, as a clause such as {@code n2 became the leader of term 3}. */
     public record Milestone(int step, String clause) {}
 
-    /** Returns a result that counts its violations, without which none is attributed to a known bug. */
+    /** Returns a result that counts its violations. */
     static CheckResult invalid(String checker, List<Evidence> violations) {
         Map<String, Long> counts = new LinkedHashMap<>();
         violations.forEach(violation -> counts.merge(violation.anomaly().id(), 1L, Long::sum));
@@ -86,7 +95,7 @@ public record Episode(
         return Failure.in(result);
     }
 
-    /** Returns this episode's failure of the same anomaly as another's. A known deviation matches only itself. */
+    /** Returns this episode's failure of the same anomaly as another's.  */
     public Optional<Failure> find(Failure other) {
         return evidenceOf(other).map(evidence -> other.shownBy(evidence).withCount(1));
     }
@@ -100,13 +109,49 @@ public record Episode(
                 .orElse(lines.size());
     }
 
+    /** Returns the violations in the order of their steps. Within a step, broken rules come first. */
+    public List<Occurrence> violations() {
+        Set<Occurrence> all = new LinkedHashSet<>(protocol.findings().isEmpty() ? List.of() : brokenRules());
+        Set<Anomaly> rules = all.stream().map(Occurrence::anomaly).collect(Collectors.toSet());
+        for (Failure failure : failures()) {
+            if (!rules.contains(failure.anomaly())) {
+                all.add(new Occurrence(stepOf(failure), failure.anomaly()));
+                result.allEvidence()
+                        .filter(evidence -> evidence.anomaly().equals(failure.anomaly()))
+                        .flatMapToLong(evidence -> evidence.time().stream())
+                        .forEach(time -> all.add(new Occurrence(stepAt(time), failure.anomaly())));
+            }
+        }
+        return all.stream().sorted(Comparator.comparingInt(Occurrence::step)).toList();
+    }
+
+    /** A report dates only the first violation of each rule, so the trace is checked again step by step. */
+    private List<Occurrence> brokenRules() {
+        List<Occurrence> broken = new ArrayList<>();
+        Map<String, Long> totals = new HashMap<>();
+        RaftChecker checker = new RaftChecker();
+        for (int i = 0; i < trace.size(); i++) {
+            checker.accept(trace.get(i));
+            int step = stepAt(trace.get(i).time());
+            if (i + 1 == trace.size() || stepAt(trace.get(i + 1).time()) != step) {
+                checker.report().findings().stream()
+                        .collect(Collectors.groupingBy(
+                                ProtocolReport.Finding::rule,
+                                LinkedHashMap::new,
+                                Collectors.summingLong(ProtocolReport.Finding::count)))
+                        .forEach((rule, total) -> {
+                            if (!total.equals(totals.put(rule, total))) {
+                                broken.add(new Occurrence(step, Anomaly.of(rule)));
+                            }
+                        });
+            }
+        }
+        return broken;
+    }
+
     private Optional<Evidence> evidenceOf(Failure failure) {
         return result.allEvidence()
                 .filter(evidence -> evidence.anomaly().equals(failure.anomaly()))
-                .filter(evidence -> evidence.details(ProtocolReport.Details.class)
-                        .flatMap(ProtocolReport.Details::deviation)
-                        .map(failure.bug()::equals)
-                        .orElse(true))
                 .findFirst();
     }
 }

@@ -59,6 +59,9 @@ final class SteppedCluster implements LockStep.Host, AutoCloseable {
     final HeldMessages messages = new HeldMessages();
     final List<Incident.Failed> failures = new ArrayList<>();
 
+    /** Shifts the clocks of all nodes by as many hours, because they seed the random numbers. */
+    int nodeSeed;
+
     private final Workspace workspace;
     private final ClassLoading loading;
     private final boolean onDisks;
@@ -88,7 +91,7 @@ final class SteppedCluster implements LockStep.Host, AutoCloseable {
         driver = servers.drive(voters, this);
         decoder = driver.decoder();
         log.trace.add(new RaftEvent.Bootstrapped(
-                log.now(), 0, voters.stream().map(Node::name).toList(), decoder.quorums(), servers.raftDeviations()));
+                log.now(), 0, voters.stream().map(Node::name).toList(), decoder.quorums(), List.of()));
     }
 
     /** Returns the nodes that are or were members, or whose addition has been requested. */
@@ -102,6 +105,7 @@ final class SteppedCluster implements LockStep.Host, AutoCloseable {
 
     SteppedNode add(Node name) {
         SteppedNode node = new SteppedNode(name, nodes.size(), new SyncGate(decoder.files()));
+        node.clock += Duration.ofHours(nodeSeed).toNanos();
         nodes.put(name, node);
         return node;
     }

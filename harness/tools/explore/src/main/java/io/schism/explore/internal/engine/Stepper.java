@@ -53,6 +53,11 @@ public final class Stepper {
         /** Applies steps, and returns to end the episode. */
         void play(Stepper stepper) throws IOException;
 
+        /** Returns a number that varies the nodes' random numbers, and with them their election timeouts. */
+        default int nodeSeed() {
+            return 0;
+        }
+
         /** Returns the script that applies these steps. */
         static Script of(List<ScheduleStep> steps) {
             return stepper -> {
@@ -89,6 +94,7 @@ public final class Stepper {
             BooleanSupplier proceed)
             throws IOException {
         try (SteppedCluster cluster = new SteppedCluster(servers, shape, workspace, loading)) {
+            cluster.nodeSeed = script.nodeSeed();
             Stepper stepper = new Stepper(cluster, servers, shape, proceed);
             if (stepper.setUp()) {
                 script.play(stepper);

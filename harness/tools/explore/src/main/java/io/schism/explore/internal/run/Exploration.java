@@ -1,16 +1,21 @@
 package io.schism.explore.internal.run;
 
+import io.schism.api.system.Binaries;
 import io.schism.api.system.SettingSpace;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Verdict;
 import io.schism.checkers.spi.Formats;
 import io.schism.checkers.spi.raft.ProtocolReport;
 import io.schism.core.spi.jvm.Heap;
-import io.schism.core.spi.verdict.Baseline.Decision;
 import io.schism.core.spi.verdict.RunOutcome;
 import io.schism.core.spi.verdict.RunVerdict;
+import io.schism.explore.internal.compare.Classifier;
+import io.schism.explore.internal.compare.FailureGroup;
+import io.schism.explore.internal.compare.Reference;
 import io.schism.explore.internal.engine.Episode;
 import io.schism.explore.internal.engine.Stepper;
+import io.schism.explore.internal.schedule.Occurrence;
+import io.schism.explore.internal.schedule.ScheduleFile;
 import io.schism.explore.internal.schedule.ScheduleStep;
 import io.schism.explore.internal.schedule.StepKind;
 import io.schism.explore.internal.search.EpisodePool;
@@ -19,14 +24,13 @@ import io.schism.explore.internal.search.RandomSearch.Hit;
 import io.schism.explore.internal.search.ScheduleShrinker;
 import io.schism.explore.internal.search.SearchTotals;
 import io.schism.results.Failure;
+import io.schism.results.ReferenceComparison;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
-import java.util.Comparator;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -34,9 +38,11 @@ import java.util.OptionalInt;
 import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /**
- * One run of {@code explore}, in call order: search, confirm, shrink, look for harm, conclude. {@link #stop} and {@link
+ * One run of {@code explore}, in call order: search, compare, confirm, shrink, look for harm, conclude. {@link #stop} and {@link
  * #status} are thread-safe.
  */
 public final class Exploration {
@@ -54,10 +60,13 @@ public final class Exploration {
     private Optional<Episode> shown = Optional.empty();
     private Optional<Found> found = Optional.empty();
 
-    /** The first failure of each known bug that the baseline does not accept, in the order in which they were found. */
-    private final Map<String, Hit> known = new LinkedHashMap<>();
+    /** The violations of the shown episode that are accepted as old. */
+    private List<Occurrence> shownOld = List.of();
 
-    private final Map<String, Saved> others = new LinkedHashMap<>();
+    private Optional<ReferenceComparison> comparison = Optional.empty();
+
+    /** The length of the latest episode, from which a failure was shrunk. */
+    private int originalSteps;
 
     private Duration searchTime = Duration.ZERO;
 
@@ -73,23 +82,37 @@ public final class Exploration {
      * @param voters the number of voters, or empty to draw the shape of each cluster
      * @param timeLimit the time for the search
      * @param shrinkLimit the further time for shrinking a failure, and for extending it to harm
+     * @param against the reference build; by default, the release of the tested version, if it is available
+     * @param acceptsOld whether the run passes if the reference has all of its failures too
      */
-    public record Options(OptionalInt voters, Duration timeLimit, Duration shrinkLimit, long seed) {}
+    public record Options(
+            OptionalInt voters,
+            Duration timeLimit,
+            Duration shrinkLimit,
+            long seed,
+            Optional<String> against,
+            boolean acceptsOld) {}
 
     /**
      * A schedule that fails.
      *
      * @param originalSteps its length before shrinking
      */
-    public record Saved(Path file, int steps, int originalSteps, FailureStory story) {}
+    public record Saved(Path file, List<ScheduleFile.Line> lines, int originalSteps, FailureStory story) {
+        /** Returns its length. */
+        public int steps() {
+            return lines.size();
+        }
+    }
 
     /**
      * The failure of a search.
      *
      * @param replays for each replay of the reproducer, whether the failure and the recording were the same
      * @param harm the schedule that extends a broken rule to harm, if one was found
+     * @param old whether the reference has it too
      */
-    public record Found(Saved reproducer, List<Boolean> replays, Optional<Saved> harm) {
+    public record Found(Saved reproducer, List<Boolean> replays, Optional<Saved> harm, boolean old) {
         /** Returns the number of replays that were the same. */
         public int confirmed() {
             return Collections.frequency(replays, true);
@@ -99,7 +122,7 @@ public final class Exploration {
     /**
      * The result of a search.
      *
-     * @param others the schedules of further known bugs that the baseline does not accept, by the bug's name
+     * @param comparison the old and the undecided failures; empty without a reference
      * @param accepted in how many episodes the baseline accepted a failure, by its id
      * @param unconfirmed how many failures did not recur with fresh classes
      * @param disksUnsupportedReason why no episode had disks, if none could
@@ -109,7 +132,7 @@ public final class Exploration {
             SearchTotals totals,
             Duration searchTime,
             Optional<Found> found,
-            Map<String, Saved> others,
+            Optional<ReferenceComparison> comparison,
             Map<String, Long> accepted,
             int unconfirmed,
             Optional<String> disksUnsupportedReason) {}
@@ -145,47 +168,143 @@ public final class Exploration {
                 target.settings(),
                 Runtime.getRuntime().availableProcessors());
 
+        Reference reference = selectReference(pool, variants.usual());
         LockStepRun run = new LockStepRun(target, "explore", options.seed(), pool, variants.usual());
         run.storeTest(options);
         Optional<String> problem = Optional.empty();
         // Closing the pool frees the nodes' memory, which concluding may need.
-        try (pool) {
+        try (pool;
+                reference) {
             pool.open(Optional.of(pool.servers(variants.usual()).raftDecoder().files()));
             RandomSearch search = new RandomSearch(pool, options.seed());
-            Optional<Hit> hit = search(search, variants, pool, run).or(this::firstKnown);
-            if (hit.isPresent()) {
-                known.remove(hit.get().failure().bug());
-                Duration share = options.shrinkLimit().dividedBy(known.isEmpty() ? 1 : 2);
-                investigate(hit.get(), share, search, pool, run);
-                saveOthers(share, pool, run);
+            if (reference == null) {
+                Optional<Hit> hit = search(search, variants, episode -> examine(episode, null, pool, run));
+                if (hit.isPresent()) {
+                    shrinkAndInvestigate(hit.get(), search, pool, run);
+                }
+            } else {
+                compare(reference, search, variants, pool, run);
             }
         } catch (IOException | OutOfMemoryError e) {
             problem = Optional.of(Heap.exhaustion(e).orElse(String.valueOf(e.getMessage())));
-            if (found.isEmpty() && firstKnown().isPresent()) {
-                keepUnshrunk(firstKnown().get(), run);
-            }
         }
         List<String> notes = new ArrayList<>(List.of(ScheduleReplay.TIME_NOTE));
         CheckResult result;
         if (found.isPresent()) {
-            result = shown.orElseThrow().result();
+            result = CheckResult.compose("explore", LockStepRun.parts(shown.orElseThrow(), shownOld));
             problem.ifPresent(reason -> notes.add("the failure was not examined to the end: " + reason));
         } else {
             result = resultOfAllEpisodes(problem);
-            notes.add("The files show only the last episode without a failure.");
+            notes.add(
+                    shownOld.isEmpty()
+                            ? "The files show only the last episode without a failure."
+                            : "The files show only the most frequent old failure; " + ReferenceComparison.FILE
+                                    + " lists all.");
         }
         return new Result(
                 run.conclude(shown, result, notes),
                 totals,
                 searchTime,
                 found,
-                others,
+                comparison,
                 accepted,
                 unconfirmed.size(),
                 pool.disksUnsupportedReason());
     }
 
-    private Optional<Hit> search(RandomSearch search, SettingSpace variants, EpisodePool pool, LockStepRun run)
+    /** Returns the reference that the user named, or else the release of the tested version; null if there is none. */
+    private @Nullable Reference selectReference(EpisodePool pool, Map<String, String> settings) {
+        Map<String, String> tested = pool.describe(settings);
+        Function<Optional<String>, Reference> select = program -> new Reference(
+                target.lockStep(), program, settings, target.settings().isEmpty() ? tested : Map.of());
+        if (options.against().isPresent()) {
+            return select.apply(options.against());
+        } else if (!(target.system() instanceof Binaries)) {
+            return null;
+        }
+        try {
+            return select.apply(target.program().map(build -> tested.getOrDefault("version", "")));
+        } catch (IllegalArgumentException missing) {
+            progress.accept("every failure counts as new, because " + missing.getMessage());
+            return null;
+        }
+    }
+
+    /** Searches for a new failure. An old one must not hide it, so it ends no search. */
+    private void compare(
+            Reference reference, RandomSearch search, SettingSpace variants, EpisodePool pool, LockStepRun run)
+            throws IOException {
+        reference.open(options.voters().orElse(3));
+        BooleanSupplier inTime = within(options.timeLimit().plus(options.shrinkLimit()));
+        Classifier classifier = new Classifier(pool, reference, () -> within(shrinkShare(3), inTime));
+        Optional<Hit> hit;
+        try {
+            hit = search(search, variants, episode -> examine(episode, classifier, pool, run));
+        } finally {
+            list(reference, classifier, Duration.ZERO, pool, run);
+        }
+        if (hit.isPresent()) {
+            investigate(hit.get(), false, reference.violationsIn(hit.get().episode()), search, pool, run);
+            return;
+        }
+        List<Hit> old = list(reference, classifier, shrinkShare(2), pool, run);
+        if (!reference.intact()) {
+            throw new IOException("the reference was replaced during the search; run it again");
+        } else if (!old.isEmpty() && options.acceptsOld()) {
+            shown = Optional.of(old.get(0).episode());
+            shownOld = old.get(0).episode().violations();
+        } else if (!old.isEmpty() && confirm(old.get(0), pool, run)) {
+            originalSteps = classifier.old().get(0).example().episode().lines().size();
+            investigate(old.get(0), true, List.of(), search, pool, run);
+        }
+    }
+
+    /** Stores the old and the undecided failures with their schedules, and returns the old ones, shrunk within a limit. */
+    private List<Hit> list(
+            Reference reference, Classifier classifier, Duration limit, EpisodePool pool, LockStepRun run)
+            throws IOException {
+        long start = System.nanoTime();
+        List<Hit> examples = new ArrayList<>();
+        List<ReferenceComparison.Finding> old = new ArrayList<>();
+        for (FailureGroup group : classifier.old()) {
+            phase = "shrinking " + group.example().failure().anomaly();
+            Duration share = limit.minusNanos(System.nanoTime() - start)
+                    .dividedBy(classifier.old().size() - old.size());
+            Hit shrunk = ScheduleShrinker.shrink(pool, group.example(), within(share));
+            examples.add(shrunk);
+            old.add(finding(run, "old-" + examples.size(), group, shrunk));
+        }
+        List<ReferenceComparison.Finding> undecided = new ArrayList<>();
+        for (FailureGroup group : classifier.undecided()) {
+            undecided.add(finding(run, "undecided-" + (undecided.size() + 1), group, group.example()));
+        }
+        comparison = Optional.of(new ReferenceComparison(
+                reference.build(),
+                totals.episodes(),
+                classifier.oldEpisodes(),
+                classifier.slipped(),
+                undecided.stream()
+                        .mapToLong(ReferenceComparison.Finding::episodes)
+                        .sum(),
+                old,
+                undecided));
+        run.store(comparison.get());
+        return examples;
+    }
+
+    private ReferenceComparison.Finding finding(LockStepRun run, String name, FailureGroup group, Hit example)
+            throws IOException {
+        Saved saved = save(run, name, example, List.of());
+        return new ReferenceComparison.Finding(
+                example.failure().anomaly(),
+                group.episodes(),
+                saved.story().violation(),
+                saved.file().getFileName().toString(),
+                saved.steps(),
+                group.harm());
+    }
+
+    private Optional<Hit> search(RandomSearch search, SettingSpace variants, RandomSearch.Examiner examiner)
             throws IOException {
         phase = "searching";
         long start = System.nanoTime();
@@ -194,18 +313,16 @@ public final class Exploration {
             return search.explore(
                     options.voters(),
                     variants,
-                    episode -> examine(episode, pool, run),
+                    examiner,
                     () -> inTime.getAsBoolean() || (totals.episodes() == 0 && !stopped));
         } finally {
             searchTime = Duration.ofNanos(System.nanoTime() - start);
         }
     }
 
-    /**
-     * Returns the earliest failure of an episode that the baseline does not accept. A known bug must not hide a new one, so
-     * it ends no search, and is reported only if nothing else is found.
-     */
-    private Optional<Hit> examine(Episode episode, EpisodePool pool, LockStepRun run) throws IOException {
+    /** Returns the earliest failure of an episode that the baseline does not accept and the reference, if any, lacks. */
+    private Optional<Hit> examine(Episode episode, @Nullable Classifier classifier, EpisodePool pool, LockStepRun run)
+            throws IOException {
         totals.add(episode);
         if (episode.result().verdict() != Verdict.INVALID) {
             shown = Optional.of(episode);
@@ -213,20 +330,24 @@ public final class Exploration {
         }
         RunVerdict verdict = run.verdictOf(episode);
         verdict.accepted().forEach(decision -> accepted.merge(decision.id(), 1L, Long::sum));
-        List<Failure> rejected = verdict.rejected().stream()
-                .map(Decision::failure)
-                .sorted(Comparator.comparingInt(episode::stepOf))
-                .toList();
-        for (Failure failure : rejected) {
-            Hit hit = new Hit(episode, failure);
-            if (failure.bug().isEmpty()) {
-                return confirm(hit, pool, run) ? Optional.of(hit) : Optional.empty();
-            } else if (!known.isEmpty() || confirm(hit, pool, run)) {
-                // Only the first known bug can decide the verdict.
-                known.putIfAbsent(failure.bug(), hit);
-            }
+        List<Occurrence> violations = new ArrayList<>(episode.violations());
+        verdict.accepted()
+                .forEach(decision -> violations.removeIf(violation ->
+                        violation.anomaly().equals(decision.failure().anomaly())));
+        if (verdict.rejected().isEmpty() || violations.isEmpty()) {
+            return Optional.empty();
         }
-        return Optional.empty();
+        originalSteps = episode.lines().size();
+        Optional<Hit> hit = Optional.of(Hit.of(episode, violations.get(0)));
+        if (classifier != null) {
+            phase = "comparing";
+            // Classifying can take as long as shrinking, and the episode must survive whatever happens to this process.
+            Path file = save(run, "unclassified", hit.get(), List.of()).file();
+            hit = classifier.classify(episode, violations);
+            Files.delete(file);
+            phase = "searching";
+        }
+        return hit.isPresent() && confirm(hit.get(), pool, run) ? hit : Optional.empty();
     }
 
     /** Returns whether a failure is the system's own, rather than an effect of static fields that its nodes shared. */
@@ -234,11 +355,7 @@ public final class Exploration {
 
         phase = "confirming " + hit.failure().anomaly();
         // Saved first, so that it survives whatever happens to this process.
-        Path file = save(
-                        run,
-                        "unconfirmed-" + (unconfirmed.size() + 1),
-                        hit,
-                        hit.episode().lines().size())
+        Path file = save(run, "unconfirmed-" + (unconfirmed.size() + 1), hit, List.of())
                 .file();
         boolean confirmed = recurs(hit, pool);
         phase = "searching";
@@ -263,7 +380,7 @@ public final class Exploration {
     private boolean recurs(Hit hit, EpisodePool pool) throws IOException {
         Episode episode = hit.episode();
         List<ScheduleStep> steps = episode.steps();
-        int failing = hit.steps().size();
+        int failing = hit.step();
         Stepper.Script untilFailure = cluster -> {
             Stepper.Script.of(steps.subList(0, failing)).play(cluster);
             // Some anomalies are proven only by later reads.
@@ -277,62 +394,53 @@ public final class Exploration {
                         .isPresent();
     }
 
-    private Optional<Hit> firstKnown() {
-        return known.values().stream().findFirst();
-    }
-
-    /** Shrinks and saves the known bugs that are not the failure of the run. */
-    private void saveOthers(Duration limit, EpisodePool pool, LockStepRun run) throws IOException {
-        for (Hit hit : known.values()) {
-            phase = "shrinking " + hit.failure().bug();
-            Hit shrunk = ScheduleShrinker.shrink(pool, hit, within(limit.dividedBy(known.size())));
-            others.put(
-                    hit.failure().bug(),
-                    save(run, hit.failure().bug(), shrunk, hit.episode().lines().size()));
-        }
-    }
-
-    private void investigate(Hit original, Duration limit, RandomSearch search, EpisodePool pool, LockStepRun run)
+    private void shrinkAndInvestigate(Hit original, RandomSearch search, EpisodePool pool, LockStepRun run)
             throws IOException {
-        BooleanSupplier inTime = within(limit);
-        int length = original.episode().lines().size();
-        keepUnshrunk(original, run);
+        // Saved at once, so that it survives whatever happens to this process.
+        keep(original, new Found(save(run, "reproducer", original, List.of()), List.of(), Optional.empty(), false));
         progress.accept("found " + original.failure().anomaly() + " after "
-                + Formats.count(totals.episodes(), "episode") + "; shrinking " + Formats.count(length, "step"));
+                + Formats.count(totals.episodes(), "episode") + "; shrinking " + Formats.count(originalSteps, "step"));
         phase = "shrinking";
-        Hit shrunk = ScheduleShrinker.shrink(
-                pool, original, within(limit.multipliedBy(3).dividedBy(4)));
-        // Shrinking keeps only the anomaly, so it can end at a failure that the baseline accepts, or that needs shared
-        // classes.
-        if (run.verdictOf(shrunk.episode()).rejected().isEmpty()
-                || (!shrunk.equals(original) && !recurs(shrunk, pool))) {
-            shrunk = original;
-        }
-        Saved reproducer = save(run, "reproducer", shrunk, length);
-        keep(shrunk, new Found(reproducer, List.of(), Optional.empty()));
+        Hit shrunk = ScheduleShrinker.shrink(pool, original, within(shrinkShare(3)));
+        // Shrinking keeps only the anomaly, so it can end at a failure that is accepted or needs shared classes.
+        boolean usable = !run.verdictOf(shrunk.episode()).rejected().isEmpty()
+                && (shrunk.equals(original) || recurs(shrunk, pool));
+        investigate(usable ? shrunk : original, false, List.of(), search, pool, run);
+    }
+
+    /**
+     * Makes a shrunk failure that of the run, replays it, and extends a broken rule to harm.
+     *
+     * @param besides the violations that the reference has in the same steps
+     */
+    private void investigate(
+            Hit shrunk, boolean old, List<Occurrence> besides, RandomSearch search, EpisodePool pool, LockStepRun run)
+            throws IOException {
+        BooleanSupplier inTime = within(shrinkShare(1));
+        Saved reproducer = save(run, "reproducer", shrunk, besides);
+        shownOld = besides;
+        keep(shrunk, new Found(reproducer, List.of(), Optional.empty(), old));
         List<Boolean> replays = replay(shrunk, pool, inTime);
-        keep(shrunk, new Found(reproducer, replays, Optional.empty()));
+        keep(shrunk, new Found(reproducer, replays, Optional.empty(), old));
         if (shrunk.failure().checker().equals(ProtocolReport.NAME)) {
             phase = "looking for harm";
-            BooleanSupplier briefly = within(limit.dividedBy(4));
-            Optional<Hit> harm = search.extend(shrunk.episode(), () -> briefly.getAsBoolean() && inTime.getAsBoolean());
+
+            Optional<Hit> harm =
+                    search.extend(shrunk.episode(), within(shrinkShare(1).dividedBy(2), inTime));
             if (harm.isPresent()) {
-                int harmLength = harm.get().episode().lines().size();
-                BooleanSupplier rest = within(limit.dividedBy(4));
-                Hit shrunkHarm =
-                        ScheduleShrinker.shrink(pool, harm.get(), () -> rest.getAsBoolean() && inTime.getAsBoolean());
-                if (recurs(shrunkHarm, pool)) {
+                Hit shrunkHarm = ScheduleShrinker.shrink(pool, harm.get(), inTime);
+                // Harm that remains without the broken rule belongs to another bug.
+                if (shrunk.in(shrunkHarm.episode()).isPresent() && recurs(shrunkHarm, pool)) {
                     keep(
                             shrunk,
-                            new Found(reproducer, replays, Optional.of(save(run, "harm", shrunkHarm, harmLength))));
+                            new Found(reproducer, replays, Optional.of(save(run, "harm", shrunkHarm, List.of())), old));
                 }
             }
         }
     }
 
-    /** Saves a schedule at once, so that it survives whatever happens to this process. */
-    private void keepUnshrunk(Hit hit, LockStepRun run) throws IOException {
-        keep(hit, new Found(save(run, "reproducer", hit, hit.episode().lines().size()), List.of(), Optional.empty()));
+    private Duration shrinkShare(int quarters) {
+        return options.shrinkLimit().multipliedBy(quarters).dividedBy(4);
     }
 
     private void keep(Hit hit, Found failure) {
@@ -340,10 +448,10 @@ public final class Exploration {
         found = Optional.of(failure);
     }
 
-    private static Saved save(LockStepRun run, String name, Hit hit, int originalSteps) throws IOException {
+    private Saved save(LockStepRun run, String name, Hit hit, List<Occurrence> old) throws IOException {
         FailureStory story = FailureStory.of(hit.episode(), hit.failure());
-        Path file = run.save(name, hit.episode(), story.violation());
-        return new Saved(file, hit.episode().lines().size(), originalSteps, story);
+        Path file = run.save(name, hit.episode(), story.violation(), old);
+        return new Saved(file, hit.episode().lines(), originalSteps, story);
     }
 
     private static List<Boolean> replay(Hit hit, EpisodePool pool, BooleanSupplier inTime) throws IOException {
@@ -362,11 +470,21 @@ public final class Exploration {
         return () -> !stopped && System.nanoTime() - start < limit.toNanos();
     }
 
+    private BooleanSupplier within(Duration limit, BooleanSupplier outer) {
+        BooleanSupplier inner = within(limit);
+        return () -> inner.getAsBoolean() && outer.getAsBoolean();
+    }
+
     private CheckResult resultOfAllEpisodes(Optional<String> problem) {
         Optional<String> doubt = problem.or(() -> unconfirmed.stream().findFirst())
+                .or(() -> comparison
+                        .flatMap(all -> all.undecided().stream().findFirst())
+                        .map(first -> first.anomaly()
+                                + " is undecided: the reference neither has it nor clearly passes the steps of "
+                                + first.reproducer() + "; replay that file on both builds"))
                 .or(totals::undecided)
                 .or(() -> stopped ? Optional.of("the search was stopped before its time limit") : Optional.empty());
-        String summary = "no " + (accepted.isEmpty() && totals.deviations().isEmpty() ? "" : "new ") + "violation in "
+        String summary = "no " + (accepted.isEmpty() && shownOld.isEmpty() ? "" : "new ") + "violation in "
                 + Formats.count(totals.episodes(), "episode") + ", " + Formats.count(totals.steps(), "step") + " and "
                 + Formats.count(totals.elections(), "election");
         CheckResult search = CheckResult.of(
@@ -381,9 +499,20 @@ public final class Exploration {
                         totals.steps(StepKind.CRASH, StepKind.POWER),
                         totals.shutdowns(),
                         totals.cases(),
-                        totals.deviations(),
                         accepted));
-        return CheckResult.compose("explore", List.of(search)).withReason(search.reason());
+        List<CheckResult> parts = new ArrayList<>(List.of(search));
+        if (!shownOld.isEmpty()) {
+            // The episode is only an example, so what its failure left unchecked does not decide the search.
+            Failure.invalidParts(shown.orElseThrow().result())
+                    .forEach(part -> parts.add(CheckResult.invalid(
+                            part.checker(),
+                            part.reason(),
+                            part.details(),
+                            part.allEvidence().toList())));
+            parts.add(ReferenceComparison.declareOld(
+                    shownOld.stream().map(Occurrence::anomaly).toList()));
+        }
+        return CheckResult.compose("explore", parts).withReason(search.reason());
     }
 
     /** The details of the result {@code search}. */
@@ -395,6 +524,6 @@ public final class Exploration {
             long restarts,
             long shutdowns,
             Map<String, Long> cases,
-            Map<String, Long> deviations,
+
             Map<String, Long> accepted) {}
 }

@@ -2,7 +2,7 @@ package io.schism.explore.internal.run;
 
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonGenerator;
-import io.schism.api.spi.process.Sha256;
+import io.schism.checkers.Anomaly;
 import io.schism.checkers.Budget;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.history.History;
@@ -17,9 +17,11 @@ import io.schism.core.spi.verdict.CheckedRun;
 import io.schism.core.spi.verdict.RunOutcome;
 import io.schism.core.spi.verdict.RunVerdict;
 import io.schism.explore.internal.engine.Episode;
+import io.schism.explore.internal.schedule.Occurrence;
 import io.schism.explore.internal.schedule.ScheduleFile;
 import io.schism.explore.internal.search.EpisodePool;
 import io.schism.nemesis.control.Node;
+import io.schism.results.ReferenceComparison;
 import io.schism.results.RunInfo;
 import io.schism.results.RunRecord;
 import io.schism.results.spec.TestKey;
@@ -31,10 +33,13 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.zip.GZIPOutputStream;
 import org.jspecify.annotations.Nullable;
 
@@ -54,16 +59,13 @@ final class LockStepRun {
     LockStepRun(LockStepTarget target, String command, long seed, EpisodePool pool, Map<String, String> settings) {
         this.target = target;
         this.pool = pool;
-        Map<String, String> software = pool.servers(settings).description();
+
         Map<String, @Nullable Object> configuration = new LinkedHashMap<>();
         configuration.put("binary", target.program().orElse(null));
         configuration.put("set", target.settings());
         target.name().ifPresent(name -> configuration.put("target-name", name));
         configuration.put("models", List.of());
-        Map<String, String> versions = new LinkedHashMap<>(software);
-        Optional.ofNullable(software.get("binary"))
-                .flatMap(Sha256::ofProgram)
-                .ifPresent(digest -> versions.put("sha256", digest));
+        Map<String, String> versions = pool.describe(settings);
         versions.put("schism", Doctor.version());
         info = new RunInfo(
                 command,
@@ -88,19 +90,41 @@ final class LockStepRun {
                 .withOptional(TestKey.NODES, search.voters().stream().boxed().findFirst())
                 .with(TestKey.TIME_LIMIT, search.timeLimit())
                 .with(TestKey.SEED, search.seed())
+                .withOptional(TestKey.AGAINST, search.against())
                 .resolvedAgainst(Path.of("")));
     }
 
     /** Writes or replaces a schedule file, and returns its path. */
-    Path save(String name, Episode episode, String failure) throws IOException {
+    Path save(String name, Episode episode, String failure, List<Occurrence> old) throws IOException {
         ScheduleFile reproducer = new ScheduleFile(
                 info.system(),
                 episode.shape().withSettings(target.over(episode.shape().settings())),
-                episode.lines());
+                episode.lines(),
+                old);
         Path file = directory.path().resolve(name + ".schedule");
         Path partial = directory.path().resolve(name + ".partial");
         Files.writeString(partial, reproducer.format(List.of("Recorded on " + info.software() + ".", failure)));
         return Files.move(partial, file, StandardCopyOption.ATOMIC_MOVE);
+    }
+
+    /** Stores the comparison with the reference. */
+    void store(ReferenceComparison comparison) throws IOException {
+        Files.writeString(directory.path().resolve(ReferenceComparison.FILE), Json.indented(comparison));
+    }
+
+    /** Returns the result of an episode, with each anomaly declared old whose violations are all among the given ones. */
+    static List<CheckResult> parts(Episode episode, List<Occurrence> old) {
+        List<CheckResult> parts = new ArrayList<>(episode.result().parts());
+        Set<Anomaly> shared = new LinkedHashSet<>();
+        List<Occurrence> violations = episode.violations();
+        violations.forEach(violation -> shared.add(violation.anomaly()));
+        violations.stream()
+                .filter(violation -> !old.contains(violation))
+                .forEach(violation -> shared.remove(violation.anomaly()));
+        if (!shared.isEmpty()) {
+            parts.add(ReferenceComparison.declareOld(shared));
+        }
+        return parts;
     }
 
     /** Returns the verdict of an episode under the baseline, without storing anything. */
@@ -121,7 +145,7 @@ final class LockStepRun {
         return checked(episode, result, notes, ended).conclude(directory, target.baseline(), line -> {});
     }
 
-    /** Describes the run as ended, with the nodes and the settings of an episode, on which known bugs can depend. */
+    /** Describes the run as ended, with the nodes and the settings of an episode. */
     private RunInfo describe(Optional<Episode> episode) {
         Map<String, String> versions = new LinkedHashMap<>(info.versions());
         episode.ifPresent(

@@ -96,7 +96,7 @@ public final class ScheduleReplay {
     public Result execute(int times) throws IOException {
         ClusterShape recorded = schedule.shape();
         Map<String, String> settings = target.over(recorded.settings());
-        ClusterShape shape = new ClusterShape(recorded.voters(), recorded.learners(), recorded.disks(), settings);
+        ClusterShape shape = recorded.withSettings(settings);
         try (EpisodePool pool = new EpisodePool(target.lockStep(), target.program(), 1)) {
             var servers = pool.servers(settings);
             LockStepRun run = new LockStepRun(target, "replay", 0, pool, settings);
@@ -144,8 +144,8 @@ public final class ScheduleReplay {
         Optional<Played> worst = played.stream().max(Comparator.comparing(Played::verdict));
         Optional<Episode> episode = worst.map(Played::episode);
         Optional<Divergence> divergence = worst.flatMap(Played::divergence);
-        List<CheckResult> parts =
-                new ArrayList<>(episode.map(shown -> shown.result().parts()).orElse(List.of()));
+        List<CheckResult> parts = new ArrayList<>(
+                episode.map(shown -> LockStepRun.parts(shown, schedule.old())).orElse(List.of()));
         CheckResult recording = problem.or(() -> divergence.map(found -> "the replay diverged: " + found.description()))
                 .map(reason -> CheckResult.unknown("recording", reason))
                 .orElseGet(() -> CheckResult.valid(
@@ -154,6 +154,10 @@ public final class ScheduleReplay {
         CheckResult result = CheckResult.compose("replay", parts);
         if (result.verdict() == Verdict.VALID) {
             result = result.withReason("no violation; " + recording.reason());
+        } else if (result.verdict() == Verdict.INVALID
+                && episode.filter(shown -> schedule.old().containsAll(shown.violations()))
+                        .isPresent()) {
+            result = result.withReason("only violations that the schedule lists as old; " + recording.reason());
         } else if (result.verdict() == recording.verdict()) {
             result = result.withReason(recording.reason());
         }

@@ -1,5 +1,6 @@
 package io.schism.explore.internal.schedule;
 
+import io.schism.checkers.Anomaly;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -13,8 +14,9 @@ import java.util.regex.Pattern;
  * program. Immutable.
  *
  * @param system the name of the system, as for {@code --system}
+ * @param old the violations that the reference build had in these steps, which do not fail a replay
  */
-public record ScheduleFile(String system, ClusterShape shape, List<Line> lines) {
+public record ScheduleFile(String system, ClusterShape shape, List<Line> lines, List<Occurrence> old) {
     private static final String ARROW = "->";
     private static final String INCOMPLETE =
             "a schedule needs a line \"system NAME\", a line \"cluster voters=3\", and at least one step";
@@ -22,6 +24,7 @@ public record ScheduleFile(String system, ClusterShape shape, List<Line> lines) 
     private static final Pattern SYSTEM = Pattern.compile("system +([\\w.-]+)");
     private static final Pattern CLUSTER =
             Pattern.compile("cluster +voters=(\\d{1,3})(?: +learners=(\\d{1,3}))?(?: +disks=(on|off))?");
+    private static final Pattern OLD = Pattern.compile("old +(\\d{1,6}) +(.+)");
     private static final Pattern SETTING = Pattern.compile("set +([\\w.-]+)=(.*)");
 
     /**
@@ -40,6 +43,12 @@ public record ScheduleFile(String system, ClusterShape shape, List<Line> lines) 
 
     public ScheduleFile {
         lines = List.copyOf(lines);
+        old = List.copyOf(old);
+    }
+
+    /** Creates a schedule in which no violation is old. */
+    public ScheduleFile(String system, ClusterShape shape, List<Line> lines) {
+        this(system, shape, lines, List.of());
     }
 
     /** Returns the text of the file, which starts with the given comments. */
@@ -50,6 +59,7 @@ public record ScheduleFile(String system, ClusterShape shape, List<Line> lines) 
         text.add("cluster voters=" + shape.voters() + " learners=" + shape.learners() + " disks="
                 + (shape.disks() ? "on" : "off"));
         shape.settings().forEach((name, value) -> text.add("set " + name + "=" + value));
+        old.forEach(violation -> text.add("old " + violation.step() + " " + violation.anomaly()));
         text.add("");
         lines.forEach(line -> text.add(line.toString()));
         return String.join("\n", text) + "\n";
@@ -85,6 +95,7 @@ public record ScheduleFile(String system, ClusterShape shape, List<Line> lines) 
     private static final class Parser {
         private final Map<String, String> settings = new LinkedHashMap<>();
         private final List<Line> lines = new ArrayList<>();
+        private final List<Occurrence> old = new ArrayList<>();
         private Optional<String> system = Optional.empty();
         private Optional<ClusterShape> cluster = Optional.empty();
 
@@ -103,6 +114,10 @@ public record ScheduleFile(String system, ClusterShape shape, List<Line> lines) 
                             shape.group(2) == null ? 0 : Integer.parseInt(shape.group(2)),
                             "on".equals(shape.group(3)),
                             Map.of()));
+                }
+                case "old" -> {
+                    Matcher violation = header(OLD, line, true, "old STEP ANOMALY");
+                    old.add(new Occurrence(Integer.parseInt(violation.group(1)), Anomaly.of(violation.group(2))));
                 }
                 case "set" -> {
                     Matcher setting = header(SETTING, line, true, "set NAME=VALUE");
@@ -131,7 +146,10 @@ public record ScheduleFile(String system, ClusterShape shape, List<Line> lines) 
             }
             ClusterShape shape = cluster.get();
             return new ScheduleFile(
-                    system.get(), new ClusterShape(shape.voters(), shape.learners(), shape.disks(), settings), lines);
+                    system.get(),
+                    new ClusterShape(shape.voters(), shape.learners(), shape.disks(), settings),
+                    lines,
+                    old);
         }
     }
 }

@@ -1,5 +1,6 @@
 package io.schism.explore.internal.search;
 
+import io.schism.api.spi.process.Sha256;
 import io.schism.api.system.EmbeddedServers;
 import io.schism.api.system.LockStep;
 import io.schism.api.system.NodeIsolation;
@@ -16,6 +17,7 @@ import io.schism.nemesis.spi.thread.DaemonThread;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -94,6 +96,15 @@ public final class EpisodePool implements AutoCloseable {
             }
             return selected;
         });
+    }
+
+    /** Returns the {@linkplain LockStep.Servers#description description} of the build, with its current digest if known. */
+    public Map<String, String> describe(Map<String, String> settings) {
+        Map<String, String> description = new LinkedHashMap<>(servers(settings).description());
+        Optional.ofNullable(description.get("binary"))
+                .flatMap(Sha256::ofProgram)
+                .ifPresent(digest -> description.put("sha256", digest));
+        return description;
     }
 
     /**

@@ -5,6 +5,7 @@ import io.schism.checkers.spi.raft.ProtocolReport;
 import io.schism.explore.internal.engine.Episode;
 import io.schism.explore.internal.engine.Stepper;
 import io.schism.explore.internal.schedule.ClusterShape;
+import io.schism.explore.internal.schedule.Occurrence;
 import io.schism.explore.internal.schedule.ScheduleStep;
 import io.schism.results.Failure;
 import java.io.IOException;
@@ -32,13 +33,33 @@ public final class RandomSearch {
     private final EpisodePool pool;
     private final SplittableRandom seeds;
 
-    /** An episode and the failure of interest in it. */
-    public record Hit(Episode episode, Failure failure) {
-        /** Returns the steps up to the one that completed the failure; at least one, even if the setup suffices. */
+    /**
+     * An episode and the failure of interest in it.
+     *
+     * @param step the number of the step that completed the failure; at least 1, even if the setup suffices
+     */
+    public record Hit(Episode episode, Failure failure, int step) {
+        public Hit {
+            step = Math.min(Math.max(1, step), episode.lines().size());
+        }
+
+        /** Selects the first violation of a failure. */
+        public Hit(Episode episode, Failure failure) {
+            this(episode, failure, episode.stepOf(failure));
+        }
+
+        /** Selects one of the {@linkplain Episode#violations violations} of an episode. */
+        public static Hit of(Episode episode, Occurrence violation) {
+            Failure failure = episode.failures().stream()
+                    .filter(found -> found.anomaly().equals(violation.anomaly()))
+                    .findFirst()
+                    .orElseThrow();
+            return new Hit(episode, failure, violation.step());
+        }
+
+        /** Returns the steps up to the one that completed the failure. */
         public List<ScheduleStep> steps() {
-            return episode.steps().stream()
-                    .limit(Math.max(1, episode.stepOf(failure)))
-                    .toList();
+            return episode.steps().subList(0, step);
         }
 
         /** Returns the same anomaly in another episode, if it has one. */

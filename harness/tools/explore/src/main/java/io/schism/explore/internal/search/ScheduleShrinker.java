@@ -28,12 +28,20 @@ import java.util.function.Predicate;
  */
 public final class ScheduleShrinker {
     private final EpisodePool pool;
+    private final Goal goal;
     private final BooleanSupplier proceed;
     private final Set<ShrinkTrial> tried = new HashSet<>();
     private Hit best;
     private ShrinkTrial current;
 
-    private ScheduleShrinker(EpisodePool pool, Hit hit, BooleanSupplier proceed) {
+    /** What shrinking must preserve. */
+    public interface Goal {
+        /** Returns the failure of interest in a trial, if it has one. */
+        Optional<Hit> in(Episode trial) throws IOException;
+    }
+
+    private ScheduleShrinker(EpisodePool pool, Hit hit, Goal goal, BooleanSupplier proceed) {
+        this.goal = goal;
         this.pool = pool;
         this.proceed = proceed;
         best = hit;
@@ -46,7 +54,12 @@ public final class ScheduleShrinker {
      * @param proceed whether to take another step; must be thread-safe
      */
     public static Hit shrink(EpisodePool pool, Hit hit, BooleanSupplier proceed) throws IOException {
-        return new ScheduleShrinker(pool, hit, proceed).shrink();
+        return shrink(pool, hit, hit::in, proceed);
+    }
+
+    /** Returns the shortest episode found that meets a goal, which the given one must meet too. */
+    public static Hit shrink(EpisodePool pool, Hit hit, Goal goal, BooleanSupplier proceed) throws IOException {
+        return new ScheduleShrinker(pool, hit, goal, proceed).shrink();
     }
 
     private Hit shrink() throws IOException {
@@ -65,15 +78,16 @@ public final class ScheduleShrinker {
                 simplified = indexOfFailing(simplerSettings());
             } while (simplified >= 0);
         }
-        // The best episode may have gone on after its failure.
+        // The best episode may have gone on after its failure. Trim it even if the trials have used up the time.
         if (!best.episode().steps().equals(current.steps())) {
-            accept(pool.run(current.shape(), Stepper.Script.of(current.steps()), proceed));
+            accept(pool.run(
+                    current.shape(), Stepper.Script.of(current.steps()), tried.isEmpty() ? proceed : () -> true));
         }
         return best;
     }
 
     private static ShrinkTrial trialOf(Hit hit) {
-        return ShrinkTrial.of(hit.episode(), hit.steps().size());
+        return ShrinkTrial.of(hit.episode(), hit.step());
     }
 
     /** Starts at one of the last elections, whose winner takes the place of the first leader. */
@@ -193,8 +207,8 @@ public final class ScheduleShrinker {
                 && tried.add(trial);
     }
 
-    private boolean accept(Optional<Episode> episode) {
-        Optional<Hit> same = episode.flatMap(best::in);
+    private boolean accept(Optional<Episode> episode) throws IOException {
+        Optional<Hit> same = episode.isPresent() ? goal.in(episode.get()) : Optional.empty();
         same.ifPresent(hit -> {
             best = hit;
             current = trialOf(best);

@@ -9,13 +9,12 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
 
 /** What the episodes of a search did and checked. Thread-safe. */
 public final class SearchTotals {
     private final Map<StepKind, Long> steps = new EnumMap<>(StepKind.class);
     private final Map<String, Long> cases = new LinkedHashMap<>();
-    private final Map<String, Long> deviations = new TreeMap<>();
+
     private long episodes;
     private long elections;
     private long shutdowns;
@@ -33,9 +32,7 @@ public final class SearchTotals {
         episode.counts().forEach((kind, count) -> steps.merge(kind, count, Long::sum));
         ProtocolReport protocol = episode.protocol();
         protocol.cases().forEach((rule, count) -> cases.merge(rule, count, Long::sum));
-        protocol.findings()
-                .forEach(finding ->
-                        finding.deviation().ifPresent(name -> deviations.merge(name, finding.count(), Long::sum)));
+
         if (!protocol.notChecked().isEmpty()) {
             partlyChecked++;
             firstGap = firstGap.or(() -> protocol.notChecked().stream().findFirst());
@@ -80,11 +77,6 @@ public final class SearchTotals {
     /** Returns how often each rule of Raft was applied, by id. */
     public synchronized Map<String, Long> cases() {
         return new LinkedHashMap<>(cases);
-    }
-
-    /** Returns the number of violations of each known deviation, by name. */
-    public synchronized Map<String, Long> deviations() {
-        return new TreeMap<>(deviations);
     }
 
     /** Returns the number of episodes in which the rules were not checked to the end. */

@@ -1,0 +1,138 @@
+package io.schism.explore.internal.compare;
+
+import io.schism.api.environment.EnvironmentException;
+import io.schism.api.system.LockStep;
+import io.schism.checkers.Anomaly;
+import io.schism.checkers.Verdict;
+import io.schism.checkers.history.Operation;
+import io.schism.checkers.spi.raft.ProtocolReport;
+import io.schism.explore.internal.engine.Episode;
+import io.schism.explore.internal.schedule.ClusterShape;
+import io.schism.explore.internal.schedule.Occurrence;
+import io.schism.explore.internal.schedule.ScheduleStep;
+import io.schism.explore.internal.schedule.StepKind;
+import io.schism.explore.internal.search.EpisodePool;
+import io.schism.explore.internal.search.RandomSearch.Hit;
+import io.schism.results.ReferenceComparison;
+import java.io.IOException;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+
+/** The build that the tested one is compared with. It runs without the user's settings. Not thread-safe. */
+public final class Reference implements AutoCloseable {
+    private final EpisodePool pool;
+
+    private final Map<String, String> defaults;
+    private final Map<String, String> description;
+    private final ReferenceComparison.Build build;
+    private final Set<Anomaly> shown = new HashSet<>();
+
+    /**
+     * What the reference did with the steps of an episode.
+     *
+     * @param violations its violations, with the step numbers of that episode
+     */
+    record Outcome(Episode episode, Transfer transfer, List<Occurrence> violations) {
+        boolean has(Anomaly anomaly) {
+            return violations.stream().anyMatch(violation -> violation.anomaly().equals(anomaly));
+        }
+
+        /** Returns whether it took and checked every step that led to a failure of the tested build. */
+        boolean followed(Hit hit) {
+            boolean brokenRule = hit.failure().checker().equals(ProtocolReport.NAME);
+            return transfer.appliedThrough(hit.step())
+                    && episode.result().verdict() != Verdict.UNKNOWN
+                    && (!brokenRule
+                            || episode.protocol().notChecked().size()
+                                    <= hit.episode().protocol().notChecked().size());
+        }
+    }
+
+    /**
+     * Selects the build without starting it.
+     *
+     * @param program names it as {@code --binary} does; empty for the default build
+     * @param defaults the usual settings of an episode
+     * @param tested the description of the tested build with those settings; empty if the user has changed any
+     * @throws IllegalArgumentException if the build is missing or incompatible
+     */
+    public Reference(
+            LockStep system, Optional<String> program, Map<String, String> defaults, Map<String, String> tested) {
+        pool = new EpisodePool(system, program, 1);
+        this.defaults = defaults;
+        try {
+            description = pool.describe(defaults);
+        } catch (IllegalArgumentException | EnvironmentException e) {
+            throw new IllegalArgumentException(
+                    "the reference " + program.orElse("build") + " cannot be used: " + e.getMessage(), e);
+        }
+        String digest = description.getOrDefault("sha256", "");
+        // The description includes a program's path, because two copies of a wrapper script can start different builds.
+        boolean unchanged = !digest.isEmpty() && description.equals(tested);
+        String software = description.getOrDefault("software", program.orElse("the default build")) + " "
+                + description.getOrDefault("version", "");
+        build = new ReferenceComparison.Build(software.strip(), digest, unchanged);
+    }
+
+    /** Returns the name and the digest of the build. */
+    public ReferenceComparison.Build build() {
+        return build;
+    }
+
+    /**
+     * Starts the build once, so that a search without a failure does not pass against a broken reference.
+     *
+     * @throws IOException unless its nodes form a cluster and serve a write
+     */
+    public void open(int voters) throws IOException {
+        if (!build.unchanged()) {
+            pool.open(Optional.of(pool.servers(defaults).raftDecoder().files()));
+            Episode first = play(
+                            new ClusterShape(voters, 0, false, defaults),
+                            Transfer.exact(List.of(ScheduleStep.of(StepKind.HEAL)), 0))
+                    .episode();
+            if (first.history().operations().stream().noneMatch(operation -> operation.type() == Operation.Type.OK)) {
+                throw new IOException(
+                        "the reference serves no request even without faults; pass another build to --against");
+            }
+        }
+    }
+
+    /** Returns whether the program still has the digest that it had when it was selected. */
+    public boolean intact() {
+        return description.equals(pool.describe(defaults));
+    }
+
+    /** Returns the violations that the reference has in the steps of an episode. */
+    public List<Occurrence> violationsIn(Episode episode) throws IOException {
+        return replay(episode).violations();
+    }
+
+    /** Returns whether any episode of the reference has had this anomaly. */
+    boolean hasShown(Anomaly anomaly) {
+        return shown.contains(anomaly);
+    }
+
+    Outcome replay(Episode episode) throws IOException {
+        return play(episode.shape(), Transfer.exact(episode.steps(), 0));
+    }
+
+    Outcome play(ClusterShape shape, Transfer steps) throws IOException {
+        try {
+            Episode episode = pool.run(shape, steps, () -> true).orElseThrow();
+            List<Occurrence> violations = steps.violationsOf(episode);
+            violations.forEach(violation -> shown.add(violation.anomaly()));
+            return new Outcome(episode, steps, violations);
+        } catch (IOException | IllegalArgumentException e) {
+            throw new IOException("the reference cannot be used: " + e.getMessage(), e);
+        }
+    }
+
+    @Override
+    public void close() throws IOException {
+        pool.close();
+    }
+}

@@ -1,0 +1,81 @@
+package io.schism.explore.internal.compare;
+
+import io.schism.explore.internal.engine.Episode;
+import io.schism.explore.internal.engine.SteppedNode;
+import io.schism.explore.internal.engine.Stepper;
+import io.schism.explore.internal.schedule.Occurrence;
+import io.schism.explore.internal.schedule.ScheduleStep;
+import io.schism.explore.internal.schedule.StepKind;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+
+/** Plays the steps of one build on another, or with other random numbers, and notes which of them apply. Single-use. */
+final class Transfer implements Stepper.Script {
+    private final List<ScheduleStep> steps;
+    private final int nodeSeed;
+    private final boolean lenient;
+
+    /** For each step of the new episode, the number of the original one. The setup is step 0 of both. */
+    private final List<Integer> origins = new ArrayList<>(List.of(0));
+
+    private int firstSkipped = 1;
+
+    private Transfer(List<ScheduleStep> steps, int nodeSeed, boolean lenient) {
+        this.steps = steps;
+        this.nodeSeed = nodeSeed;
+        this.lenient = lenient;
+    }
+
+    /** Plays these steps and no others. */
+    static Transfer exact(List<ScheduleStep> steps, int nodeSeed) {
+        return new Transfer(steps, nodeSeed, false);
+    }
+
+    /**
+     * Allows for a build that sends the same messages later. The sender of a missing message gets a tick, and so does
+     * every node at the end, since a wrong state shows only in the next message.
+     */
+    static Transfer lenient(List<ScheduleStep> steps, int nodeSeed) {
+        return new Transfer(steps, nodeSeed, true);
+    }
+
+    @Override
+    public int nodeSeed() {
+        return nodeSeed;
+    }
+
+    @Override
+    public void play(Stepper cluster) throws IOException {
+        for (int number = 1; number <= steps.size(); number++) {
+            ScheduleStep step = steps.get(number - 1);
+            if (apply(cluster, step, number)) {
+                firstSkipped += firstSkipped == number ? 1 : 0;
+            } else if (lenient && step.kind() == StepKind.DELIVER) {
+                apply(cluster, ScheduleStep.of(StepKind.TICK, step.nodes().get(0)), number);
+                apply(cluster, step, number);
+            }
+        }
+        if (lenient) {
+            for (SteppedNode node : cluster.running()) {
+                apply(cluster, ScheduleStep.of(StepKind.TICK, node.name()), steps.size());
+            }
+        }
+    }
+
+    private boolean apply(Stepper cluster, ScheduleStep step, int number) throws IOException {
+        return cluster.apply(step).isPresent() && origins.add(number);
+    }
+
+    /** Returns whether every step applied, up to and including this one. */
+    boolean appliedThrough(int step) {
+        return step < firstSkipped;
+    }
+
+    /** Returns the violations of the resulting episode, with the numbers of the original steps. */
+    List<Occurrence> violationsOf(Episode played) {
+        return played.violations().stream()
+                .map(found -> new Occurrence(origins.get(Math.min(found.step(), origins.size() - 1)), found.anomaly()))
+                .toList();
+    }
+}

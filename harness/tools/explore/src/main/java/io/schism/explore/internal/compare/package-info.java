@@ -1,0 +1,5 @@
+/** Decides whether a failure is old or new, by playing its steps on a reference build. */
+@NullMarked
+package io.schism.explore.internal.compare;
+
+import org.jspecify.annotations.NullMarked;
