@@ -56,14 +56,14 @@ class LockStepIT {
 
     @Test
     @Tag("smoke")
-    void findsNoViolationInARelease() throws IOException {
+    void findsNothingNewInARelease() throws IOException {
         NeedsEtcd.version("3.7");
-        JsonNode result = run(0, "explore --system etcd --binary 3.7 --seed 1 --time-limit 10");
+        JsonNode result =
+                run(0, "explore --system etcd --binary 3.7 --against 3.7 --seed 1 --time-limit 10 --shrink-limit 0s");
 
         assertThat(result.get("steps").asInt()).isPositive();
         assertThat(result.has("reproducer")).isFalse();
-        assertThat(CommandRun.of("check", result.get("directory").asText()).exit())
-                .isZero();
+        assertThat(result.at("/comparison/reference/unchanged").asBoolean()).isTrue();
     }
 
     @Test
@@ -183,57 +183,12 @@ class LockStepIT {
     }
 
     @Test
-    void recognizesResurrectedEntriesOnlyAfterASnapshot() throws IOException {
+    void findsResurrectedEntriesOnlyAfterASnapshot() throws IOException {
         NeedsEtcd.version("3.7");
         String replay = "replay ../../docs/found/etcd-resurrected-entries.schedule --binary 3.7";
 
-        assertThat(Path.of(run(0, replay).get("directory").asText(), "verdict.json"))
-                .content(StandardCharsets.UTF_8)
-                .contains("known: etcd-resurrected-entries");
-        assertThat(Path.of(
-                        run(0, replay + " --set snapshot-threshold=100")
-                                .get("directory")
-                                .asText(),
-                        "verdict.json"))
-                .content(StandardCharsets.UTF_8)
-                .doesNotContain("etcd-resurrected-entries");
-    }
-
-    @Test
-    void attributesALeaderWithAResurrectedLogToThatBug() throws IOException {
-        NeedsEtcd.version("3.7");
-        String steps = """
-                write n1
-                write n1
-                write n1
-                timeout n3
-                timeout n2
-                deliver pre-vote n2>n3
-                deliver pre-vote-response n3>n2
-                deliver vote n2>n3
-                deliver vote-response n3>n2
-                deliver append n2>n1
-                deliver append-response n1>n2
-                write n2
-                deliver append n2>n1
-                deliver append-response n1>n2
-                deliver append n2>n1
-                crash n1
-                timeout n1
-                deliver pre-vote n1>n3
-                deliver pre-vote-response n3>n1
-                deliver vote n1>n3
-                deliver vote-response n3>n1
-                heal
-                """;
-        String options =
-                " --binary 3.7 --set pre-vote=on --set snapshot-threshold=9" + " --baseline builtin:known-bugs";
-
-        JsonNode result = run(0, "replay " + schedule("voters=3", steps) + options);
-
-        assertThat(Path.of(result.get("directory").asText(), "verdict.json"))
-                .content(StandardCharsets.UTF_8)
-                .contains("leader-completeness", "etcd-resurrected-entries decided an election");
+        run(1, replay);
+        run(0, replay + " --set snapshot-threshold=100");
     }
 
     @Test
@@ -260,6 +215,7 @@ class LockStepIT {
     @Test
     void rejectsWhatItCannotHonor() throws IOException {
         assertUsageError("explore --system etcd --set tls=mutual", "--set tls is not supported in lock-step");
+        assertUsageError("explore --system etcd --against ./missing", "the reference ./missing cannot be used");
         assertUsageError("explore --system etcd --nodes 6", "must be from 1 to 5");
         assertUsageError("replay " + schedule("voters=3", "explode n1"), "line 4: unknown step");
         assertUsageError("replay " + schedule("voters=3", "set flag=--name=x\nheal"), "repeat it with --set flag");

@@ -62,7 +62,7 @@ class RatisLockStepIT {
     }
 
     @Test
-    void recognizesTheKnownStaleReadOfAStaleLeader() throws IOException {
+    void noBaselineOfKnownBugsAcceptsAStaleRead() throws IOException {
         Path schedule = schedule("voters=3", """
                 set pre-vote=off
                 read n1
@@ -80,8 +80,7 @@ class RatisLockStepIT {
                 read n1
                 """);
 
-        run(1, "replay " + schedule);
-        run(0, "replay " + schedule + " --baseline builtin:known-bugs");
+        run(1, "replay " + schedule + " --baseline builtin:known-bugs");
     }
 
     @ParameterizedTest
@@ -98,7 +97,7 @@ class RatisLockStepIT {
 
         assertThat(result.get("failed").asInt()).isEqualTo(3);
         assertThat(result.get("diverged").asInt()).isZero();
-        assertThat(result.get("reason").asText()).contains(bug);
+        assertThat(result.get("reason").asText()).startsWith("Raft rule ");
     }
 
     private Explorer explorer() {

@@ -6,10 +6,12 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.schism.api.system.NodeIsolation;
 import io.schism.explore.internal.engine.Workspace;
+import io.schism.results.spi.store.Json;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Tag;
@@ -72,5 +74,43 @@ class ExplorerIT {
                 .hasMessageStartingWith("INVALID");
         assertThat(oneEpisode(NodeIsolation.ON_FAILURE, "none").replay(schedule))
                 .isDirectory();
+    }
+
+    /** A library whose release already has a bug. */
+    private static final class Forgetful extends ToyStore {
+        @Override
+        protected Map<String, String> settings() {
+            return Map.of("flaw", "amnesia");
+        }
+    }
+
+    @Test
+    void passesOnlyIfTheReferenceHasTheFailureToo() throws IOException {
+        String release = "target/test-classes";
+        Path run = Explorer.of(new Forgetful())
+                .nodes(1)
+                .seed(SEED)
+                .timeLimit(Duration.ZERO)
+                .shrinkLimit(Duration.ZERO)
+                .runs(directory)
+                .against(release)
+                .explore();
+
+        assertThat(run.resolve("old-1.schedule")).exists();
+        assertThat(Json.object(Files.readString(run.resolve("verdict.json")))).containsEntry("verdict", "invalid");
+        assertThatThrownBy(oneEpisode(NodeIsolation.ON_FAILURE, "amnesia").against(release)::explore)
+                .hasMessageStartingWith("INVALID");
+    }
+
+    @Test
+    void aReplayAcceptsAnOldViolationOnlyInItsStep() throws IOException {
+        String schedule =
+                "system toy-store\ncluster voters=1\nold %d G-single-item-realtime\nwrite n1\ncrash n1\nread n1\n";
+        Path same = Files.writeString(directory.resolve("same.schedule"), schedule.formatted(3));
+        Path other = Files.writeString(directory.resolve("other.schedule"), schedule.formatted(2));
+        Explorer explorer = oneEpisode(NodeIsolation.ON_FAILURE, "amnesia");
+
+        assertThat(explorer.replay(same)).isDirectory();
+        assertThatThrownBy(() -> explorer.replay(other)).hasMessageStartingWith("INVALID");
     }
 }

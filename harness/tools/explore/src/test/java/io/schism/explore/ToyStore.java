@@ -18,6 +18,7 @@ import java.util.Base64;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Random;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -98,7 +99,9 @@ public class ToyStore extends StateMachineCluster implements EmbeddedLibrary {
             try (FileChannel directory = FileChannel.open(context.data())) {
                 directory.force(true);
             }
-            if (!flaw.contains("amnesia")) {
+            // Two builds with the same bug, whose random numbers trigger it with different seeds.
+            boolean coin = new Random().nextBoolean();
+            if (!flaw.contains("amnesia") && !flaw.contains(coin ? "heads" : "tails")) {
                 Files.readAllLines(file)
                         .forEach(
                                 line -> store.apply(++index, Base64.getDecoder().decode(line)));
@@ -133,7 +136,8 @@ public class ToyStore extends StateMachineCluster implements EmbeddedLibrary {
 
         @Override
         public synchronized CompletableFuture<byte[]> read(byte[] query) {
-            return CompletableFuture.completedFuture(store.read(query));
+            boolean stale = flaw.contains("stale") && index == 3;
+            return CompletableFuture.completedFuture((stale ? new KeyValueStateMachine() : store).read(query));
         }
 
         @Override
