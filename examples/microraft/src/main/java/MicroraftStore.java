@@ -67,7 +67,11 @@ public class MicroraftStore extends StateMachineCluster implements ElectionTimeo
 
     @Override
     public boolean supports(Request request) {
-        return !(request instanceof Request.Replace);
+        return request instanceof Request.Transfer
+                || request instanceof Request.Remove
+                || request instanceof Request.Compact
+                || request instanceof Request.Add
+                || request instanceof Request.Promote;
     }
 
     @Override

@@ -93,8 +93,10 @@ public class EmbeddedJraft implements EmbeddedNode {
 
     @Override
     public Collection<String> members() {
-        return ((NodeImpl) raft)
-                .getCurrentConf().getPeers().stream().map(PeerId::getIp).toList();
+        Configuration current = ((NodeImpl) raft).getCurrentConf();
+        return current == null
+                ? List.of()
+                : current.getPeers().stream().map(PeerId::getIp).toList();
     }
 
     @Override

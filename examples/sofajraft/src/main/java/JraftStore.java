@@ -69,7 +69,11 @@ public class JraftStore extends StateMachineCluster
 
     @Override
     public boolean supports(Request request) {
-        return !(request instanceof Request.Promote || (request instanceof Request.Add add && add.learner()));
+        return request instanceof Request.Transfer
+                || request instanceof Request.Remove
+                || request instanceof Request.Compact
+                || request instanceof Request.Replace
+                || (request instanceof Request.Add add && !add.learner());
     }
 
     @Override

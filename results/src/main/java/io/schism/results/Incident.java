@@ -139,6 +139,22 @@ public sealed interface Incident {
         NO_LEADER("no leader"),
         /** The leader sends only heartbeats, although its last entry is not committed. */
         IDLE_LEADER("idle leader"),
+        /** The leader sends nothing to a member that lags. */
+        IGNORED_MEMBER("ignored member"),
+        /** A member that lags accepts nothing from its leader. */
+        REFUSING_MEMBER("refusing member"),
+        /** A member responds to its leader, but does not catch up without a new write. */
+        LAGGING_MEMBER("lagging member"),
+        /** A stable leader serves no linearizable read without a new write. */
+        NO_READ("no read"),
+        /** A read gets no response under a stable leader. */
+        UNANSWERED_READ("unanswered read"),
+        /** A write gets no response under a stable leader. */
+        UNANSWERED_WRITE("unanswered write"),
+        /** An administrative request gets no response under a stable leader. */
+        UNANSWERED_ADMINISTRATION("unanswered administration"),
+        /** A graceful shutdown does not end. */
+        SHUTDOWN("shutdown"),
         /** A member does not apply an acknowledged write. */
         MEMBER("member"),
         /** The leader has stopped sending to a learner. */

@@ -43,8 +43,21 @@ public interface LockStep extends VariedSettings {
             return false;
         }
 
+        /** Returns what the servers guarantee beyond Raft, which is then checked. Nothing by default. */
+        default Set<Guarantee> guarantees() {
+            return Set.of();
+        }
+
         /** Returns the driver of a new cluster. */
         Driver drive(List<Node> voters, Host host) throws IOException;
+    }
+
+    /** A property of responses that not every system has. */
+    enum Guarantee {
+        /** A member responds to every request within 100 ticks, if only with an error, even if messages were lost. */
+        ANSWERS_EVERY_REQUEST,
+        /** A {@link Request.Transfer} succeeds only once its target has become the leader. */
+        AWAITS_TRANSFERS
     }
 
     /** What Schism provides to a {@link Driver}. */
@@ -109,10 +122,14 @@ public interface LockStep extends VariedSettings {
 
         /**
          * Returns whether the system has such a request. A step whose request is not supported does not apply. By
-         * default, all but {@link Request.Replace} and {@link Request.Compact} are.
+         * default, appends, reads, transfers, additions, promotions and removals are.
          */
         default boolean supports(Request request) {
-            return !(request instanceof Request.Replace || request instanceof Request.Compact);
+            return !(request instanceof Request.Replace
+                    || request instanceof Request.Compact
+                    || request instanceof Request.Prefer
+                    || request instanceof Request.StepDown
+                    || request instanceof Request.ShutDown);
         }
 
         /** Sends a client request to a running node, once. A later {@link #poll} passes on the response, if any. */
@@ -177,6 +194,15 @@ public interface LockStep extends VariedSettings {
 
         /** Makes the node take a snapshot and discard the log before it, so that a lagging peer needs the snapshot. */
         record Compact() implements Request {}
+
+        /** Gives a voter the highest priority in elections, or makes all priorities equal if it has that already. */
+        record Prefer(Node member) implements Request {}
+
+        /** Makes a leader give up its leadership without naming a successor. */
+        record StepDown() implements Request {}
+
+        /** Closes the server gracefully. Schism ends its process after the response, and starts it again. */
+        record ShutDown() implements Request {}
     }
 
     /**

@@ -9,12 +9,14 @@ import io.schism.api.system.Documented;
 import io.schism.api.system.LockStep;
 import io.schism.api.system.Packaging;
 import io.schism.api.system.SettingSpace;
+import io.schism.api.system.Settings;
 import io.schism.api.system.SystemOptions;
 import io.schism.api.system.TestDefaults;
 import io.schism.api.system.timeouts.TimeoutModel;
 import io.schism.api.system.timeouts.Tunable;
 import io.schism.checkers.raft.RaftRule.Deviation;
 import io.schism.nemesis.plan.Parameter;
+import io.schism.ratis.internal.node.LibraryUsage;
 import io.schism.results.NodeEvent;
 import io.schism.results.logs.LogFormat;
 import io.schism.results.logs.LogLine;
@@ -105,6 +107,7 @@ public final class RatisProvider
 
     @Override
     public Database create(SystemOptions options) {
+        LibraryUsage.requireUsual(options.settings());
         return new RatisSystem(
                 RatisSettings.of(options.settings()), RatisBuild.select(options.program(), options.progress()));
     }
@@ -116,7 +119,9 @@ public final class RatisProvider
 
     @Override
     public Servers lockStep(SystemOptions options) {
-        return new SteppedRatis((RatisSystem) create(options), RatisSettings.of(options.settings()));
+        Settings settings = RatisSettings.of(options.settings());
+        return new SteppedRatis(
+                new RatisSystem(settings, RatisBuild.select(options.program(), options.progress())), settings);
     }
 
     @Override

@@ -2,11 +2,13 @@ package io.schism.ratis.internal;
 
 import io.schism.api.system.Settings;
 import io.schism.nemesis.plan.Parameter;
+import io.schism.ratis.internal.node.LibraryUsage;
 import io.schism.ratis.internal.node.NodeOptions;
 import io.schism.ratis.internal.node.NodeOptions.ReadMode;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /** The {@code --set} options of the Ratis store. */
 final class RatisSettings {
@@ -37,13 +39,17 @@ final class RatisSettings {
             0,
             1 << 16,
             "Size of a log segment in KiB, and twice that of a snapshot chunk. With 0, it follows `snapshot-threshold`.");
-    static final Parameter<Long> BATCH_SIZE =
-            Parameter.number("batch-size", 0, 0, 1 << 20, "Maximum number of entries in one append; 0 for no limit.");
-    static final Parameter<Purge> PURGE = Parameter.choice(
-            "purge",
-            Purge.SNAPSHOT,
-            "Up to where the log is purged: the latest `snapshot`, or with `replicated`, the Ratis default, only what all"
-                    + " members have committed.");
+    static final Parameter<NodeOptions.SnapshotFiles> SNAPSHOT_FILES = Parameter.choice(
+            "snapshot-files",
+            NodeOptions.SnapshotFiles.SINGLE,
+            "What a snapshot consists of: a `single` file with an MD5 file, one with `no-digest`, or `several` files, of which"
+                    + " some are in a subdirectory and one is empty.");
+    static final Parameter<String> NATIVE = new Parameter<>(
+            "raft.*",
+            "",
+            "Any property of a Ratis server, such as `raft.server.log.force.sync.num=1`. It overrides the other settings.",
+            "numbers and words",
+            text -> Optional.of(text).filter(value -> value.matches("-\\d+|\\w[\\w., ]*")));
     static final Parameter<SnapshotInstall> SNAPSHOT_INSTALL = Parameter.choice(
             "snapshot-install",
             SnapshotInstall.GUARDED,
@@ -87,8 +93,7 @@ final class RatisSettings {
             ELECTION_TIMEOUT,
             SNAPSHOT_THRESHOLD,
             SEGMENT_SIZE,
-            BATCH_SIZE,
-            PURGE,
+            SNAPSHOT_FILES,
             SNAPSHOT_INSTALL,
             SPARES,
             PRE_VOTE,
@@ -96,18 +101,19 @@ final class RatisSettings {
             FLUSH,
             BOOTSTRAP,
             APPEND,
-            CLIENT);
+            CLIENT,
+            LibraryUsage.APPLY,
+            LibraryUsage.DATA,
+            LibraryUsage.REJECTIONS,
+            LibraryUsage.RECONFIGURE,
+            LibraryUsage.REPLICATION,
+            NATIVE);
 
     private RatisSettings() {}
 
     enum Flush {
         SAFE,
         UNSAFE
-    }
-
-    enum Purge {
-        SNAPSHOT,
-        REPLICATED
     }
 
     enum SnapshotInstall {
@@ -136,8 +142,7 @@ final class RatisSettings {
         long segment = settings.get(SEGMENT_SIZE) << 10;
         return new NodeOptions.LogOptions(
                 segment > 0 ? segment : Math.min(4 << 20, Math.max(8 << 10, settings.get(SNAPSHOT_THRESHOLD) * 128)),
-                Math.toIntExact(settings.get(BATCH_SIZE)),
-                settings.get(PURGE) == Purge.SNAPSHOT,
+                settings.get(SNAPSHOT_FILES),
                 settings.get(SNAPSHOT_INSTALL) == SnapshotInstall.GUARDED);
     }
 

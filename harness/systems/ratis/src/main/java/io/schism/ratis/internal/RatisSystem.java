@@ -104,6 +104,7 @@ final class RatisSystem
     private final Map<Environment, OperatorClient<PinnedChannel>> operators = new ConcurrentHashMap<>();
 
     RatisSystem(Settings settings, RatisBuild build) {
+        NativeProperties.validate(settings.matching(RatisSettings.NATIVE), build);
         this.build = build;
         this.settings = settings;
     }
@@ -186,7 +187,8 @@ final class RatisSystem
                 settings.get(RatisSettings.BOOTSTRAP) == Bootstrap.COMMON,
                 settings.get(RatisSettings.APPEND) == Append.COMPOSED,
                 RatisSettings.clients(settings),
-                RatisSettings.log(settings));
+                RatisSettings.log(settings),
+                settings.matching(RatisSettings.NATIVE));
     }
 
     private List<String> javaCommand() {

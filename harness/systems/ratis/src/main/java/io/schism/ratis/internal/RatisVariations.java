@@ -1,6 +1,9 @@
 package io.schism.ratis.internal;
 
 import io.schism.api.system.SettingSpace;
+import io.schism.ratis.internal.node.LibraryUsage;
+import java.util.List;
+import java.util.Map;
 
 /** The settings of Ratis that vary with the seed. None of them may affect correctness. */
 final class RatisVariations {
@@ -12,19 +15,64 @@ final class RatisVariations {
     static final SettingSpace REAL_TIME = SettingSpace.EMPTY
             .always(RatisSettings.SNAPSHOT_THRESHOLD.name(), "60", "100", "200")
             .always(RatisSettings.SEGMENT_SIZE.name(), "8", "16", "32")
-            .always(RatisSettings.BATCH_SIZE.name(), "0", "8", "32")
-            .always(RatisSettings.PURGE.name(), "snapshot", "snapshot", "snapshot", "replicated")
+            .always("raft.server.log.appender.buffer.element-limit", "0", "8", "32")
             .always(RatisSettings.STEP_DOWN_WAIT.name(), "500ms", "2s")
             .always(RatisSettings.READ.name(), "linearizable", "linearizable", "lease")
             .always(RatisSettings.CLIENT.name(), "idempotent", "idempotent", "idempotent", "pinned")
-            .always(RatisSettings.SPARES.name(), "on");
+            .always(RatisSettings.SPARES.name(), "on")
+            .sometimes("raft.server.log.purge.upto.snapshot.index", "false")
+            .sometimes("raft.server.log.force.sync.num", "8")
+            .sometimes("raft.server.log.segment.cache.num.max", "2", "6")
+            .sometimes("raft.server.snapshot.retention.file.num", "5")
+            .sometimes("raft.grpc.server.leader.outstanding.appends.max", "4", "128");
 
     /** Sizes are scaled to an episode, which has dozens of entries. */
     static final SettingSpace LOCK_STEP = SettingSpace.EMPTY
             .always(RatisSettings.ELECTION_TIMEOUT.name(), "300ms")
             .always(RatisSettings.STEP_DOWN_WAIT.name(), "0s")
             .always(RatisSettings.PRE_VOTE.name(), "on", "off")
-            .always(RatisSettings.SNAPSHOT_THRESHOLD.name(), "10", "10000");
+            .always(RatisSettings.SNAPSHOT_THRESHOLD.name(), "10", "10000")
+            .always(LibraryUsage.RECONFIGURE.name(), "set", "compare-and-set", "add")
+            .sometimes(LibraryUsage.APPLY.name(), "async", "slow", "slow")
+            .sometimes(LibraryUsage.REJECTIONS.name(), "on")
+            .sometimes(LibraryUsage.REPLICATION.name(), "all", "majority-committed", "all-committed")
+            .sometimes(List.of(
+                    Map.of(LibraryUsage.DATA.name(), "unreliable"),
+                    Map.of(
+                            LibraryUsage.DATA.name(),
+                            "unreliable",
+                            "raft.server.log.statemachine.data.caching.enabled",
+                            "true"),
+                    Map.of(
+                            LibraryUsage.DATA.name(),
+                            "on",
+                            "raft.server.log.statemachine.data.caching.enabled",
+                            "true",
+                            "raft.server.log.statemachine.data.sync",
+                            "false")))
+            .sometimes(RatisSettings.SNAPSHOT_FILES.name(), "several", "several", "no-digest")
+            .sometimes(RatisSettings.BOOTSTRAP.name(), "per-node", "common")
+            .sometimes(RatisSettings.APPEND.name(), "composed")
+            .sometimes("raft.server.read.read-index.type", "APPLIED_INDEX", "APPLIED_INDEX", "REPLIED_INDEX")
+            .sometimes("raft.server.write.element-limit", "2")
+            .sometimes("raft.server.staging.catchup.gap", "1")
+            .sometimes("raft.server.log.appender.buffer.element-limit", "1", "2")
+            .sometimes("raft.server.log.appender.install.snapshot.enabled", "false")
+            .sometimes("raft.server.log.appender.snapshot.chunk.size.max", "2KB")
+            .sometimes("raft.server.log.async-flush.enabled", "true", "false", "false")
+            .sometimes("raft.server.log.force.sync.num", "1")
+            .sometimes("raft.server.log.log-metadata.enabled", "false")
+            .sometimes("raft.server.log.purge.gap", "8")
+            .sometimes("raft.server.log.purge.preservation.log.num", "1", "5")
+            .sometimes("raft.server.log.purge.upto.snapshot.index", "false")
+            .sometimes("raft.server.log.queue.element-limit", "2")
+            .sometimes("raft.server.log.read.lock.enabled", "false")
+            .sometimes("raft.server.log.segment.cache.num.max", "1")
+            .sometimes("raft.server.log.segment.size.max", "64B", "512B")
+            .sometimes("raft.server.snapshot.retention.file.num", "1")
+            .sometimes("raft.server.snapshot.trigger-when-stop.enabled", "false")
+            .sometimes("raft.grpc.server.heartbeat.channel", "false")
+            .sometimes("raft.grpc.server.leader.outstanding.appends.max", "1", "2");
 
     private RatisVariations() {}
 }

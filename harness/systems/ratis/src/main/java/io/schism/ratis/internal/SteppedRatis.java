@@ -3,6 +3,7 @@ package io.schism.ratis.internal;
 import io.schism.api.environment.NodeConfig;
 import io.schism.api.system.EmbeddedNode;
 import io.schism.api.system.EmbeddedServers;
+import io.schism.api.system.LockStep;
 import io.schism.api.system.LockStep.Request;
 import io.schism.api.system.NodeIsolation;
 import io.schism.api.system.Settings;
@@ -12,9 +13,12 @@ import io.schism.ratis.internal.node.EmbeddedRatis;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Collections;
+import java.util.EnumSet;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalInt;
+import java.util.Set;
 
 /** A Ratis build and its settings, for lock-step. Thread-safe. */
 final class SteppedRatis implements EmbeddedServers {
@@ -36,7 +40,8 @@ final class SteppedRatis implements EmbeddedServers {
         // Each node replaces the name and the directory, and opens no port.
         NodeConfig any = new NodeConfig(
                 new Node("n1"), "127.0.0.1", 1, 2, "127.0.0.1", "data", "logs", OptionalInt.empty(), List.of());
-        nodeSettings = Map.of(
+        nodeSettings = new HashMap<>(settings.all());
+        nodeSettings.put(
                 EmbeddedRatis.ARGUMENTS,
                 String.join("\n", system.options(any, List.of()).arguments()));
     }
@@ -65,6 +70,11 @@ final class SteppedRatis implements EmbeddedServers {
     @Override
     public boolean supports(Request request) {
         return true;
+    }
+
+    @Override
+    public Set<LockStep.Guarantee> guarantees() {
+        return EnumSet.allOf(LockStep.Guarantee.class);
     }
 
     @Override

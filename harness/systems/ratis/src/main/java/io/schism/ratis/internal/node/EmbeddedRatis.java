@@ -3,6 +3,7 @@ package io.schism.ratis.internal.node;
 import io.schism.api.system.EmbeddedNode;
 import io.schism.api.system.EmbeddedServers;
 import io.schism.api.system.LockStep.Request;
+import io.schism.checkers.model.Call;
 import io.schism.ratis.internal.raft.RatisDecoder;
 import io.schism.ratis.internal.store.Reply;
 import io.schism.statemachine.KeyValueStateMachine;
@@ -11,19 +12,17 @@ import java.lang.reflect.Field;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
-import java.util.stream.Stream;
 import org.apache.ratis.conf.RaftProperties;
 import org.apache.ratis.metrics.MetricRegistries;
 import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
+import org.apache.ratis.proto.RaftProtos.ReplicationLevel;
 import org.apache.ratis.proto.RaftProtos.RoleInfoProto;
-import org.apache.ratis.protocol.ClientId;
-import org.apache.ratis.protocol.RaftClientReply;
 import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
-import org.apache.ratis.protocol.SetConfigurationRequest;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.RaftServerConfigKeys;
 import org.apache.ratis.server.storage.RaftStorage;
@@ -33,6 +32,7 @@ import org.apache.ratis.thirdparty.io.grpc.ManagedChannelBuilder;
 import org.apache.ratis.thirdparty.io.grpc.Server;
 import org.apache.ratis.thirdparty.io.grpc.ServerBuilder;
 import org.apache.ratis.thirdparty.io.grpc.ServerServiceDefinition;
+import org.apache.ratis.util.LifeCycle;
 import org.apache.ratis.util.SizeInBytes;
 import org.apache.ratis.util.TimeDuration;
 
@@ -53,7 +53,9 @@ public final class EmbeddedRatis implements EmbeddedNode {
 
     private Context context;
     private SteppedGrpc grpc;
-    private ReplicatedStore stateMachine;
+    private VariedStore stateMachine;
+    private AdminClient admin;
+    private volatile boolean shuttingDown;
     private RaftServer server;
     private RaftServer.Division division;
     private LocalServer local;
@@ -82,7 +84,9 @@ public final class EmbeddedRatis implements EmbeddedNode {
     @Intercepts
     public static void notifyServerShutdown(
             StateMachine.EventApi events, RoleInfoProto role, boolean allGroups, EmbeddedRatis node) {
-        Runtime.getRuntime().halt(allGroups ? 1 : 0);
+        if (!node.shuttingDown) {
+            Runtime.getRuntime().halt(allGroups ? 1 : 0);
+        }
     }
 
     @Override
@@ -102,7 +106,7 @@ public final class EmbeddedRatis implements EmbeddedNode {
                 context,
                 new RatisDecoder(options.commonBootstrap()),
                 options.heartbeat().multipliedBy(2));
-        stateMachine = new ReplicatedStore(options);
+        stateMachine = new VariedStore(options, context);
         server = RaftServer.newBuilder()
                 .setServerId(RaftPeerId.valueOf(options.name()))
                 .setGroup(RatisConfiguration.group(options))
@@ -113,6 +117,7 @@ public final class EmbeddedRatis implements EmbeddedNode {
         local = new LocalServer(server, stateMachine, options.read());
         server.start();
         division = server.getDivision(RatisConfiguration.GROUP);
+        admin = new AdminClient(division, LibraryUsage.get(LibraryUsage.RECONFIGURE, context));
     }
 
     /** Empties the static maps in which Ratis would retain crashed servers: its gauges, and its batched log messages. */
@@ -129,14 +134,16 @@ public final class EmbeddedRatis implements EmbeddedNode {
         }
     }
 
-    private static String address(String node) {
+    static String address(String node) {
         return node + ":1";
     }
 
     /** Scales sizes and waits to an episode, which has dozens of entries and lasts seconds. */
-    private static RaftProperties properties(NodeOptions options) {
+    private RaftProperties properties(NodeOptions options) {
         RaftProperties properties = RatisConfiguration.properties(options);
-        int batch = EmbeddedServers.LARGE_COMMAND_BYTES + ENTRY_OVERHEAD_BYTES;
+        int batch = EmbeddedServers.LARGE_COMMAND_BYTES
+                + ENTRY_OVERHEAD_BYTES
+                + (LibraryUsage.get(LibraryUsage.DATA, context) == LibraryUsage.Data.OFF ? 0 : VariedStore.DATA_BYTES);
         RaftServerConfigKeys.Log.Appender.setBufferByteLimit(properties, SizeInBytes.valueOf(batch));
         RaftServerConfigKeys.Log.setWriteBufferSize(properties, SizeInBytes.valueOf(2L * batch));
         RaftServerConfigKeys.Log.setSegmentSizeMax(
@@ -145,14 +152,35 @@ public final class EmbeddedRatis implements EmbeddedNode {
         RaftServerConfigKeys.Log.Appender.setSnapshotChunkSizeMax(properties, SizeInBytes.ONE_MB);
         RaftServerConfigKeys.Log.Appender.setWaitTimeMin(properties, TimeDuration.ZERO);
         RaftServerConfigKeys.Log.Appender.setRetryPolicy(properties, "1ms,1000000");
+        RaftServerConfigKeys.Watch.setTimeout(properties, TimeDuration.ONE_SECOND);
+        options.properties().forEach(properties::set);
         return properties;
     }
 
     @Override
     public void receive(String from, Object message) throws IOException {
+        exitIfClosed();
         RatisDecoder.configured(0, context.name(), local.members())
                 .ifPresent(report -> context.configured(report.applied(), report.voters(), report.oldVoters()));
-        grpc.receive(from, message);
+        if (message instanceof Call fetch) {
+            stateMachine.serve(from, fetch);
+        } else {
+            grpc.receive(from, message);
+        }
+    }
+
+    /**
+     * Makes it a crash that a member has closed itself after an error, which a restart would otherwise hide. A candidate
+     * may have been told to leave.
+     */
+    private void exitIfClosed() {
+        if (division.getInfo().getLifeCycleState() == LifeCycle.State.CLOSED
+                && !division.getInfo().isCandidate()
+                && members().contains(context.name())) {
+            System.err.println("Exception in thread \"main\" java.lang.IllegalStateException: the "
+                    + division.getInfo().getCurrentRole().name().toLowerCase(Locale.ROOT) + " closed itself");
+            Runtime.getRuntime().halt(1);
+        }
     }
 
     private static List<String> names(Collection<RaftPeer> peers) {
@@ -177,7 +205,11 @@ public final class EmbeddedRatis implements EmbeddedNode {
 
     @Override
     public CompletableFuture<byte[]> write(byte[] command) {
-        return local.write(ReplicatedStore.message(command)).thenApply(EmbeddedRatis::response);
+        ReplicationLevel level = ReplicationLevel.valueOf(
+                LibraryUsage.get(LibraryUsage.REPLICATION, context).name());
+        return local.write(ReplicatedStore.message(command))
+                .thenCompose(reply -> local.awaitReplication(reply, level))
+                .thenApply(EmbeddedRatis::response);
     }
 
     @Override
@@ -194,47 +226,12 @@ public final class EmbeddedRatis implements EmbeddedNode {
 
     @Override
     public CompletableFuture<?> administer(Request request) throws IOException {
-        if (request instanceof Request.Transfer transfer) {
-            return local.transferLeadership(transfer.member().name()).thenApply(EmbeddedRatis::response);
-        } else if (request instanceof Request.Compact) {
-            return local.takeSnapshot().thenApply(EmbeddedRatis::response);
+        if (request instanceof Request.ShutDown) {
+            shuttingDown = true;
+            server.close();
+        } else {
+            admin.execute(request);
         }
-        List<RaftPeer> voters = peers(RaftPeerRole.FOLLOWER);
-        List<RaftPeer> listeners = peers(RaftPeerRole.LISTENER);
-        if (request instanceof Request.Add add) {
-            (add.learner() ? listeners : voters).add(peer(add.member().name(), add.learner()));
-        } else if (request instanceof Request.Promote promote) {
-            if (!remove(promote.member().name(), listeners)) {
-                throw new IllegalArgumentException(promote.member() + " is no listener");
-            }
-            voters.add(peer(promote.member().name(), false));
-        } else if (request instanceof Request.Remove remove) {
-            Stream.of(voters, listeners).forEach(peers -> remove(remove.member().name(), peers));
-        } else if (request instanceof Request.Replace replace) {
-            Stream.of(voters, listeners)
-                    .forEach(peers -> remove(replace.member().name(), peers));
-            voters.add(peer(replace.replacement().name(), false));
-        }
-        return server.setConfigurationAsync(new SetConfigurationRequest(
-                        ClientId.randomId(), server.getId(), RatisConfiguration.GROUP, 1, voters, listeners))
-                .thenAccept(EmbeddedRatis::requireSuccess);
-    }
-
-    private static RaftPeer peer(String name, boolean listener) {
-        return RaftPeer.newBuilder()
-                .setId(name)
-                .setAddress(address(name))
-                .setStartupRole(listener ? RaftPeerRole.LISTENER : RaftPeerRole.FOLLOWER)
-                .build();
-    }
-
-    private static boolean remove(String name, List<RaftPeer> peers) {
-        return peers.removeIf(peer -> peer.getId().toString().equals(name));
-    }
-
-    private static void requireSuccess(RaftClientReply reply) {
-        if (!reply.isSuccess()) {
-            throw new IllegalStateException(reply.getException());
-        }
+        return CompletableFuture.completedFuture(true);
     }
 }

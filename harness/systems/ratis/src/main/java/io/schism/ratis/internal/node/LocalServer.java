@@ -20,6 +20,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
+import org.apache.ratis.proto.RaftProtos.ReplicationLevel;
 import org.apache.ratis.proto.RaftProtos.RoleInfoProto;
 import org.apache.ratis.protocol.ClientId;
 import org.apache.ratis.protocol.Message;
@@ -48,9 +49,9 @@ import org.jspecify.annotations.Nullable;
 
 /** Wraps this node's Ratis server. Each request but an {@link #attempt} is submitted once, with a unique call ID. Thread-safe. */
 final class LocalServer {
-    private static final long SNAPSHOT_TIMEOUT_MS = 6_000;
+    static final long SNAPSHOT_TIMEOUT_MS = 6_000;
     /** Timeout for a leadership transfer, during which the leader rejects all requests. */
-    private static final long TRANSFER_TIMEOUT_MS = 2_000;
+    static final long TRANSFER_TIMEOUT_MS = 2_000;
     /** How long an empty membership change is awaited. An isolated leader may never commit it. */
     private static final long RECONFIGURE_WAIT_MS = 300;
     /** Two of this many attempts are submitted twice. */
@@ -81,6 +82,22 @@ final class LocalServer {
 
     CompletableFuture<Reply> write(Message command) {
         return submit(command, RaftClientRequest.writeRequestType());
+    }
+
+    /**
+     * Passes on the reply to a write once the log has reached a replication level. This takes a watch request, because Ratis
+     * 3.3.0 fails every write that names such a level itself; see {@code docs/found/ratis-replication-level.md}.
+     */
+    CompletableFuture<Reply> awaitReplication(Reply written, ReplicationLevel level) {
+        if (level == ReplicationLevel.MAJORITY || written instanceof Reply.Failure) {
+            return CompletableFuture.completedFuture(written);
+        }
+        RaftClientRequest.Type watch =
+                RaftClientRequest.watchRequestType(stateMachine.store().appliedIndex(), level);
+        return submit(client, callIds.incrementAndGet(), Message.EMPTY, watch)
+                .thenApply(reply -> reply.isSuccess()
+                        ? written
+                        : new Reply.Failure(Kind.UNAVAILABLE, String.valueOf(reply.getException())));
     }
 
     CompletableFuture<Reply> read(Message query) {
@@ -369,7 +386,7 @@ final class LocalServer {
      * that steps down increments its term first, and would appear as a second leader of the new term. This method
      * therefore uses Ratis's leader info, which holds the term in which the node was elected.
      */
-    private static long termAsLeader(DivisionInfo info) {
+    static long termAsLeader(DivisionInfo info) {
         try {
             RoleInfoProto role = info.getRoleInfoProto();
             return role.hasLeaderInfo() ? role.getLeaderInfo().getTerm() : -1;

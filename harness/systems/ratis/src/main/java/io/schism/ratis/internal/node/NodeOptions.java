@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.OptionalInt;
+import java.util.TreeMap;
 
 /**
  * The startup options of a node, passed on its command line as {@code name=value} arguments.
@@ -31,6 +32,7 @@ import java.util.OptionalInt;
  * @param composedAppend whether a follower chains its appends, the Ratis default; see {@link RatisConfiguration}
  * @param clients how writes reach the leader
  * @param log how the log is stored, sent and purged
+ * @param properties the properties of Ratis that override all others
  */
 public record NodeOptions(
         String name,
@@ -51,7 +53,8 @@ public record NodeOptions(
         boolean commonBootstrap,
         boolean composedAppend,
         Clients clients,
-        LogOptions log) {
+        LogOptions log,
+        Map<String, String> properties) {
     /**
      * Name of the backup file in the data directory from which an empty node restores its state, if it exists. The
      * format is that of {@code KeyValueStore.save}.
@@ -60,6 +63,7 @@ public record NodeOptions(
 
     public NodeOptions {
         peers = Map.copyOf(peers);
+        properties = Map.copyOf(properties);
     }
 
     /** Returns the options of a node on the loopback interface, outside a run. */
@@ -84,17 +88,23 @@ public record NodeOptions(
                 /* commonBootstrap= */ true,
                 /* composedAppend= */ false,
                 Clients.IDEMPOTENT,
-                new LogOptions(1 << 16, 0, true, true));
+                new LogOptions(1 << 16, SnapshotFiles.SINGLE, true),
+                Map.of());
     }
 
     /**
      * How the log is stored, sent and purged.
      *
-     * @param batchEntries the most entries in one append, or 0 for no limit
-     * @param purgeToSnapshot whether entries that a follower still needs are purged
      * @param guardedInstall whether the {@link SnapshotGuard} is used
      */
-    public record LogOptions(long segmentBytes, int batchEntries, boolean purgeToSnapshot, boolean guardedInstall) {}
+    public record LogOptions(long segmentBytes, SnapshotFiles snapshotFiles, boolean guardedInstall) {}
+
+    /** The values of {@code --set snapshot-files}. */
+    public enum SnapshotFiles {
+        SINGLE,
+        NO_DIGEST,
+        SEVERAL
+    }
 
     /** How writes reach the leader. */
     public enum Clients {
@@ -146,9 +156,9 @@ public record NodeOptions(
         arguments.add("composed-append=" + composedAppend);
         arguments.add("clients=" + clients);
         arguments.add("segment-bytes=" + log.segmentBytes());
-        arguments.add("batch-entries=" + log.batchEntries());
-        arguments.add("purge-to-snapshot=" + log.purgeToSnapshot());
+        arguments.add("snapshot-files=" + log.snapshotFiles());
         arguments.add("guarded-install=" + log.guardedInstall());
+        new TreeMap<>(properties).forEach((key, value) -> arguments.add(key + "=" + value));
         return arguments;
     }
 
@@ -156,6 +166,7 @@ public record NodeOptions(
     static NodeOptions parse(List<String> arguments) {
         Map<String, String> values = new LinkedHashMap<>();
         Map<String, String> peers = new LinkedHashMap<>();
+        Map<String, String> properties = new LinkedHashMap<>();
         for (String argument : arguments) {
             int equals = argument.indexOf('=');
             if (equals < 0) {
@@ -165,6 +176,8 @@ public record NodeOptions(
             String value = argument.substring(equals + 1);
             if (name.startsWith("peer.")) {
                 peers.put(name.substring("peer.".length()), value);
+            } else if (name.startsWith("raft.")) {
+                properties.put(name, value);
             } else {
                 values.put(name, value);
             }
@@ -191,9 +204,9 @@ public record NodeOptions(
                 Clients.valueOf(required(values, "clients")),
                 new LogOptions(
                         Long.parseLong(required(values, "segment-bytes")),
-                        Integer.parseInt(required(values, "batch-entries")),
-                        Boolean.parseBoolean(required(values, "purge-to-snapshot")),
-                        Boolean.parseBoolean(required(values, "guarded-install"))));
+                        SnapshotFiles.valueOf(required(values, "snapshot-files")),
+                        Boolean.parseBoolean(required(values, "guarded-install"))),
+                properties);
     }
 
     private static String required(Map<String, String> values, String name) {

@@ -55,6 +55,7 @@ public final class RatisConfiguration {
             // Each request is sent once with a unique call ID, so the retry cache is not needed.
             RaftServerConfigKeys.RetryCache.setExpiryTime(properties, TimeDuration.ONE_SECOND);
         }
+        options.properties().forEach(properties::set);
         return properties;
     }
 
@@ -105,11 +106,9 @@ public final class RatisConfiguration {
         RaftServerConfigKeys.Log.setLogMetadataEnabled(properties, !options.unsafeFlush());
         // A constant is compiled in, so the node also links with releases that lack this setting.
         properties.setBoolean(RaftServerConfigKeys.Log.APPEND_ENTRIES_COMPOSE_ENABLED_KEY, options.composedAppend());
-        RaftServerConfigKeys.Log.Appender.setBufferElementLimit(
-                properties, options.log().batchEntries());
+
         RaftServerConfigKeys.Log.Appender.setSnapshotChunkSizeMax(properties, SizeInBytes.valueOf(segment / 2));
-        RaftServerConfigKeys.Log.setPurgeUptoSnapshotIndex(
-                properties, options.log().purgeToSnapshot());
+        RaftServerConfigKeys.Log.setPurgeUptoSnapshotIndex(properties, true);
         RaftServerConfigKeys.Log.setPurgeGap(properties, 1);
         RaftServerConfigKeys.Snapshot.setAutoTriggerEnabled(properties, true);
         RaftServerConfigKeys.Snapshot.setAutoTriggerThreshold(properties, options.snapshotThreshold());

@@ -1,14 +1,20 @@
 package io.schism.ratis.internal.node;
 
 import io.schism.statemachine.KeyValueStateMachine;
+import java.io.ByteArrayOutputStream;
 import java.io.File;
 import java.io.FileOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -22,9 +28,11 @@ import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.server.storage.FileInfo;
 import org.apache.ratis.server.storage.RaftStorage;
+import org.apache.ratis.statemachine.SnapshotInfo;
 import org.apache.ratis.statemachine.StateMachineStorage;
 import org.apache.ratis.statemachine.TransactionContext;
 import org.apache.ratis.statemachine.impl.BaseStateMachine;
+import org.apache.ratis.statemachine.impl.FileListSnapshotInfo;
 import org.apache.ratis.statemachine.impl.SimpleStateMachineStorage;
 import org.apache.ratis.statemachine.impl.SingleFileSnapshotInfo;
 import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
@@ -39,11 +47,16 @@ import org.slf4j.LoggerFactory;
  * The Ratis state machine. Applies log entries to the store, takes snapshots, and loads both local snapshots and those
  * installed by the leader.
  */
-final class ReplicatedStore extends BaseStateMachine {
+class ReplicatedStore extends BaseStateMachine {
     private static final Logger LOG = LoggerFactory.getLogger(ReplicatedStore.class);
     /** Exit code after a disk failure ({@code EX_IOERR}). */
     private static final int DISK_FAILED = 74;
 
+    /** The further files of a snapshot that has several, with their content. */
+    private static final List<Map.Entry<String, String>> COMPANIONS =
+            List.of(Map.entry("meta/format", "1"), Map.entry("meta/empty", ""));
+
+    private final NodeOptions.SnapshotFiles snapshotFiles;
     private final SimpleStateMachineStorage storage = new SimpleStateMachineStorage();
     /** Snapshots carry no change history, so a node that installs one reports older revisions as compacted. */
     private final KeyValueStateMachine store = new KeyValueStateMachine(0);
@@ -63,6 +76,7 @@ final class ReplicatedStore extends BaseStateMachine {
      * around {@code ratis-stuck-first-leader}.
      */
     ReplicatedStore(NodeOptions options) {
+        snapshotFiles = options.log().snapshotFiles();
         commonBootstrap = options.commonBootstrap();
         guardedInstall = options.log().guardedInstall();
         restoreFile = options.data().resolve(NodeOptions.RESTORE_FILE);
@@ -123,6 +137,30 @@ final class ReplicatedStore extends BaseStateMachine {
         return storage;
     }
 
+    @Override
+    public @Nullable SnapshotInfo getLatestSnapshot() {
+        SingleFileSnapshotInfo latest = storage.getLatestSnapshot();
+        if (latest == null || companions().isEmpty()) {
+            return latest;
+        }
+        Path main = latest.getFile().getPath();
+        List<FileInfo> files = new ArrayList<>(List.of(latest.getFile()));
+        companions().forEach(companion -> files.add(new FileInfo(main.resolveSibling(companion.getKey()), null)));
+        // Each of the files is sometimes the last to be sent.
+        Collections.rotate(files, (int) (latest.getIndex() % files.size()));
+        return new FileListSnapshotInfo(files, latest.getTermIndex());
+    }
+
+    private List<Map.Entry<String, String>> companions() {
+        return snapshotFiles == NodeOptions.SnapshotFiles.SEVERAL ? COMPANIONS : List.of();
+    }
+
+    /** Returns the content of a snapshot's main file. */
+    byte[] readSnapshot(TermIndex last) throws IOException {
+        return Files.readAllBytes(
+                storage.getSnapshotFile(last.getTerm(), last.getIndex()).toPath());
+    }
+
     /**
      * Called before a snapshot from the leader is installed. Ratis requires the lifecycle state to be {@code PAUSED}
      * when this returns. Waits for a snapshot that is being written, because Ratis then replaces its directory.
@@ -137,8 +175,11 @@ final class ReplicatedStore extends BaseStateMachine {
                 throw new UncheckedIOException("cannot sync the received snapshot", e);
             }
         }
-        getLifeCycle().transition(LifeCycle.State.PAUSING);
-        getLifeCycle().transition(LifeCycle.State.PAUSED);
+        // Another snapshot can arrive before the first has been loaded.
+        if (getLifeCycleState() != LifeCycle.State.PAUSED) {
+            getLifeCycle().transition(LifeCycle.State.PAUSING);
+            getLifeCycle().transition(LifeCycle.State.PAUSED);
+        }
     }
 
     @Override
@@ -153,7 +194,7 @@ final class ReplicatedStore extends BaseStateMachine {
         getLifeCycle().startAndTransition(() -> load(storage.loadLatestSnapshot()), IOException.class);
     }
 
-    private RaftServer.Division division() throws IOException {
+    RaftServer.Division division() throws IOException {
         return getServer().join().getDivision(getGroupId());
     }
 
@@ -168,7 +209,7 @@ final class ReplicatedStore extends BaseStateMachine {
     }
 
     @Override
-    public TransactionContext preAppendTransaction(TransactionContext context) {
+    public TransactionContext preAppendTransaction(TransactionContext context) throws IOException {
         RaftClientRequest request = context.getClientRequest();
         if (request != null && request.getClientId().equals(localClient)) {
             proposed.add(request.getCallId());
@@ -207,15 +248,36 @@ final class ReplicatedStore extends BaseStateMachine {
     }
 
     private void save(TermIndex last) throws IOException {
+        ByteArrayOutputStream state = new ByteArrayOutputStream();
+        store.save(state);
+        storage.updateLatestSnapshot(writeSnapshot(last, state.toByteArray()));
+    }
+
+    /** Writes the files of a snapshot, which the next start or {@link #reinitialize} loads if it is the latest. */
+    synchronized SingleFileSnapshotInfo writeSnapshot(TermIndex last, byte[] state) throws IOException {
         File file = storage.getSnapshotFile(last.getTerm(), last.getIndex());
-        Path tempFile = file.toPath().resolveSibling(file.getName() + ".unfinished");
-        try (FileOutputStream bytes = new FileOutputStream(tempFile.toFile())) {
-            store.save(bytes);
-            bytes.getFD().sync();
+        for (Map.Entry<String, String> companion : companions()) {
+            Path path = file.toPath().resolveSibling(companion.getKey());
+            Path directory = Files.createDirectories(path.resolveSibling(""));
+            writeAtomically(path, companion.getValue().getBytes(StandardCharsets.UTF_8));
+            SnapshotGuard.sync(directory);
+            SnapshotGuard.sync(directory.resolveSibling(""));
         }
-        Files.move(tempFile, file.toPath(), StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
-        MD5Hash digest = MD5FileUtil.computeAndSaveMd5ForFile(file);
-        storage.updateLatestSnapshot(new SingleFileSnapshotInfo(new FileInfo(file.toPath(), digest), last));
+        writeAtomically(file.toPath(), state);
+        MD5Hash digest = snapshotFiles == NodeOptions.SnapshotFiles.NO_DIGEST
+                ? null
+                : MD5FileUtil.computeAndSaveMd5ForFile(file);
+        SnapshotGuard.sync(file.toPath().resolveSibling(""));
+        return new SingleFileSnapshotInfo(new FileInfo(file.toPath(), digest), last);
+    }
+
+    private static void writeAtomically(Path file, byte[] content) throws IOException {
+        Path unfinished = file.resolveSibling(file.getFileName() + ".unfinished");
+        try (FileOutputStream out = new FileOutputStream(unfinished.toFile())) {
+            out.write(content);
+            out.getFD().sync();
+        }
+        Files.move(unfinished, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
     }
 
     private void load(@Nullable SingleFileSnapshotInfo snapshot) throws IOException {
@@ -226,6 +288,12 @@ final class ReplicatedStore extends BaseStateMachine {
         MD5Hash digest = snapshot.getFile().getFileDigest();
         if (digest != null) {
             MD5FileUtil.verifySavedMD5(file, digest);
+        }
+        for (Map.Entry<String, String> companion : companions()) {
+            if (!Files.readString(file.toPath().resolveSibling(companion.getKey()))
+                    .equals(companion.getValue())) {
+                throw new IOException("the snapshot file " + companion.getKey() + " is damaged");
+            }
         }
         load(file.toPath());
         retryHorizon.loadedSnapshot(snapshot.getIndex());

@@ -77,7 +77,7 @@ final class SnapshotGuard {
         }
     }
 
-    private static void sync(Path file) throws IOException {
+    static void sync(Path file) throws IOException {
         try (FileChannel channel = FileChannel.open(file)) {
             channel.force(true);
         }

@@ -17,6 +17,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
+import org.apache.ratis.proto.RaftProtos.InstallSnapshotReplyProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
 import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
 import org.apache.ratis.thirdparty.com.google.protobuf.Message;
@@ -34,7 +35,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Carries one node's gRPC calls as lock-step messages, in place of Netty. Ratis' own gRPC services and log appender run
- * above it. A stream can lose and reorder its messages, as if each had been sent again on a new stream. Only one
+ * above it. A stream can lose and reorder its messages, as if each had been sent again on a new stream. That breaks a stream of snapshot chunks. Only one
  * thread of a node runs at a time.
  */
 final class SteppedGrpc {
@@ -62,12 +63,12 @@ final class SteppedGrpc {
         /** Returns whether the call ends with this request and its response. */
         boolean last() {
             return body instanceof InstallSnapshotRequestProto snapshot
-                    ? snapshot.getSnapshotChunk().getDone()
+                    ? snapshot.hasNotification() || snapshot.getSnapshotChunk().getDone()
                     : !(body instanceof AppendEntriesRequestProto);
         }
     }
 
-    private record CallResponse(long call, Message body, boolean last) {}
+    private record CallResponse(long call, long number, Message body, boolean last) {}
 
     private record CallError(long call, Status status, Metadata trailers) {}
 
@@ -109,6 +110,15 @@ final class SteppedGrpc {
     private void fail(CallKey key, Status status, Metadata trailers) {
         incoming.remove(key);
         context.send(key.client(), "error", new CallError(key.call(), status, trailers), Optional.empty());
+    }
+
+    private static String kindOf(Message request, Optional<RaftMessage> raft) {
+        if (request instanceof AppendEntriesRequestProto append && append.getEntriesCount() == 0) {
+            return "heartbeat";
+        } else if (request instanceof InstallSnapshotRequestProto snapshot && snapshot.hasNotification()) {
+            return "notification";
+        }
+        return raft.map(message -> message.type().id()).orElse("timeout-now");
     }
 
     /** Decodes the messages of a call, if the rules of Raft concern them. */
@@ -175,9 +185,7 @@ final class SteppedGrpc {
                     body.getField(body.getDescriptorForType().findFieldByName("serverRequest"));
             String to = header.getReplyId().toStringUtf8();
             Optional<RaftMessage> raft = new Meaning(method, context.name(), to, id).of(body, true);
-            String kind = body instanceof AppendEntriesRequestProto append && append.getEntriesCount() == 0
-                    ? "heartbeat"
-                    : raft.map(message -> message.type().id()).orElse("timeout-now");
+            String kind = kindOf(body, raft);
             context.send(to, kind, new CallRequest(id, method.getFullMethodName(), kind, body, established), raft);
             if (options.getDeadline() == null) {
                 resetUnlessAnswered(++requests);
@@ -197,6 +205,10 @@ final class SteppedGrpc {
 
         @SuppressWarnings("unchecked") // the peer serves the same method
         void received(CallResponse response) {
+            if (response.body() instanceof InstallSnapshotReplyProto && response.number() != responses) {
+                close(RESET, new Metadata());
+                return;
+            }
             established = true;
             responses++;
             callbacks.execute(() -> listener.onMessage((R) response.body()));
@@ -238,6 +250,8 @@ final class SteppedGrpc {
         private final ServerCall.Listener<Q> listener;
         private String kind = "";
         private boolean last;
+        private long requests;
+        private long responses;
 
         Incoming(CallKey key, ServerMethodDefinition<Q, R> definition) {
             this.key = key;
@@ -249,6 +263,11 @@ final class SteppedGrpc {
         /** Synchronized, because gRPC passes on the messages of a call one after the other. */
         @SuppressWarnings("unchecked") // the peer calls the same method
         synchronized void received(CallRequest request) {
+            if (request.body() instanceof InstallSnapshotRequestProto snapshot
+                    && snapshot.getSnapshotChunk().getRequestIndex() != requests++) {
+                fail(key, RESET, new Metadata());
+                return;
+            }
             var unused = meaning.of(request.body(), true);
             kind = request.kind();
             last = request.last();
@@ -264,7 +283,7 @@ final class SteppedGrpc {
             context.send(
                     key.client(),
                     kind + "-response",
-                    new CallResponse(key.call(), body, last),
+                    new CallResponse(key.call(), responses++, body, last),
                     meaning.of(body, false));
         }
 

@@ -11,6 +11,7 @@ import java.util.zip.CRC32C;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.proto.RaftProtos.RaftConfigurationProto;
 import org.apache.ratis.proto.RaftProtos.RaftPeerProto;
+import org.apache.ratis.server.raftlog.LogProtoUtils;
 import org.apache.ratis.thirdparty.com.google.protobuf.CodedInputStream;
 
 /** Decodes the writes to one log segment: a header, and then the length, content and checksum of each entry. */
@@ -33,7 +34,8 @@ final class LogSegment implements RaftProtocol.FileDecoder {
 
     static LogEntry entry(LogEntryProto entry) {
         CRC32C digest = new CRC32C();
-        digest.update(entry.toByteArray());
+        // The log does not hold the state machine data that messages carry.
+        digest.update(LogProtoUtils.removeStateMachineData(entry).toByteArray());
         RaftConfigurationProto peers = entry.getConfigurationEntry();
         Change change = entry.hasConfigurationEntry()
                 ? new Change(List.of(), List.of(), names(peers.getPeersList()), names(peers.getOldPeersList()))

@@ -29,6 +29,9 @@ public final class ServerCall {
     private final Map<AppendId, Long> appendTerms = new LinkedHashMap<>();
     private RaftMessage request;
 
+    /** The number of the snapshot's last chunk, once that has been sent. */
+    private int lastChunk = -1;
+
     private record AppendId(long call, boolean heartbeat) {}
 
     /**
@@ -51,6 +54,12 @@ public final class ServerCall {
             case APPEND -> append(AppendEntriesRequestProto.parseFrom(bytes));
             case SNAPSHOT -> {
                 InstallSnapshotRequestProto snapshot = InstallSnapshotRequestProto.parseFrom(bytes);
+                if (snapshot.hasNotification()) {
+                    yield newRequest(MessageType.HEARTBEAT, snapshot.getLeaderTerm());
+                }
+                if (snapshot.getSnapshotChunk().getDone()) {
+                    lastChunk = snapshot.getSnapshotChunk().getRequestIndex();
+                }
                 yield at(
                         newRequest(MessageType.SNAPSHOT, snapshot.getLeaderTerm()),
                         snapshot.getSnapshotChunk().getTermIndex());
@@ -74,14 +83,7 @@ public final class ServerCall {
                                 .withRejected(!reply.getServerReply().getSuccess());
                     }
                     case APPEND -> appended(AppendEntriesReplyProto.parseFrom(bytes));
-                    case SNAPSHOT -> {
-                        InstallSnapshotReplyProto reply = InstallSnapshotReplyProto.parseFrom(bytes);
-                        boolean accepted = reply.getResult() == InstallSnapshotResult.SUCCESS
-                                || reply.getResult() == InstallSnapshotResult.ALREADY_INSTALLED;
-                        yield newResponse(MessageType.SNAPSHOT_RESPONSE, accepted ? request.term() : reply.getTerm())
-                                .at(request.logTerm(), request.index())
-                                .withRejected(!accepted);
-                    }
+                    case SNAPSHOT -> installed(InstallSnapshotReplyProto.parseFrom(bytes));
                     default -> {
                         ReadIndexReplyProto reply = ReadIndexReplyProto.parseFrom(bytes);
                         yield newResponse(MessageType.READ_INDEX_RESPONSE, 0)
@@ -90,6 +92,26 @@ public final class ServerCall {
                                 .withRejected(!reply.getServerReply().getSuccess());
                     }
                 });
+    }
+
+    /** Only the response to the last chunk acknowledges a snapshot. A notification is a heartbeat until it has led to one. */
+    private RaftMessage installed(InstallSnapshotReplyProto reply) {
+        InstallSnapshotResult result = reply.getResult();
+        long term = Math.max(request.term(), reply.getTerm());
+        boolean accepted = result == InstallSnapshotResult.SUCCESS
+                || result == InstallSnapshotResult.ALREADY_INSTALLED
+                || result == InstallSnapshotResult.SNAPSHOT_INSTALLED;
+        if (request.type() == MessageType.HEARTBEAT) {
+            return accepted
+                    ? newResponse(MessageType.SNAPSHOT_RESPONSE, term).at(0, LogSegment.index(reply.getSnapshotIndex()))
+                    : newResponse(MessageType.HEARTBEAT_RESPONSE, term).withRejected(true);
+        }
+        if (result == InstallSnapshotResult.SUCCESS && reply.getRequestIndex() != lastChunk) {
+            return newResponse(MessageType.HEARTBEAT_RESPONSE, term);
+        }
+        return newResponse(MessageType.SNAPSHOT_RESPONSE, accepted ? request.term() : reply.getTerm())
+                .at(request.logTerm(), request.index())
+                .withRejected(!accepted);
     }
 
     private RaftMessage vote(RequestVoteRequestProto vote) {

@@ -33,7 +33,8 @@ class NodeOptionsTest {
                 true,
                 false,
                 NodeOptions.Clients.RATIS,
-                new NodeOptions.LogOptions(8192, 4, false, true));
+                new NodeOptions.LogOptions(8192, NodeOptions.SnapshotFiles.SEVERAL, true),
+                Map.of("raft.server.log.purge.gap", "2"));
 
         assertThat(NodeOptions.parse(options.arguments())).isEqualTo(options);
     }

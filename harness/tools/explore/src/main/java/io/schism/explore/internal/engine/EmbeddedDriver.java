@@ -25,6 +25,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -36,6 +37,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** Runs each node as an {@link EmbeddedNode} in a {@link VirtualProcess}. Not thread-safe. */
@@ -153,14 +155,18 @@ final class EmbeddedDriver implements LockStep.Driver {
     @Override
     public Set<Node> members(Node node) throws IOException {
         Member member = member(node);
-        Set<Node> found = new TreeSet<>();
-        member.process.spawn("client", () -> member.started().members().forEach(name -> found.add(new Node(name))));
+        List<Collection<String>> returned = new ArrayList<>();
+        member.process.spawn(
+                "client", () -> returned.add(List.copyOf(member.started().members())));
         cluster.settle(node);
-        if (found.isEmpty()) {
-            throw new IOException(servers.nodeClass().getSimpleName() + ".members() returned no member on " + node
-                    + "; it must not wait for a message or a timer");
+        if (returned.isEmpty() && members.containsKey(node)) {
+            throw new IOException(servers.nodeClass().getSimpleName() + ".members() did not return on " + node
+                    + "; it must not throw, or wait for a message or a timer");
         }
-        return found;
+        return returned.stream()
+                .flatMap(Collection::stream)
+                .map(Node::new)
+                .collect(Collectors.toCollection(TreeSet::new));
     }
 
     @Override

@@ -57,7 +57,11 @@ final class EpisodeLog {
                 ? "nothing"
                 : String.join("; ", reactions.stream().distinct().sorted().toList());
         // Healing adapts to the cluster, so its course is not a part of the recording.
-        Line line = new Line(applied, applied.kind() == StepKind.HEAL ? Optional.empty() : Optional.of(reaction));
+        Line line = new Line(
+                applied,
+                applied.kind() == StepKind.HEAL || applied.kind() == StepKind.SETTLE
+                        ? Optional.empty()
+                        : Optional.of(reaction));
         lines.add(line);
         return line;
     }

@@ -51,6 +51,12 @@ final class SteppedClients {
         final Request request;
         Optional<Response> response = Optional.empty();
 
+        /** The term that the node led at the invocation, otherwise -1. */
+        long ledTerm = -1;
+
+        /** The nodes whose addition had succeeded before the invocation. */
+        Set<Node> addedBefore = Set.of();
+
         /** Whether the node has asked another for a read index since the invocation. */
         private boolean forwarded;
 
@@ -94,6 +100,7 @@ final class SteppedClients {
     Invocation invoke(Node node, Request request) {
         Invocation call = new Invocation(invocations++, node, request);
         open.add(call);
+        call.addedBefore = Set.copyOf(added);
         if (request instanceof Request.Append append) {
             elements = append.element();
         }
@@ -146,7 +153,7 @@ final class SteppedClients {
         }
     }
 
-    private static String name(Request request) {
+    static String name(Request request) {
         if (request instanceof Request.Append append) {
             return "write " + append.element();
         } else if (request instanceof Request.Read read) {
@@ -161,6 +168,12 @@ final class SteppedClients {
             return "the replacement of " + replace.member() + " by " + replace.replacement();
         } else if (request instanceof Request.Compact) {
             return "the compaction";
+        } else if (request instanceof Request.Prefer prefer) {
+            return "the change of the priority of " + prefer.member();
+        } else if (request instanceof Request.StepDown) {
+            return "the request to step down";
+        } else if (request instanceof Request.ShutDown) {
+            return "the shutdown";
         }
         return "the transfer to " + ((Request.Transfer) request).member();
     }

@@ -58,6 +58,9 @@ final class SteppedCluster implements LockStep.Host, AutoCloseable {
     final SteppedClients clients = new SteppedClients(log);
     final HeldMessages messages = new HeldMessages();
     final List<Incident.Failed> failures = new ArrayList<>();
+    final List<Invocation> invocations = new ArrayList<>();
+    final List<Node> voters;
+    final Set<LockStep.Guarantee> guarantees;
 
     /** Shifts the clocks of all nodes by as many hours, because they seed the random numbers. */
     int nodeSeed;
@@ -65,7 +68,7 @@ final class SteppedCluster implements LockStep.Host, AutoCloseable {
     private final Workspace workspace;
     private final ClassLoading loading;
     private final boolean onDisks;
-    private final List<Node> voters;
+
     private final LockStep.Driver driver;
     private final RaftProtocol.Decoder decoder;
     private final DiskEvents diskEvents = new DiskEvents();
@@ -88,6 +91,7 @@ final class SteppedCluster implements LockStep.Host, AutoCloseable {
         }
         Files.createDirectory(workspace.directory());
         voters = ClusterShape.nodes(shape.voters());
+        guarantees = servers.guarantees();
         driver = servers.drive(voters, this);
         decoder = driver.decoder();
         log.trace.add(new RaftEvent.Bootstrapped(
@@ -207,6 +211,8 @@ final class SteppedCluster implements LockStep.Host, AutoCloseable {
 
     Invocation invoke(SteppedNode node, Request request) throws IOException {
         Invocation call = clients.invoke(node.name(), request);
+        call.ledTerm = node.leads() ? node.state().term() : -1;
+        invocations.add(call);
         driver.invoke(node.name(), request, response -> responses.put(call, response));
         settle(node);
         return call;

@@ -246,6 +246,9 @@ public final class Stepper {
         if (step.kind() == StepKind.HEAL) {
             new FinalHeal(this, cluster).run();
             return true;
+        } else if (step.kind() == StepKind.SETTLE) {
+            new Settling(this, cluster).run();
+            return true;
         } else if (step.kind() == StepKind.DELIVER) {
             return deliver(step);
         }
@@ -263,10 +266,11 @@ public final class Stepper {
     private boolean actOn(SteppedNode node, ScheduleStep step) throws IOException {
         return switch (step.kind()) {
             case TICK, WAIT, TIMEOUT, PAUSE -> passTime(node, step.kind());
+            case RESTART -> GracefulRestart.run(this, cluster, node);
             case CRASH -> restart(node, false);
             case POWER -> shape.disks() && restart(node, true);
             case HOLD_SYNC, SYNC -> shape.disks() && holdSyncs(node, step.kind() == StepKind.HOLD_SYNC);
-            case DELIVER, JOIN, HEAL -> throw new IllegalArgumentException(step + " needs no running node");
+            case DELIVER, JOIN, SETTLE, HEAL -> throw new IllegalArgumentException(step + " needs no running node");
             default -> invoke(node, step);
         };
     }
@@ -378,6 +382,8 @@ public final class Stepper {
             case PROMOTE -> new Request.Promote(last);
             case REMOVE -> new Request.Remove(last);
             case REPLACE -> new Request.Replace(step.nodes().get(1), last);
+            case PREFER -> new Request.Prefer(last);
+            case STEP_DOWN -> new Request.StepDown();
             case COMPACT -> new Request.Compact();
             default -> throw new IllegalArgumentException(step + " is no request");
         };

@@ -23,7 +23,7 @@ public final class ScheduleReplay {
     static final String TIME_NOTE = "The cluster ran in lock-step: a time in seconds is the number of a step.";
 
     /** A value that can name no file and no flag. */
-    private static final Pattern PLAIN_VALUE = Pattern.compile("[A-Za-z0-9][\\w.]*");
+    private static final Pattern PLAIN_VALUE = Pattern.compile("[A-Za-z0-9][\\w.-]*");
 
     private final LockStepTarget target;
     private final ScheduleFile schedule;

@@ -64,8 +64,16 @@ public enum StepKind {
     REPLACE(3),
     /** Asks A to take a snapshot and to discard the log before it. */
     COMPACT(1),
+    /** Asks A to give B the highest priority in elections, or to take it away again. */
+    PREFER(2),
+    /** Asks A to give up its leadership. */
+    STEP_DOWN(1),
+    /** Shuts A down gracefully, and starts it again. */
+    RESTART(1),
     /** Starts A for the first time, once a member has applied its addition. */
     JOIN(1),
+    /** Like {@link #HEAL}, but without a write: runs until all members have caught up and responded. */
+    SETTLE(0),
     /** Drops all waiting messages, then runs all nodes fairly until each has served a new write. */
     HEAL(0);
 
@@ -116,6 +124,8 @@ public enum StepKind {
                     PROMOTE,
                     REMOVE,
                     REPLACE,
+                    PREFER,
+                    STEP_DOWN,
                     COMPACT -> true;
             default -> false;
         };

@@ -23,6 +23,7 @@ import java.util.stream.Collectors;
 abstract sealed class Policy permits SingleSteps, Rounds {
     private static final int MAX_LARGE_WRITES = 3;
     private static final int MAX_REDRAWS = 2;
+    private static final int MAX_PROMPT_DELIVERIES = 30;
 
     final Stepper cluster;
     final RandomGenerator random;
@@ -34,6 +35,10 @@ abstract sealed class Policy permits SingleSteps, Rounds {
     private final double readsOnCommit;
     private final double staleResponses;
     private final double impatience;
+
+    /** How often a membership change gets a ready leader and a newcomer that catches up, and so reaches the log. */
+    private final double smoothChanges;
+
     private final Set<Node> learners = new HashSet<>();
     private int largeWrites;
 
@@ -45,6 +50,7 @@ abstract sealed class Policy permits SingleSteps, Rounds {
         crashesOnChange = weights.includes(StepKind.CRASH) ? oneOf(0.01, 0.03, 0.1) : 0;
         requestsOnElection = oneOf(0.1, 0.5);
         readsOnCommit = oneOf(0, 0, 0.5);
+        smoothChanges = oneOf(0.3, 0.7, 0.9);
         impatience = oneOf(0.1, 0.4, 0.7);
         staleResponses = oneOf(0.1, 0.5, 0.9);
         if (cluster.shape().learners() > 0) {
@@ -59,7 +65,36 @@ abstract sealed class Policy permits SingleSteps, Rounds {
         for (int i = 0; i < 2 * length && cluster.length() < length && !cluster.ended(); i++) {
             policy.next();
         }
+        policy.finish();
+    }
+
+    /** A check can repair what the next would find, and takes time, so an episode has only some of them. */
+    private void finish() throws IOException {
+        if (chance(0.5)) {
+            cluster.apply(ScheduleStep.of(StepKind.SETTLE));
+        }
+        if (chance(0.25)) {
+            if (chance(0.3)) {
+                cluster.apply(ScheduleStep.of(StepKind.HEAL));
+            }
+            restartAll();
+        }
         cluster.apply(ScheduleStep.of(StepKind.HEAL));
+    }
+
+    /** Restarts every node before any can help another, and reads before the next write. */
+    private void restartAll() throws IOException {
+        StepKind kind = anyOf(List.of(StepKind.CRASH, StepKind.POWER, StepKind.RESTART));
+        double snapshots = oneOf(0, 0.5, 1);
+        for (SteppedNode node : cluster.running()) {
+            if (chance(snapshots)) {
+                cluster.apply(ScheduleStep.of(StepKind.COMPACT, node.name()));
+            }
+            if (cluster.apply(ScheduleStep.of(kind, node.name())).isEmpty()) {
+                cluster.apply(ScheduleStep.of(StepKind.CRASH, node.name()));
+            }
+        }
+        cluster.apply(ScheduleStep.of(StepKind.SETTLE));
     }
 
     /** Applies the next step, or the next few. */
@@ -228,7 +263,7 @@ abstract sealed class Policy permits SingleSteps, Rounds {
         return switch (kind) {
             case TIMEOUT -> anyNode(0.8, this::mayWin);
             case PAUSE -> anyNode(0.85, cluster::hasOpenRequest);
-            case TICK, WAIT, TRANSFER, PROMOTE -> anyNode(0.9, SteppedNode::leads);
+            case TICK, WAIT, TRANSFER, PROMOTE, PREFER, STEP_DOWN -> anyNode(0.9, SteppedNode::leads);
             case WRITE, WRITE_LARGE, ADD_VOTER, ADD_LEARNER, REMOVE, REPLACE, COMPACT ->
                 anyNode(0.75, SteppedNode::leads);
             default -> anyNode(0.25, SteppedNode::leads);
@@ -242,16 +277,49 @@ abstract sealed class Policy permits SingleSteps, Rounds {
             case WRITE_LARGE -> apply(largeWrites++ < MAX_LARGE_WRITES ? kind : StepKind.WRITE, node);
             case TRANSFER ->
                 apply(kind, node, anyNode(1, peer -> !peer.name().equals(node)).name());
-            case ADD_VOTER, ADD_LEARNER, REPLACE -> grow(kind, node);
-            case REMOVE -> remove(node);
+            case ADD_VOTER, ADD_LEARNER, REPLACE, REMOVE, PROMOTE, PREFER -> reconfigure(kind, node);
+            default -> apply(kind, node);
+        }
+    }
+
+    private void reconfigure(StepKind kind, Node node) throws IOException {
+        boolean smooth = chance(smoothChanges);
+        if (smooth) {
+            deliverPromptly(held -> true);
+            // A rejected addition uses up a node, and a rejected removal keeps one from crashing.
+            if (!hasLeader()) {
+                return;
+            }
+        }
+        Node target = smooth ? anyNode(1, SteppedNode::leads).name() : node;
+        Node newcomer = ClusterShape.node(cluster.nodeCount() + 1);
+        switch (kind) {
+            case REMOVE -> remove(target);
+            case PREFER -> apply(kind, target, anyOf(cluster.runningOrAll()).name());
             case PROMOTE -> {
                 Node learner =
                         anyNode(1, peer -> learners.contains(peer.name())).name();
                 if (learners.contains(learner)) {
-                    apply(kind, node, learner);
+                    apply(kind, target, learner);
                 }
             }
-            default -> apply(kind, node);
+            default -> grow(kind, target);
+        }
+        if (smooth) {
+            deliverPromptly(held -> held.message().to().equals(newcomer)
+                    || held.message().from().equals(newcomer));
+        }
+    }
+
+    /** Delivers messages in order and without delays, as far as the partition allows. */
+    private void deliverPromptly(Predicate<Held> eligible) throws IOException {
+        for (int i = 0; i < MAX_PROMPT_DELIVERIES; i++) {
+            Optional<Held> next =
+                    network.deliverable().stream().filter(eligible).findFirst();
+            if (next.isEmpty()) {
+                return;
+            }
+            cluster.apply(cluster.messages().stepFor(next.get()));
         }
     }
 

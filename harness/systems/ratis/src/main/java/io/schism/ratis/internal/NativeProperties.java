@@ -1,0 +1,140 @@
+package io.schism.ratis.internal;
+
+import io.schism.nemesis.input.Spelling;
+import io.schism.nemesis.plan.Parameter;
+import java.io.File;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.lang.reflect.Field;
+import java.net.URL;
+import java.net.URLClassLoader;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.apache.ratis.grpc.GrpcConfigKeys;
+import org.apache.ratis.server.RaftServerConfigKeys;
+import org.apache.ratis.util.SizeInBytes;
+import org.apache.ratis.util.TimeDuration;
+
+/** Validates {@code --set raft.*}. Ratis ignores a misspelled property, and may read a malformed one only as a leader. */
+final class NativeProperties {
+
+    /** The properties that Schism must know too, with the setting that replaces each. */
+    private static final Map<String, Parameter<?>> NAMED = Map.of(
+            RaftServerConfigKeys.Rpc.TIMEOUT_MIN_KEY, RatisSettings.HEARTBEAT,
+            RaftServerConfigKeys.Rpc.TIMEOUT_MAX_KEY, RatisSettings.ELECTION_TIMEOUT,
+            RaftServerConfigKeys.Read.OPTION_KEY, RatisSettings.READ,
+            RaftServerConfigKeys.Read.LEADER_LEASE_ENABLED_KEY, RatisSettings.READ);
+
+    private static final Pattern LOCATION = Pattern.compile(".*\\.(dir|host|port)");
+    private static final Map<String, Class<?>> BUNDLED = declaredIn(NativeProperties.class.getClassLoader());
+
+    private NativeProperties() {}
+
+    /**
+     * Checks that the bundled release or the tested build has each property, and can parse its value.
+     *
+     * @throws IllegalArgumentException otherwise, or if Schism must choose the value
+     */
+    static void validate(Map<String, String> properties, RatisBuild build) {
+        properties.forEach((name, value) -> {
+            Parameter<?> named = NAMED.get(name);
+            if (named != null || LOCATION.matcher(name).matches()) {
+                throw new IllegalArgumentException("--set " + name + " is managed by Schism; "
+                        + (named == null ? "remove it" : "use --set " + named.name()));
+            }
+            Class<?> type = (BUNDLED.containsKey(name) ? BUNDLED : declaredIn(build)).get(name);
+            if (type == null) {
+                throw new IllegalArgumentException(
+                        "--set " + name + " is not a server property of Ratis " + build.version()
+                                + Spelling.nearest(name, List.copyOf(BUNDLED.keySet()))
+                                        .map(nearest -> "; did you mean " + nearest + "?")
+                                        .orElse(""));
+            }
+            expected(type, value).ifPresent(range -> {
+                throw new IllegalArgumentException(
+                        "--set " + name + "=" + value + " is not allowed; it takes " + range);
+            });
+        });
+    }
+
+    /** Describes the valid values, unless this is one. */
+    private static Optional<String> expected(Class<?> type, String value) {
+        if (type.isEnum() || type == boolean.class) {
+            List<String> choices = type.isEnum()
+                    ? Stream.of(type.getFields())
+                            .filter(Field::isEnumConstant)
+                            .map(Field::getName)
+                            .toList()
+                    : List.of("true", "false");
+            return choices.contains(value) ? Optional.empty() : Optional.of("one of " + String.join(", ", choices));
+        }
+        return switch (type.getSimpleName()) {
+            case "int" -> unlessParsed(value, Integer::valueOf, "a whole number");
+            case "long" -> unlessParsed(value, Long::valueOf, "a whole number");
+            case "double" -> unlessParsed(value, Double::valueOf, "a number");
+            case "SizeInBytes" -> unlessParsed(value, SizeInBytes::valueOf, "a size such as 4KB");
+            case "TimeDuration" ->
+                unlessParsed(
+                        value, text -> TimeDuration.valueOf(text, TimeUnit.MILLISECONDS), "a duration such as 500ms");
+            default -> Optional.empty();
+        };
+    }
+
+    private static Optional<String> unlessParsed(String value, Function<String, ?> parser, String range) {
+        try {
+            var unused = parser.apply(value);
+            return Optional.empty();
+        } catch (IllegalArgumentException e) {
+            return Optional.of(range);
+        }
+    }
+
+    private static Map<String, Class<?>> declaredIn(RatisBuild build) {
+        try {
+            List<URL> classPath = new ArrayList<>();
+            for (String entry : build.classPath().split(File.pathSeparator, -1)) {
+                classPath.add(Path.of(entry).toUri().toURL());
+            }
+            try (URLClassLoader loader =
+                    new URLClassLoader(classPath.toArray(URL[]::new), ClassLoader.getPlatformClassLoader())) {
+                return build.jars().isEmpty() ? BUNDLED : declaredIn(loader);
+            }
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    private static Map<String, Class<?>> declaredIn(ClassLoader loader) {
+        Map<String, Class<?>> types = new TreeMap<>();
+        try {
+            collect(loader.loadClass(RaftServerConfigKeys.class.getName()), types);
+            collect(loader.loadClass(GrpcConfigKeys.class.getName()), types);
+        } catch (ReflectiveOperationException e) {
+            throw new IllegalArgumentException("cannot list the properties of Ratis (" + e + ")", e);
+        }
+        return types;
+    }
+
+    /** Ratis declares each property as a pair of constants, {@code X_KEY} and {@code X_DEFAULT}. */
+    private static void collect(Class<?> keys, Map<String, Class<?>> types) throws IllegalAccessException {
+        Map<String, Class<?>> constants = new HashMap<>();
+        Stream.of(keys.getFields()).forEach(field -> constants.put(field.getName(), field.getType()));
+        for (Field field : keys.getFields()) {
+            if (field.getName().endsWith("_KEY") && field.get(null) instanceof String name) {
+                types.put(name, constants.getOrDefault(field.getName().replaceFirst("KEY$", "DEFAULT"), String.class));
+            }
+        }
+        for (Class<?> nested : keys.getClasses()) {
+            collect(nested, types);
+        }
+    }
+}

@@ -1,0 +1,237 @@
+package io.schism.ratis.internal.node;
+
+import io.schism.api.system.EmbeddedNode;
+import io.schism.checkers.raft.RaftMessage;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.HexFormat;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SplittableRandom;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.locks.LockSupport;
+import org.apache.ratis.proto.RaftProtos.LogEntryProto;
+import org.apache.ratis.proto.RaftProtos.RaftConfigurationProto;
+import org.apache.ratis.proto.RaftProtos.RoleInfoProto;
+import org.apache.ratis.protocol.Message;
+import org.apache.ratis.protocol.RaftClientRequest;
+import org.apache.ratis.protocol.RaftGroupMemberId;
+import org.apache.ratis.protocol.RaftPeerId;
+import org.apache.ratis.protocol.exceptions.StateMachineException;
+import org.apache.ratis.server.protocol.TermIndex;
+import org.apache.ratis.statemachine.SnapshotInfo;
+import org.apache.ratis.statemachine.TransactionContext;
+import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The state machine in lock-step. It takes the liberties that the Javadoc of {@code StateMachine} allows and {@link
+ * LibraryUsage} selects. Its choices depend only on the node and the entry, so they survive shrinking and are the same in
+ * another build. Thread-safe.
+ */
+final class VariedStore extends ReplicatedStore {
+
+    /** The size of an entry's state machine data, with its framing. */
+    static final int DATA_BYTES = 12;
+
+    private static final Duration STALL = Duration.ofSeconds(1);
+
+    /** How often a callback blocks or a read fails in one run of a node, so that it must recover in the end. */
+    private static final int MAX_FAULTS = 3;
+
+    private static final String READ_FAILURE = "the state machine data is temporarily unavailable";
+
+    private final EmbeddedNode.Context context;
+    private final LibraryUsage.Apply apply;
+    private final LibraryUsage.Data data;
+    private final boolean rejections;
+    private final Set<Long> failedReads = ConcurrentHashMap.newKeySet();
+    private final AtomicInteger stalls = new AtomicInteger();
+    private volatile CompletableFuture<Boolean> stall = CompletableFuture.completedFuture(true);
+
+    /** A snapshot that a follower has fetched. */
+    private record Fetched(long term, long index, ByteString state) {}
+
+    VariedStore(NodeOptions options, EmbeddedNode.Context context) {
+        super(options);
+        this.context = context;
+        apply = LibraryUsage.get(LibraryUsage.APPLY, context);
+        data = LibraryUsage.get(LibraryUsage.DATA, context);
+        rejections = LibraryUsage.get(LibraryUsage.REJECTIONS, context);
+    }
+
+    private boolean oneIn(int odds, String purpose, long number) {
+        return new SplittableRandom(Objects.hash(context.name(), purpose, number)).nextInt(odds) == 0;
+    }
+
+    @Override
+    public TransactionContext startTransaction(RaftClientRequest request) {
+        ByteString command = request.getMessage().getContent();
+        TransactionContext.Builder builder =
+                TransactionContext.newBuilder().setStateMachine(this).setClientRequest(request);
+        if (data != LibraryUsage.Data.OFF) {
+            builder.setLogData(command).setStateMachineData(dataOf(command));
+        }
+        TransactionContext transaction = builder.build();
+        return rejects("start", request)
+                ? transaction.setException(new IOException("rejected as invalid"))
+                : transaction;
+    }
+
+    @Override
+    public TransactionContext preAppendTransaction(TransactionContext transaction) throws IOException {
+        RaftClientRequest request = transaction.getClientRequest();
+        if (rejects("append", request)) {
+            throw new StateMachineException(
+                    "rejected before the append",
+                    oneIn(3, "step down", request.getMessage().getContent().hashCode()));
+        }
+        return super.preAppendTransaction(transaction);
+    }
+
+    private boolean rejects(String stage, RaftClientRequest request) {
+        return rejections && oneIn(10, stage, request.getMessage().getContent().hashCode());
+    }
+
+    @Override
+    public CompletableFuture<Message> applyTransaction(TransactionContext transaction) {
+        long index = transaction.getLogEntry().getIndex();
+        mayStall(index);
+        CompletableFuture<Message> result = super.applyTransaction(transaction);
+        // Every node must fail the same entries.
+        if (rejections && index % 11 == 0) {
+            return CompletableFuture.failedFuture(new IOException("applied, but without a result"));
+        }
+        return apply == LibraryUsage.Apply.ASYNC ? later(result.join(), index) : result;
+    }
+
+    private <T> CompletableFuture<T> later(T value, long index) {
+        return new CompletableFuture<T>()
+                .completeOnTimeout(value, oneIn(4, "later", index) ? 50 : 1, TimeUnit.MILLISECONDS);
+    }
+
+    @Override
+    public void notifyConfigurationChanged(long term, long index, RaftConfigurationProto configuration) {
+        // Installing a snapshot calls this too, on a thread that must respond to the leader.
+        if (Thread.currentThread().getName().contains("StateMachineUpdater")) {
+            mayStall(index);
+        }
+    }
+
+    @Override
+    public void notifyTermIndexUpdated(long term, long index) {
+        super.notifyTermIndexUpdated(term, index);
+        mayStall(-index);
+    }
+
+    /** Blocks the thread that applies entries until its time is up or an event arrives. The first leader is spared. */
+    private void mayStall(long number) {
+        if (apply == LibraryUsage.Apply.SLOW
+                && Math.abs(number) > 2
+                && oneIn(3, "stall", number)
+                && stalls.incrementAndGet() <= MAX_FAULTS) {
+            stall = new CompletableFuture<Boolean>().completeOnTimeout(true, STALL.toMillis(), TimeUnit.MILLISECONDS);
+            stall.join();
+        }
+    }
+
+    /** Lets a stalled thread go on while Ratis is in the middle of the change that it announces. */
+    private void overlap(String event) {
+        if (!stall.isDone() && oneIn(2, event, System.currentTimeMillis() / 100) && stall.complete(true)) {
+            LockSupport.parkNanos(1);
+        }
+    }
+
+    @Override
+    public void notifyLeaderChanged(RaftGroupMemberId member, @Nullable RaftPeerId leader) {
+        overlap("leader " + leader);
+    }
+
+    @Override
+    public void notifyNotLeader(Collection<TransactionContext> pending) {
+        overlap("not leader");
+    }
+
+    /** The data is a checksum of the command, so it needs no storage of its own. */
+    private static ByteString dataOf(ByteString command) {
+        return ByteString.copyFromUtf8(HexFormat.of().toHexDigits(command.hashCode()));
+    }
+
+    @Override
+    public CompletableFuture<?> write(LogEntryProto entry) {
+        var content = entry.getStateMachineLogEntry();
+        if (!content.getStateMachineEntry().getStateMachineData().equals(dataOf(content.getLogData()))) {
+            notifyLogFailed(new IOException("an entry has the state machine data of another"), entry);
+        }
+        return apply == LibraryUsage.Apply.ASYNC
+                ? later(true, entry.getIndex())
+                : CompletableFuture.completedFuture(true);
+    }
+
+    @Override
+    public CompletableFuture<ByteString> read(LogEntryProto entry) {
+        boolean fails = data == LibraryUsage.Data.UNRELIABLE
+                && failedReads.size() < MAX_FAULTS
+                && oneIn(4, "read", entry.getIndex())
+                && failedReads.add(entry.getIndex());
+        return fails
+                ? CompletableFuture.failedFuture(new IOException(READ_FAILURE))
+                : CompletableFuture.completedFuture(
+                        dataOf(entry.getStateMachineLogEntry().getLogData()));
+    }
+
+    @Override
+    public void notifyLogFailed(Throwable cause, @Nullable LogEntryProto failed) {
+        if (!READ_FAILURE.equals(cause.getMessage())) {
+            super.notifyLogFailed(cause, failed);
+        }
+    }
+
+    /** Fetches the leader's snapshot, if Ratis is configured to leave that to the state machine. */
+    @Override
+    public CompletableFuture<TermIndex> notifyInstallSnapshotFromLeader(RoleInfoProto role, TermIndex firstInLog) {
+        String leader = role.getFollowerInfo().getLeaderInfo().getId().getId().toStringUtf8();
+        if (leader.isEmpty()) {
+            return CompletableFuture.failedFuture(new IOException("the leader is unknown"));
+        }
+        return context.call(leader, "fetch", context.name(), Optional.empty(), STALL.dividedBy(2))
+                .thenApply(this::keep);
+    }
+
+    /** Stores a fetched snapshot, and returns null if there is none beyond what this node has committed. */
+    private @Nullable TermIndex keep(Object response) {
+        try {
+            if (response instanceof Fetched snapshot
+                    && snapshot.index() > division().getRaftLog().getLastCommittedIndex()) {
+                return writeSnapshot(
+                                TermIndex.valueOf(snapshot.term(), snapshot.index()),
+                                snapshot.state().toByteArray())
+                        .getTermIndex();
+            }
+            return null;
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    /** Responds to a follower that fetches the snapshot. */
+    void serve(String follower, EmbeddedNode.Call fetch) throws IOException {
+        SnapshotInfo latest = getLatestSnapshot();
+        long term = LocalServer.termAsLeader(division().getInfo());
+        if (latest == null || term < 0) {
+            fetch.respond("none", Optional.empty());
+            return;
+        }
+        fetch.respond(
+                new Fetched(
+                        latest.getTerm(), latest.getIndex(), ByteString.copyFrom(readSnapshot(latest.getTermIndex()))),
+                Optional.of(RaftMessage.of(RaftMessage.MessageType.SNAPSHOT, context.name(), follower, term)
+                        .at(latest.getTerm(), latest.getIndex() + 1)));
+    }
+}

@@ -1,0 +1,47 @@
+package io.schism.explore.internal.engine;
+
+import io.schism.api.system.LockStep.Request;
+import io.schism.checkers.SystemFailure;
+import io.schism.checkers.spi.Formats;
+import io.schism.explore.internal.engine.SteppedClients.Invocation;
+import io.schism.explore.internal.schedule.ScheduleStep;
+import io.schism.explore.internal.schedule.StepKind;
+import io.schism.results.Incident;
+import java.io.IOException;
+import java.util.List;
+
+/** The step {@code restart}: a shutdown that must end although no peer responds, and a start. */
+final class GracefulRestart {
+
+    private static final int MAX_TICKS = 1_000;
+
+    private GracefulRestart() {}
+
+    /** Restarts a running node, and returns whether the step applied. */
+    static boolean run(Stepper stepper, SteppedCluster cluster, SteppedNode node) throws IOException {
+        if (node.removalRequested || node.holdsSyncs || !cluster.supports(new Request.ShutDown())) {
+            return false;
+        }
+        Invocation shutdown = cluster.invoke(node, new Request.ShutDown());
+        for (int i = 0; i < MAX_TICKS && shutdown.response.isEmpty(); i++) {
+            if (!stepper.perform(ScheduleStep.of(StepKind.TICK, node.name()))) {
+                return true;
+            }
+        }
+        if (shutdown.response.isEmpty()) {
+            cluster.failures.add(new Incident.Failed(
+                    cluster.log.now(),
+                    SystemFailure.NO_PROGRESS,
+                    Incident.StallKind.SHUTDOWN.signature(),
+                    List.of(node.name().name()),
+                    node.name() + " did not finish its shutdown in " + Formats.count(MAX_TICKS, "heartbeat interval"),
+                    Incident.NodeFacts.NONE,
+                    List.of()));
+        } else if (node.running()) {
+            cluster.log.milestone(node.name() + " restarted");
+            cluster.kill(node);
+            var unused = cluster.start(node);
+        }
+        return true;
+    }
+}

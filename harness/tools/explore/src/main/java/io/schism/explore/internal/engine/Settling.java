@@ -1,0 +1,203 @@
+package io.schism.explore.internal.engine;
+
+import io.schism.api.system.LockStep;
+import io.schism.api.system.LockStep.Request;
+import io.schism.checkers.spi.Formats;
+import io.schism.explore.internal.engine.SteppedClients.Invocation;
+import io.schism.nemesis.control.Node;
+import io.schism.results.Incident.StallKind;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * The step {@code settle}, which checks progress without the write, restart or change of leader that could repair a stall.
+ * Under a stable leader, and in this order:
+ *
+ * <ol>
+ *   <li>every member gets the leader's data and members;
+ *   <li>every accepted request gets a response;
+ *   <li>a follower serves a linearizable read, or else the leader does.
+ * </ol>
+ *
+ * <p>After a restart, these reads show what was recovered. A cluster without a stable leader is left to {@link FinalHeal}.
+ * Not thread-safe.
+ */
+final class Settling {
+
+    /** A stall counts only if its leader has been in office for this many rounds, which outlasts the servers' retries. */
+    private static final int STABLE_ROUNDS = 100;
+
+    private static final int MAX_LEADERLESS_ATTEMPTS = 20;
+
+    private final Stepper stepper;
+    private final SteppedCluster cluster;
+    private final List<Invocation> reads = new ArrayList<>();
+    private final Map<Node, Invocation> localReads = new HashMap<>();
+
+    /** The requests that must get a response. Later ones may not have had the time. */
+    private final List<Invocation> awaited;
+
+    private long term = -1;
+
+    /** The round since which neither the leader nor {@link #awaited} has changed. */
+    private int stableSince;
+
+    private record Stall(StallKind kind, Node node, String clause) {}
+
+    Settling(Stepper stepper, SteppedCluster cluster) {
+        this.stepper = stepper;
+        this.cluster = cluster;
+        awaited = new ArrayList<>(cluster.invocations);
+    }
+
+    void run() throws IOException {
+        AdminEffects effects = new AdminEffects(cluster);
+        FairRounds rounds = new FairRounds(stepper, cluster);
+        List<Stall> stalls = List.of();
+        int leaderless = 0;
+        while (leaderless < MAX_LEADERLESS_ATTEMPTS && rounds.next()) {
+            if (!rounds.attempts()) {
+                continue;
+            }
+            rounds.join();
+            rounds.elect();
+            Optional<SteppedNode> leader = leader();
+            if (leader.isEmpty()) {
+                leaderless++;
+                stalls = List.of();
+                continue;
+            }
+            if (leader.get().state().term() != term) {
+                term = leader.get().state().term();
+                stableSince = rounds.count();
+                reads.clear();
+            }
+            stalls = stallsUnder(leader.get(), rounds);
+            if (stalls.isEmpty()) {
+                if (leader.get().running()) {
+                    effects.check(leader.get().name(), cluster.members(leader.get()), cluster.log.now());
+                }
+                return;
+            }
+        }
+        if (!stepper.ended() && rounds.count() - stableSince >= STABLE_ROUNDS) {
+            for (Stall stall : stalls) {
+                StallKind kind = stall.kind() == StallKind.LAGGING_MEMBER
+                        ? rounds.lagOf(stall.node(), stall.kind())
+                        : stall.kind();
+                rounds.reportStall(kind, List.of(stall.node()), stall.clause());
+            }
+        }
+    }
+
+    /** The only node of a cluster sends no message that would show its role. */
+    private Optional<SteppedNode> leader() {
+        return stepper.running().stream()
+                .filter(node -> node.leads() || cluster.nodes().size() == 1)
+                .max(Comparator.comparingLong(node -> node.state().term()));
+    }
+
+    /** Returns what is missing for the first condition that does not hold yet. */
+    private List<Stall> stallsUnder(SteppedNode leader, FairRounds rounds) throws IOException {
+        Set<Node> members = cluster.members(leader);
+        List<SteppedNode> followers = stepper.running().stream()
+                .filter(node -> !node.equals(leader) && !node.removalRequested && members.contains(node.name()))
+                .toList();
+        List<Stall> stalls = lagging(leader, followers, members);
+        if (stalls.isEmpty()) {
+            stalls = unanswered(leader, followers);
+        }
+        if (!stalls.isEmpty()) {
+            return stalls;
+        }
+        if (reads.isEmpty() && !followers.isEmpty()) {
+            stableSince = rounds.count();
+            read(followers.get(Math.floorMod(term, followers.size())), false).ifPresent(reads::add);
+            awaited.addAll(reads);
+        }
+        if (!servesRead(leader)) {
+            return List.of(
+                    new Stall(StallKind.NO_READ, leader.name(), "the leader " + leader.name() + " served no read"));
+        }
+        // A new leader may have applied its log only since the first comparison.
+        stalls = lagging(leader, followers, members);
+        return stalls.isEmpty() ? unanswered(leader, followers) : stalls;
+    }
+
+    private List<Stall> lagging(SteppedNode leader, List<SteppedNode> followers, Set<Node> members) throws IOException {
+        List<Stall> stalls = new ArrayList<>();
+        int expected = writesAt(leader);
+        for (SteppedNode follower : followers) {
+            int writes = writesAt(follower);
+            String missing = writes < expected ? Formats.count(expected, "write") : "members " + members;
+            if (writes < expected
+                    || (follower.running() && !cluster.members(follower).equals(members))) {
+                stalls.add(new Stall(
+                        StallKind.LAGGING_MEMBER,
+                        follower.name(),
+                        follower.name() + " did not catch up with the " + missing + " of its leader " + leader.name()));
+            }
+        }
+        return stalls;
+    }
+
+    /** Returns how many writes a node has applied, or 0 if it does not say. */
+    private int writesAt(SteppedNode node) throws IOException {
+        Invocation previous = localReads.get(node.name());
+        Optional<Invocation> latest = read(node, true);
+        latest.ifPresent(call -> localReads.put(node.name(), call));
+        return Math.max(
+                previous == null ? 0 : previous.elements().size(),
+                latest.map(call -> call.elements().size()).orElse(0));
+    }
+
+    private boolean servesRead(SteppedNode leader) throws IOException {
+        if (reads.stream().noneMatch(Invocation::succeeded)) {
+            read(leader, false).ifPresent(reads::add);
+        }
+        return reads.stream().anyMatch(Invocation::succeeded);
+    }
+
+    /** Any delivery can make a node exit. */
+    private Optional<Invocation> read(SteppedNode node, boolean local) throws IOException {
+        if (!node.running()) {
+            return Optional.empty();
+        }
+        Invocation call = cluster.invoke(node, new Request.Read(local));
+        stepper.drain();
+        return Optional.of(call);
+    }
+
+    /** Any system owes a response to a write that its current leader accepted. Other requests may have been dropped. */
+    private List<Stall> unanswered(SteppedNode leader, List<SteppedNode> followers) {
+        boolean answersAll = cluster.guarantees.contains(LockStep.Guarantee.ANSWERS_EVERY_REQUEST);
+        List<Stall> stalls = new ArrayList<>();
+        for (Invocation call : awaited) {
+            boolean atLeader = call.node.equals(leader.name());
+            boolean owed = answersAll
+                    ? atLeader
+                            || followers.stream().anyMatch(node -> node.name().equals(call.node))
+                    : atLeader && call.ledTerm == term && call.request instanceof Request.Append;
+            if (owed && call.response.isEmpty()) {
+                stalls.add(new Stall(
+                        kindOf(call.request),
+                        call.node,
+                        call.node + " did not respond to " + SteppedClients.name(call.request)));
+            }
+        }
+        return stalls.stream().distinct().toList();
+    }
+
+    private static StallKind kindOf(Request request) {
+        if (request instanceof Request.Append) {
+            return StallKind.UNANSWERED_WRITE;
+        }
+        return request instanceof Request.Read ? StallKind.UNANSWERED_READ : StallKind.UNANSWERED_ADMINISTRATION;
+    }
+}
