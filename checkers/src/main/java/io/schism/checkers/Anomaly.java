@@ -6,6 +6,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -86,16 +87,16 @@ public final class Anomaly {
     public static final Anomaly WRONG_EVENT =
             declareVariant("wrong-event", WATCH_EVENTS, "wrong-event", REPLICAS_DIVERGED);
 
-    /** One write took effect at two revisions. */
+    /** One write was applied at two revisions. */
     public static final Anomaly WRITE_APPLIED_TWICE = declare("write-applied-twice", OWN, REPLICAS_DIVERGED);
 
-    /** A write took effect although it had failed. */
+    /** A write was applied although it had failed. */
     public static final Anomaly FAILED_WRITE_APPLIED = declare("failed-write-applied", OWN, REPLICAS_DIVERGED);
 
     /** No request explains a change. */
     public static final Anomaly UNEXPECTED_WRITE = declare("unexpected-write", OWN, REPLICAS_DIVERGED);
 
-    /** The changes of one request did not take effect atomically. */
+    /** The changes of one request were not applied atomically. */
     public static final Anomaly TORN_WRITE = declare("torn-write", OWN, REPLICAS_DIVERGED);
 
     /** The system reported corruption, although none was injected. */
@@ -164,6 +165,11 @@ public final class Anomaly {
     public static Anomaly of(String id) {
         Anomaly declared = DECLARED.get(id);
         return declared != null ? declared : new Anomaly(id, OWN, "", List.of());
+    }
+
+    /** Returns the anomalies that this class declares. */
+    public static Set<Anomaly> declared() {
+        return Set.copyOf(DECLARED.values());
     }
 
     /** Returns the id, such as {@code stale-read} or {@code G1c}. */

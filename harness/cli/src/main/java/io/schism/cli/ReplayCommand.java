@@ -103,14 +103,12 @@ final class ReplayCommand extends Subcommand {
         }
         Replayer.Recording recording = UsageException.ifInvalid(() -> Replayer.open(path, options(given)));
         boolean once = repeat.isEmpty() && against.isEmpty();
-        ReplaySeries replays = once
-                ? ReplaySeries.untilFailure(recording, binary)
-                : new ReplaySeries(recording, binary, against, times);
+        Consumer<String> progress =
+                json || (times == 1 && against.isEmpty() && recording.attempts() == 1) ? line -> {} : out()::println;
+        ReplaySeries replays =
+                new ReplaySeries(recording, binary, against, once ? Optional.empty() : Optional.of(times), progress);
         try (Interrupts interrupts = Interrupts.handledBy(replays::stop)) {
-            Consumer<String> progress = json || (times == 1 && against.isEmpty() && recording.attempts() == 1)
-                    ? line -> {}
-                    : out()::println;
-            ReplaySeries.Result result = UsageException.ifInvalid(() -> replays.run(progress));
+            ReplaySeries.Result result = UsageException.ifInvalid(replays::run);
             (json ? List.of(Json.line(result.json())) : result.lines()).forEach(out()::println);
             out().flush();
             return ExitCode.of(result.verdict()).number();

@@ -12,7 +12,9 @@ import io.schism.cli.spi.console.TestOptions;
 import io.schism.cli.spi.console.UsageException;
 import io.schism.core.spi.options.RunConfiguration;
 import io.schism.core.spi.options.RunOptions;
+import io.schism.core.spi.options.TestNames;
 import io.schism.core.spi.verdict.Baseline;
+import io.schism.results.spec.TestFile;
 import io.schism.results.spec.TestKey;
 import io.schism.results.spec.TestSpec;
 import java.nio.file.Path;
@@ -86,7 +88,11 @@ final class TestCommand extends Subcommand {
             spec.commandLine().usage(spec.commandLine().getOut());
             return 0;
         }
-        TestSpec test = TestOptions.given(spec, file);
+        TestSpec given = TestOptions.given(spec);
+        TestSpec test = UsageException.ifInvalid(() ->
+                        file.map(path -> TestFile.read(path, input -> TestNames.read(input, given, plugins()))))
+                .orElse(TestSpec.EMPTY)
+                .overriddenBy(given);
         Optional<Baseline> baseline = BaselineReader.load(plugins(), baselines, json ? line -> {} : err()::println);
         Optional<LivePage> page = live ? Optional.of(installedPage()) : Optional.empty();
         RunSeries series = new RunSeries(out(), err(), json, repeat, page, baseline);

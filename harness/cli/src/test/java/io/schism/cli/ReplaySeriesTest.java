@@ -11,6 +11,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -20,6 +21,7 @@ import org.junit.jupiter.params.provider.CsvSource;
  */
 class ReplaySeriesTest {
     private final List<String> played = new ArrayList<>();
+    private Trial control = Scripted.trial(Finding.PASSED, Verdict.VALID);
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
@@ -43,7 +45,7 @@ class ReplaySeriesTest {
 
     @ParameterizedTest
     @CsvSource({"P, 1, VALID, 0", "I, 1, UNKNOWN, 0", "IPP, 2, VALID, 0", "PII, 2, UNKNOWN, 0", "FPF, 3, INVALID, 2"})
-    void reportsTheWorstOfOneBuild(String trials, int times, Verdict verdict, long failed) {
+    void reportsTheWorstOfOneBuild(String trials, int times, Verdict verdict, int failed) {
         assertThat(replay(trials, Optional.empty(), times).json())
                 .containsEntry("verdict", verdict)
                 .containsEntry("replays", trials.length())
@@ -58,16 +60,27 @@ class ReplaySeriesTest {
         "III, UNKNOWN, 0 of 0 failed"
     })
     void attemptsAKnownBugUntilItFailsAndThenPlaysItsControl(String trials, Verdict verdict, String lastLine) {
-        ReplaySeries.Result result =
-                ReplaySeries.untilFailure(new Scripted(), Optional.of(trials)).run(line -> {});
+        ReplaySeries.Result result = new ReplaySeries(
+                        new Scripted(), Optional.of(trials), Optional.empty(), Optional.empty(), line -> {})
+                .run();
 
         assertThat(result.verdict()).isEqualTo(verdict);
         assertThat(result.lines()).endsWith(lastLine);
         assertThat(played).hasSize(trials.length());
     }
 
+    @Test
+    void doesNotConfirmABugWhoseControlFailsToo() {
+        control = Scripted.trial(Finding.FAILED, Verdict.INVALID);
+
+        ReplaySeries.Result result = replay("F", Optional.empty(), 1);
+
+        assertThat(result.verdict()).isEqualTo(Verdict.UNKNOWN);
+        assertThat(result.json()).containsEntry("failed", 1).containsEntry("control", Verdict.INVALID);
+    }
+
     private ReplaySeries.Result replay(String binary, Optional<String> against, int times) {
-        return new ReplaySeries(new Scripted(), Optional.of(binary), against, times).run(line -> {});
+        return new ReplaySeries(new Scripted(), Optional.of(binary), against, Optional.of(times), line -> {}).run();
     }
 
     private final class Scripted implements Replayer.Recording {
@@ -101,7 +114,7 @@ class ReplaySeriesTest {
 
         @Override
         public Optional<Trial> playControl(Optional<String> binary) {
-            return Optional.of(trial(Finding.PASSED, Verdict.VALID));
+            return Optional.of(control);
         }
 
         private static Trial trial(Finding finding, Verdict verdict) {

@@ -36,6 +36,9 @@ public final class Controls {
     /** Maximum time to wait for a leader. After that, a fault that is aimed at a role is skipped. */
     private static final Duration LEADER_TIMEOUT = Duration.ofSeconds(2);
 
+    /** The same for a replayed fault, which had a leader. Its cluster may need a restart and several elections first. */
+    private static final Duration RECORDED_LEADER_TIMEOUT = Duration.ofSeconds(10);
+
     private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
 
     private final ClusterView cluster;
@@ -181,11 +184,12 @@ public final class Controls {
                 .toList();
     }
 
-    /** Applies {@link PlannedFault#LEADER}, if the fault has it. Idempotent. */
+    /** Waits for a leader and applies {@link PlannedFault#LEADER}, if the fault has it. Idempotent. */
     public void followLeader(PlannedFault planned) {
         String plannedLeader = planned.get(PlannedFault.LEADER);
         if (!plannedLeader.isEmpty() && renamedFor.add(planned.id())) {
-            leader().ifPresent(leader -> renaming.assign(member(plannedLeader), leader));
+            Polling.until(Optional::isPresent, cluster::leader, POLL_INTERVAL, RECORDED_LEADER_TIMEOUT)
+                    .ifPresent(leader -> renaming.assign(member(plannedLeader), leader));
         }
     }
 

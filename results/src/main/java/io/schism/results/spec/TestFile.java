@@ -9,6 +9,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.function.Function;
 import org.yaml.snakeyaml.DumperOptions;
 import org.yaml.snakeyaml.DumperOptions.FlowStyle;
 import org.yaml.snakeyaml.Yaml;
@@ -49,12 +50,17 @@ public final class TestFile {
      * @throws IllegalArgumentException if it is unreadable or malformed; the message names the file and the line
      */
     public static TestSpec read(Path file) {
+        return read(file, TestFile::read);
+    }
+
+    /** Like {@link #read(Path)}, with a function that converts the content and may check more than {@link #read(InputValue)}. */
+    public static TestSpec read(Path file, Function<InputValue, TestSpec> reader) {
         try (InputStream in = Files.newInputStream(file)) {
             byte[] content = in.readNBytes(MAX_BYTES + 1);
             if (content.length > MAX_BYTES) {
                 throw new IllegalArgumentException("it is too large for a test file; check the path");
             }
-            return parse(new String(content, StandardCharsets.UTF_8))
+            return reader.apply(InputValue.parse(new String(content, StandardCharsets.UTF_8)))
                     .resolvedAgainst(file.toAbsolutePath().resolveSibling(""));
         } catch (IOException e) {
             throw new IllegalArgumentException(file + " is not a readable test file; check the path", e);

@@ -237,6 +237,20 @@ public final class TestSpec {
         return external().only(key -> key.section() == TestKey.Section.CLUSTER);
     }
 
+    /**
+     * Checks that the user has given each option that this test lists under {@link TestKey#NEEDS}.
+     *
+     * @throws IllegalArgumentException if one is missing
+     */
+    public void requireNeedsIn(TestSpec given) {
+        for (String name : get(TestKey.NEEDS)) {
+            if (TestKey.named(name).filter(given::has).isEmpty()) {
+                throw new IllegalArgumentException("the test needs --" + name
+                        + ", which a reproducer takes only from you; add --" + name + " VALUE");
+            }
+        }
+    }
+
     /** Returns a copy whose paths are absolute, taking relative ones to start in a directory. */
     public TestSpec resolvedAgainst(Path directory) {
         return of(bindings.values().stream().map(binding -> binding.resolve(directory.toAbsolutePath())));

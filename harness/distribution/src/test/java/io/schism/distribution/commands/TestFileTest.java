@@ -143,6 +143,10 @@ class TestFileTest {
             plan: [{fault: kill@one, hodl: 1s}]    | line 2: hodl is not a known key; did you mean hold?
             plan: [{fault: kill, hold: 1s}]        | line 2: an entry of plan needs a fault with its target
             plan: []                               | line 2: plan has no faults
+            workload: regster                      | line 2: workload (regster) is not known
+            faults: [kill, pase]                   | line 2: fault (pase) is not known
+            plan: [{fault: kil@one, hold: 1s}]     | line 2: fault (kil) is not known
+            expect: stale-raed                     | line 2: expect (stale-raed) is not a known guarantee or anomaly; did you mean stale-read?
             nodes: three                           | line 2: nodes (three) is not a valid number
             nodes: [3]                             | line 2: nodes must be a single value
             nodes:                                 | line 2: nodes has no value

@@ -98,6 +98,6 @@ public final class LessonPages {
         if (experiment instanceof Experiment.Stepped stepped) {
             return "\n```\n" + stepped.command() + "\n```\n";
         }
-        return experiment instanceof ClusterRun run ? "\n```\n./schism test " + run.arguments() + "\n```\n" : "";
+        return experiment instanceof ClusterRun run ? "\n```\n" + run.command() + "\n```\n" : "";
     }
 }

@@ -166,7 +166,7 @@ final class DeliveryCheck extends ApplicationCheck<DeliveryCheck.Watch> {
         Change twin = change.value() == null ? null : byValue.put(change.value(), change);
         if (twin != null) {
             findings.add(
-                    Anomaly.of("duplicate-write"),
+                    LibraryAnomalies.DUPLICATE_WRITE,
                     "Write applied twice: " + twin + " also took effect at revision " + change.revision(),
                     operations(twin.source(), change.source()),
                     Map.of());

@@ -41,11 +41,7 @@ public final class RunOptions {
      * @throws IllegalArgumentException if a value is not allowed
      */
     public RunConfiguration build() {
-        for (String name : test.get(TestKey.NEEDS)) {
-            if (TestKey.named(name).filter(test::has).isEmpty()) {
-                throw new IllegalArgumentException("the test needs --" + name + "; add --" + name + " VALUE");
-            }
-        }
+        test.requireNeedsIn(test);
         if (test.has(TestKey.AGAINST)) {
             throw new IllegalArgumentException(
                     "one real-time run cannot compare builds; remove the key against, or use explore or nightly");
@@ -103,7 +99,7 @@ public final class RunOptions {
         return test.has(TestKey.ENDPOINTS) ? registry.environmentForEndpoints() : registry.defaultEnvironment();
     }
 
-    private DatabaseProvider selectedSystem(Plugins registry) {
+    DatabaseProvider selectedSystem(Plugins registry) {
         if (customSystem != null) {
             return customSystem;
         }

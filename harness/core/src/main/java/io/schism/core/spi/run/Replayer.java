@@ -12,6 +12,7 @@ import io.schism.results.spi.viewer.ViewerRecording;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -127,6 +128,11 @@ public interface Replayer {
          * @throws IllegalArgumentException if the binary, a setting or an option is rejected
          */
         Trial play(Optional<String> binary);
+
+        /** Returns the time for which a trial runs its load, if that is known. */
+        default Duration duration() {
+            return Duration.ZERO;
+        }
 
         /** Returns how many trials it may take to fail once, if that has been measured. */
         default int attempts() {

@@ -37,10 +37,15 @@ final class LessonRuns implements Playthrough.ExperimentRunner {
 
     /** Returns the configuration of one attempt at an experiment. */
     private static RunConfiguration configuration(ClusterRun run, int attempt, Path runs) {
-        TestSpec test = run.test().with(TestKey.SEED, (long) attempt).with(TestKey.RUNS, runs.toString());
+        TestSpec options = TestSpec.EMPTY.with(TestKey.SEED, (long) attempt).with(TestKey.RUNS, runs.toString());
         List<String> command = new ArrayList<>(List.of(CommandLine.launcher(), "test"));
-        command.addAll(test.arguments());
-        return new RunOptions().with(test).commandLine(command).build();
+        command.addAll(run.arguments());
+        command.addAll(options.arguments());
+        return new RunOptions()
+                .with(run.test())
+                .with(options)
+                .commandLine(command)
+                .build();
     }
 
     @Override

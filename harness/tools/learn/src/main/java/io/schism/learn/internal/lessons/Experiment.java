@@ -1,10 +1,15 @@
 package io.schism.learn.internal.lessons;
 
+import io.schism.core.spi.run.Replayer;
+import io.schism.core.spi.run.TrialSeries;
 import io.schism.results.spec.TestKey;
 import io.schism.results.spec.TestSpec;
+import io.schism.results.spi.report.CommandLine;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.Set;
+import java.util.function.IntFunction;
 
 /** An experiment that a lesson runs to answer a question. Immutable. */
 public sealed interface Experiment {
@@ -42,18 +47,38 @@ public sealed interface Experiment {
      * A run on real servers.
      *
      * @param test the test, without the seed and the run directory
+     * @param arguments the arguments of {@code schism test} that run it
      * @param requiredEvent the event that must occur for a valid run to be conclusive
      */
-    record ClusterRun(TestSpec test, RequiredEvent requiredEvent, Outcome expected) implements Experiment {
+    record ClusterRun(TestSpec test, List<String> arguments, RequiredEvent requiredEvent, Outcome expected)
+            implements Experiment {
         /** Approximate time for startup, shutdown and checking on two cores, in seconds. */
         private static final int OVERHEAD_SECONDS = 14;
 
         /** The keys that {@code schism play} also takes. */
         private static final Set<TestKey<?>> PLAYABLE = Set.of(TestKey.SYSTEM, TestKey.NODES, TestKey.SET);
 
-        /** Returns the options of {@code schism test} that run it. */
-        public String arguments() {
-            return String.join(" ", test.arguments());
+        /** Returns the command that runs it. */
+        public String command() {
+            return "./schism test " + CommandLine.of(arguments);
+        }
+
+        /**
+         * Runs it until it has the expected outcome or the attempts run out, and returns the last result. An unexpectedly invalid
+         * run is never retried, because that could hide a violation.
+         */
+        LessonResult observe(IntFunction<LessonResult> attempt) {
+            TrialSeries<LessonResult> series = new TrialSeries<>(
+                    number -> Optional.of(attempt.apply(number)), this::finding, Playthrough.MAX_ATTEMPTS);
+            series.playUntil(tally -> tally.conclusive() > 0);
+            return series.last();
+        }
+
+        private Replayer.Finding finding(LessonResult result) {
+            if (result.outcome() == Outcome.INVALID) {
+                return Replayer.Finding.FAILED;
+            }
+            return result.outcome() == expected ? Replayer.Finding.PASSED : Replayer.Finding.INCONCLUSIVE;
         }
 
         /** Returns the approximate duration of the run. */

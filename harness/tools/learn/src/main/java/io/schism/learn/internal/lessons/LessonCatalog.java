@@ -1,5 +1,7 @@
 package io.schism.learn.internal.lessons;
 
+import io.schism.results.spec.TestFile;
+import io.schism.results.spec.TestSpec;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -55,7 +57,7 @@ public final class LessonCatalog {
                     .ifPresent(markdown -> texts.put(language, new LessonFile(markdown).texts()));
         }
         try {
-            return new Lesson(number, english.scenes(this::schedule), texts);
+            return new Lesson(number, english.scenes(this), texts);
         } catch (IllegalArgumentException e) {
             throw new IllegalArgumentException(number + ".md: " + e.getMessage(), e);
         }
@@ -68,6 +70,11 @@ public final class LessonCatalog {
      */
     public String schedule(String name) {
         return text(name).orElseThrow(() -> new IllegalArgumentException("the lessons have no file " + name));
+    }
+
+    /** Reads a test file, or throws an {@link IllegalArgumentException}. */
+    TestSpec test(String name) {
+        return own(name).map(TestFile::read).orElseGet(() -> TestFile.parse(schedule(name)));
     }
 
     /** Returns the lecturer's directory, if there is one. */

@@ -8,6 +8,8 @@ import io.schism.learn.internal.lessons.Experiment.Stepped;
 import io.schism.learn.internal.lessons.Lesson.Prediction;
 import io.schism.learn.internal.lessons.Lesson.Remedy;
 import io.schism.learn.internal.lessons.Lesson.Scene;
+import io.schism.results.spec.TestFile;
+import io.schism.results.spec.TestKey;
 import io.schism.results.spec.TestSpec;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -15,7 +17,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.function.UnaryOperator;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -28,6 +29,7 @@ final class LessonFile {
     private static final Pattern CHOICE = Pattern.compile("- \\[([ x])] (.+)");
     private static final Pattern EXPERIMENT =
             Pattern.compile("Experiment(?: \\(([a-z-]+)(?:, after ([a-z-]+))?\\))?: (.+)");
+    private static final Pattern TEST = Pattern.compile("([\\w-]+\\.yaml)(?: with (.+))?");
     private static final int MAX_CHOICES = 4;
 
     private final Map<String, String> texts = new LinkedHashMap<>();
@@ -98,10 +100,10 @@ final class LessonFile {
     /**
      * Returns the questions.
      *
-     * @param schedules returns the text of a schedule file
+     * @param files has the tests and schedules that the lesson names
      * @throws IllegalArgumentException if a part of the lesson is missing
      */
-    List<Scene> scenes(UnaryOperator<String> schedules) {
+    List<Scene> scenes(LessonCatalog files) {
         Stream.of("title", "chapter", "introduction", "summary")
                 .forEach(key -> require(texts.containsKey(key), "the " + key));
         require(!answers.isEmpty(), "a question");
@@ -120,34 +122,43 @@ final class LessonFile {
                         texts.containsKey(choice + ".why") || (!remedy && letter == answer),
                         "an explanation of each choice" + where);
                 if (remedy) {
-                    changes.add(experiment(choice, where, schedules));
+                    changes.add(experiment(choice, where, files));
                 }
             }
             scenes.add(
                     remedy
                             ? new Remedy(name, answer, changes)
-                            : new Prediction(name, answer, experiment(name, where, schedules)));
+                            : new Prediction(name, answer, experiment(name, where, files)));
         });
         return scenes;
     }
 
-    private Experiment experiment(String key, String where, UnaryOperator<String> schedules) {
+    private Experiment experiment(String key, String where, LessonCatalog files) {
         Matcher line = experiments.get(key);
         if (line == null) {
             throw new IllegalArgumentException("expected an experiment for the question, or for each choice" + where);
         }
         Outcome expected = line.group(1) == null ? Outcome.VALID : constant(Outcome.values(), line.group(1));
         String what = line.group(3);
-        if (what.startsWith("test ")) {
+        Matcher file = TEST.matcher(what);
+        if (file.matches()) {
             RequiredEvent event =
                     line.group(2) == null ? RequiredEvent.FAULTS : constant(RequiredEvent.values(), line.group(2));
-            return new ClusterRun(TestSpec.parse(what.substring("test ".length())), event, expected);
+            TestSpec changes = file.group(2) == null ? TestSpec.EMPTY : TestFile.parse(file.group(2));
+            TestSpec test = files.test(file.group(1)).overriddenBy(changes).without(TestKey.SEED, TestKey.RUNS);
+            require(test.has(TestKey.SYSTEM), "a system in " + file.group(1));
+            require(changes.inlinePlan().isEmpty(), "a test file of its own for another list of faults" + where);
+            List<String> arguments = test.inlinePlan().isEmpty()
+                    ? test.arguments()
+                    : Stream.concat(Stream.of(file.group(1)), changes.arguments().stream())
+                            .toList();
+            return new ClusterRun(test, arguments, event, expected);
         }
         if (what.startsWith("history ")) {
             return new HandWritten(List.of(what.substring("history ".length()).split(", ")), expected);
         }
-        require(what.matches("[\\w-]+\\.schedule"), "NAME.schedule as the experiment" + where);
-        return new Stepped(what, schedules.apply(what), expected);
+        require(what.matches("[\\w-]+\\.schedule"), "NAME.yaml or NAME.schedule as the experiment" + where);
+        return new Stepped(what, files.schedule(what), expected);
     }
 
     private static <E extends Enum<E>> E constant(E[] constants, String id) {

@@ -178,7 +178,7 @@ public final class LessonSite {
                 recorded.software(),
                 experiment instanceof Stepped stepped
                         ? stepped.command()
-                        : experiment instanceof ClusterRun run ? "./schism test " + run.arguments() : "",
+                        : experiment instanceof ClusterRun run ? run.command() : "",
                 experiment instanceof ClusterRun run ? run.playCommand() : "",
                 recorded.lines().stream()
                         .map(line -> new Sentence(line.time(), line.text(phrases)))

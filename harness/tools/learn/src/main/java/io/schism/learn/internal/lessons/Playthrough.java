@@ -150,36 +150,31 @@ public final class Playthrough {
         return answer.map(order::key).orElse(scene.correctChoice());
     }
 
-    /**
-     * Runs the experiment until it has the expected outcome or the attempts run out. An unexpectedly invalid run is
-     * never retried, because that could hide a violation.
-     */
+    /** Runs the experiment, and tells the learner if it does not have the expected outcome. */
     private Optional<LessonResult> observe(Experiment experiment) {
-        for (int attempt = 1; attempt <= MAX_ATTEMPTS; attempt++) {
-            LessonResult observation = attempt(experiment, attempt);
-            if (observation.outcome() == experiment.expected()) {
-                return Optional.of(observation);
-            }
-            if (observation.outcome() == Outcome.INVALID) {
-                show(observation);
-                print("not-expected");
-                return Optional.empty();
-            }
-            if (attempt < MAX_ATTEMPTS) {
-                print("again");
-            }
+        LessonResult observation = run(experiment);
+        if (observation.outcome() == experiment.expected()) {
+            return Optional.of(observation);
         }
-        print("not-shown", MAX_ATTEMPTS);
+        if (observation.outcome() == Outcome.INVALID) {
+            show(observation);
+            print("not-expected");
+        } else {
+            print("not-shown", MAX_ATTEMPTS);
+        }
         return Optional.empty();
     }
 
-    private LessonResult attempt(Experiment experiment, int attempt) {
-        if (experiment instanceof Stepped stepped) {
-            return replay(stepped);
+    private LessonResult run(Experiment experiment) {
+        if (experiment instanceof ClusterRun run) {
+            return run.observe(attempt -> {
+                if (attempt > 1) {
+                    print("again");
+                }
+                return runner.attempt(run, attempt);
+            });
         }
-        return experiment instanceof HandWritten written
-                ? WrittenHistory.of(written)
-                : runner.attempt((ClusterRun) experiment, attempt);
+        return experiment instanceof Stepped stepped ? replay(stepped) : WrittenHistory.of((HandWritten) experiment);
     }
 
     /** Tells a schedule by its comments. Its recording has shown the expected outcome. */

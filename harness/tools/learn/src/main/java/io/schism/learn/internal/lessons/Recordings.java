@@ -10,6 +10,8 @@ import io.schism.learn.internal.lessons.Experiment.HandWritten;
 import io.schism.learn.internal.lessons.Experiment.Outcome;
 import io.schism.learn.internal.lessons.Experiment.Stepped;
 import io.schism.learn.internal.lessons.Phrases.Phrase;
+import io.schism.results.spec.TestFile;
+import io.schism.results.spec.TestSpec;
 import io.schism.results.spi.store.Json;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
@@ -76,9 +78,13 @@ public final class Recordings {
                         .lines()
                         .filter(line -> !line.isBlank() && !line.startsWith("#"))
                         .collect(Collectors.joining("\n"))
-                : ((ClusterRun) experiment).arguments();
+                : identity(((ClusterRun) experiment).test());
         UUID hash = UUID.nameUUIDFromBytes((ran + experiment.expected()).getBytes(StandardCharsets.UTF_8));
         return "recordings/" + hash.toString().substring(0, 8) + ".json.gz";
+    }
+
+    private static String identity(TestSpec test) {
+        return test.inlinePlan().isPresent() ? TestFile.format(test) : String.join(" ", test.arguments());
     }
 
     /**
@@ -133,13 +139,8 @@ public final class Recordings {
                     played.recording(),
                     played.moments().stream().map(Stepwise.Moment::timers).toList());
         }
-        for (int attempt = 1; attempt <= Playthrough.MAX_ATTEMPTS; attempt++) {
-            LessonResult result = runner.attempt((ClusterRun) experiment, attempt);
-            if (result.outcome() == experiment.expected() || result.outcome() == Outcome.INVALID) {
-                return of(result, experiment).orElseThrow(() -> unexpected(experiment));
-            }
-        }
-        throw unexpected(experiment);
+        ClusterRun run = (ClusterRun) experiment;
+        return of(run.observe(attempt -> runner.attempt(run, attempt)), run).orElseThrow(() -> unexpected(run));
     }
 
     private static Optional<Recorded> of(LessonResult result, Experiment experiment) {
@@ -155,7 +156,7 @@ public final class Recordings {
     private static EnvironmentException unexpected(Experiment experiment) {
         String what = experiment instanceof Stepped stepped
                 ? stepped.name()
-                : experiment instanceof ClusterRun run ? "test " + run.arguments() : "a hand-written history";
+                : experiment instanceof ClusterRun run ? run.command() : "a hand-written history";
         return new EnvironmentException(
                 what + " did not end as " + experiment.expected().id() + "; correct it, or the outcome in the lesson");
     }

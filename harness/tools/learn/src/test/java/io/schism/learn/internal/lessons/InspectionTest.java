@@ -136,7 +136,7 @@ class InspectionTest {
                 new RunRecord(info, History.of(operations), List.of(partition), result, List.of(), List.of(roles));
         Outcome expected = result.verdict() == Verdict.VALID ? Outcome.VALID : Outcome.INVALID;
         return Inspection.of(
-                new ClusterRun(TestSpec.EMPTY, requiredEvent, expected),
+                new ClusterRun(TestSpec.EMPTY, List.of(), requiredEvent, expected),
                 new RunOutcome(Path.of("run"), RunVerdict.of(result), record));
     }
 }

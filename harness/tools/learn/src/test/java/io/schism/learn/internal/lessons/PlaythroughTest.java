@@ -19,12 +19,12 @@ import org.junit.jupiter.api.Test;
 
 /** Tests the flow of a lesson with scripted experiment outcomes. */
 class PlaythroughTest {
-    private static final Experiment BROKEN =
-            new ClusterRun(TestSpec.EMPTY.with(TestKey.WORKLOAD, "broken"), RequiredEvent.FAULTS, Outcome.INVALID);
+    private static final Experiment BROKEN = new ClusterRun(
+            TestSpec.EMPTY.with(TestKey.WORKLOAD, "broken"), List.of(), RequiredEvent.FAULTS, Outcome.INVALID);
     private static final Experiment STILL_BROKEN = new ClusterRun(
-            TestSpec.EMPTY.with(TestKey.WORKLOAD, "still broken"), RequiredEvent.FAULTS, Outcome.INVALID);
-    private static final Experiment FIXED =
-            new ClusterRun(TestSpec.EMPTY.with(TestKey.WORKLOAD, "fixed"), RequiredEvent.FAULTS, Outcome.VALID);
+            TestSpec.EMPTY.with(TestKey.WORKLOAD, "still broken"), List.of(), RequiredEvent.FAULTS, Outcome.INVALID);
+    private static final Experiment FIXED = new ClusterRun(
+            TestSpec.EMPTY.with(TestKey.WORKLOAD, "fixed"), List.of(), RequiredEvent.FAULTS, Outcome.VALID);
     private static final Lesson LESSON = new Lesson(
             3,
             List.of(new Prediction("q1", 'b', BROKEN), new Remedy("q2", 'b', List.of(STILL_BROKEN, FIXED))),

@@ -7,14 +7,13 @@ import io.schism.api.system.SystemOptions;
 import io.schism.checkers.spi.Formats;
 import io.schism.core.spi.plugin.Plugins;
 import io.schism.core.spi.run.Replayer;
-import io.schism.core.spi.run.Replayer.Finding;
-import io.schism.results.spi.store.JsonLines;
+import io.schism.core.spi.run.TrialRunner;
+import io.schism.core.spi.run.TrialSeries;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
@@ -29,12 +28,10 @@ import java.util.function.Consumer;
 public final class Bisect {
 
     private final List<String> binaries;
-    private final Path directory;
-    private final Duration budget;
+    private final Path log;
     private final Consumer<String> progress;
-    private final Replayer.Recording recording;
-    private final NoisyBisection search;
-    private volatile boolean stopped;
+    private final TrialRunner trials;
+    private final List<TrialSeries<Replayer.Trial>> versions;
 
     /**
      * The result of a search.
@@ -43,13 +40,6 @@ public final class Bisect {
      * @param lines the runs per version and the conclusion, as plain text
      */
     public record Result(boolean found, List<String> lines) {}
-
-    /** A line of the log. */
-    private record LoggedRun(String binary, Finding trial, String directory) {
-        LoggedRun {
-            Objects.requireNonNull(trial, "trial");
-        }
-    }
 
     /**
      * Prepares a search.
@@ -72,13 +62,13 @@ public final class Bisect {
                     "--binaries needs at least two different versions, oldest first, such as 3.5,3.6,3.7");
         }
         binaries.forEach(binary -> requireAvailable(plugins.system(recording.system()), binary));
-        this.recording = recording;
         this.binaries = List.copyOf(binaries);
-        this.directory = directory;
-        this.budget = budget;
+        this.log = directory.resolve("trials.jsonl");
         this.progress = progress;
-
-        this.search = new NoisyBisection(binaries.size());
+        this.trials = new TrialRunner(progress, Optional.of(budget), Optional.of(log));
+        this.versions = binaries.stream()
+                .map(binary -> trials.series(binary, binary, recording, Optional.of(binary)))
+                .toList();
     }
 
     private static void requireAvailable(DatabaseProvider system, String binary) {
@@ -94,40 +84,27 @@ public final class Bisect {
 
     /** Searches until the first bad version is known with enough confidence, or the budget is spent. */
     public Result run() {
-        long startNanos = System.nanoTime();
-
-        List<LoggedRun> logged = JsonLines.read(logFile(), LoggedRun.class).stream()
-                .filter(run -> binaries.contains(run.binary) && run.trial != Finding.INCONCLUSIVE)
-                .toList();
-        logged.forEach(run -> search.record(binaries.indexOf(run.binary), run.trial));
+        int logged = versions.stream()
+                .mapToInt(version -> version.tally().conclusive())
+                .sum();
         progress.accept("searching " + Formats.count(binaries.size(), "version")
-                + (logged.isEmpty() ? "" : "; reusing " + Formats.count(logged.size(), "run") + " from " + logFile()));
-        while (search.next().isPresent() && !stopped && System.nanoTime() - startNanos < budget.toNanos()) {
-            attempt(search.next().getAsInt());
+                + (logged == 0 ? "" : "; reusing " + Formats.count(logged, "run") + " from " + log));
+        while (true) {
+            NoisyBisection search =
+                    new NoisyBisection(versions.stream().map(TrialSeries::tally).toList());
+            if (search.next().isEmpty()
+                    || !versions.get(search.next().getAsInt()).playOnce()) {
+                return result(search);
+            }
         }
-        return result();
     }
 
     /** Stops the current run and the search. */
     public void stop() {
-        stopped = true;
-        recording.stop();
+        trials.stop();
     }
 
-    private void attempt(int version) {
-        String binary = binaries.get(version);
-        Replayer.Trial trial = recording.play(Optional.of(binary));
-        JsonLines.add(
-                logFile(),
-                new LoggedRun(
-                        binary,
-                        trial.finding(),
-                        trial.directory().map(Path::toString).orElse("")));
-        search.record(version, trial.finding());
-        progress.accept(binary + "  " + trial.describe());
-    }
-
-    private Result result() {
+    private Result result(NoisyBisection search) {
         List<String> lines = new ArrayList<>();
         int width = binaries.stream().mapToInt(String::length).max().orElseThrow();
         for (int i = 0; i < binaries.size(); i++) {
@@ -141,14 +118,14 @@ public final class Bisect {
         lines.add("");
         OptionalInt bad = search.oldestBad();
         boolean found = search.next().isEmpty() && bad.orElse(0) > 0 && search.oldestSuspect() == bad.getAsInt();
-        lines.add(conclusion());
+        lines.add(conclusion(search));
 
         return new Result(found, lines);
     }
 
-    private String conclusion() {
-        String ended =
-                "The search " + (stopped ? "was stopped" : "ran out of time") + "; run the same command to resume it.";
+    private String conclusion(NoisyBisection search) {
+        String ended = "The search " + (trials.stopped() ? "was stopped" : "ran out of time")
+                + "; run the same command to resume it.";
         if (search.oldestBad().isEmpty()) {
             return search.next().isPresent()
                     ? ended
@@ -169,9 +146,5 @@ public final class Bisect {
         return search.next().isPresent()
                 ? "So far, the first bad version is " + binaries.get(bad) + confidence + " " + ended
                 : "The first bad version is " + binaries.get(bad) + confidence;
-    }
-
-    private Path logFile() {
-        return directory.resolve("trials.jsonl");
     }
 }

@@ -1,7 +1,9 @@
 package io.schism.nightly.internal.campaign;
 
-import io.schism.core.spi.run.Replayer.Finding;
+import io.schism.core.spi.run.Tally;
+import io.schism.core.spi.run.TrialSeries;
 import java.util.Arrays;
+import java.util.List;
 import java.util.OptionalInt;
 import java.util.stream.IntStream;
 
@@ -9,7 +11,7 @@ import java.util.stream.IntStream;
  * Finds the first bad version when a bad version fails only in some runs. Assumes that versions before it never fail,
  * and that it and all later ones fail at one unknown rate. With uniform priors on the version and the rate, the next
  * run goes to the median of the posterior (Horstein, "Sequential transmission using noiseless feedback", IEEE
- * Transactions on Information Theory 9(3), 1963). Versions are numbered from 0, oldest first. Not thread-safe.
+ * Transactions on Information Theory 9(3), 1963). Versions are numbered from 0, oldest first. Immutable.
  */
 final class NoisyBisection {
     /** The posterior probability at which the search ends. */
@@ -18,40 +20,28 @@ final class NoisyBisection {
     /** The number of passing runs of the newest version after which the failure counts as not reproducible. */
     private static final int MAX_PASSES_OF_NEWEST = 10;
 
-    /** The number of consecutive inconclusive runs after which a version is skipped. */
-    private static final int MAX_INCONCLUSIVE = 3;
+    private final List<Tally> tallies;
 
-    private final int[] failed;
-    private final int[] passed;
-    private final int[] inconclusiveInARow;
-
-    NoisyBisection(int versions) {
-        failed = new int[versions];
-        passed = new int[versions];
-        inconclusiveInARow = new int[versions];
-    }
-
-    void record(int version, Finding trial) {
-        failed[version] += trial == Finding.FAILED ? 1 : 0;
-        passed[version] += trial == Finding.PASSED ? 1 : 0;
-        inconclusiveInARow[version] = trial == Finding.INCONCLUSIVE ? inconclusiveInARow[version] + 1 : 0;
+    /** Assesses the trials so far, given the tally of each version. */
+    NoisyBisection(List<Tally> tallies) {
+        this.tallies = List.copyOf(tallies);
     }
 
     int failed(int version) {
-        return failed[version];
+        return tallies.get(version).failed();
     }
 
     int passed(int version) {
-        return passed[version];
+        return tallies.get(version).passed();
     }
 
     boolean skipped(int version) {
-        return inconclusiveInARow[version] >= MAX_INCONCLUSIVE;
+        return tallies.get(version).inconclusiveInARow() >= TrialSeries.MAX_INCONCLUSIVE;
     }
 
     /** Returns the oldest version that has failed. */
     OptionalInt oldestBad() {
-        return IntStream.range(0, failed.length).filter(i -> failed[i] > 0).findFirst();
+        return IntStream.range(0, tallies.size()).filter(i -> failed(i) > 0).findFirst();
     }
 
     /** Returns the oldest version that could be the first bad one only because those from it on were skipped. */
@@ -71,8 +61,8 @@ final class NoisyBisection {
     /** Returns the version to run next; empty if the search has ended. */
     OptionalInt next() {
         if (oldestBad().isEmpty()) {
-            int newest = failed.length - 1;
-            return skipped(newest) || passed[newest] >= MAX_PASSES_OF_NEWEST
+            int newest = tallies.size() - 1;
+            return skipped(newest) || passed(newest) >= MAX_PASSES_OF_NEWEST
                     ? OptionalInt.empty()
                     : OptionalInt.of(newest);
         }
@@ -95,14 +85,15 @@ final class NoisyBisection {
 
     /** Returns the probability of being the first bad version, for each version up to the oldest that failed. */
     private double[] posterior() {
-        int failures = Arrays.stream(failed).sum();
+        int failures = tallies.stream().mapToInt(Tally::failed).sum();
         double[] weights = new double[oldestBad().orElseThrow() + 1];
-        int passes = Arrays.stream(passed).skip(weights.length).sum();
+        int passes =
+                tallies.stream().mapToInt(Tally::passed).skip(weights.length).sum();
         // The likelihood is the beta function B(failures + 1, passes + 1) of the runs on bad versions. Only its ratios
         // matter, and one more pass multiplies it by (passes + 1) / (failures + passes + 2).
         double weight = 1;
         for (int version = weights.length - 1; version >= 0; version--) {
-            for (int i = 0; i < passed[version]; i++, passes++) {
+            for (int i = 0; i < passed(version); i++, passes++) {
                 weight *= (passes + 1.0) / (failures + passes + 2.0);
             }
             weights[version] = weight;

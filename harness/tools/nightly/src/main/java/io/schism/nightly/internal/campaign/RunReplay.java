@@ -15,6 +15,7 @@ import io.schism.results.Assessment;
 import io.schism.results.Failure;
 import io.schism.results.spec.Expectation;
 import io.schism.results.spec.FaultPlan;
+import io.schism.results.spec.TestFile;
 import io.schism.results.spec.TestKey;
 import io.schism.results.spec.TestSpec;
 import io.schism.results.spi.file.DirectoryTree;
@@ -23,8 +24,10 @@ import io.schism.results.spi.store.RunStore;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -35,6 +38,8 @@ import org.jspecify.annotations.Nullable;
 
 /** Plays a {@link RunReproducer} with {@code schism test} in a child process, and compares that run with it. */
 final class RunReplay implements Replayer.Recording {
+    private static final String CONDITIONS = "conditions";
+
     private final RunReproducer reproducer;
     private final Options options;
     private volatile Optional<RunProcess> playing = Optional.empty();
@@ -57,6 +62,18 @@ final class RunReplay implements Replayer.Recording {
     @Override
     public boolean lockStep() {
         return false;
+    }
+
+    @Override
+    public Duration duration() {
+        return reproducer.timeLimit();
+    }
+
+    /** Returns the {@linkplain RecordedIncident#conditionsIn conditions} that a trial has met. */
+    static List<String> conditionsOf(Trial trial) {
+        return trial.details().get(CONDITIONS) instanceof List<?> ids
+                ? ids.stream().map(String::valueOf).toList()
+                : List.of();
     }
 
     /** Stops at the first violation. If that is not the recorded one, which it may have cut off, plays to the end. */
@@ -85,6 +102,7 @@ final class RunReplay implements Replayer.Recording {
                 if (process.rejectedArguments()) {
                     throw new IllegalArgumentException(outcome.reason());
                 }
+                Optional.ofNullable(outcome.directory()).ifPresent(this::storeAsReproducer);
                 return assess(outcome);
             } finally {
                 DirectoryTree.remove(scratch);
@@ -102,12 +120,7 @@ final class RunReplay implements Replayer.Recording {
 
     private TestSpec test(Optional<String> binary) {
         TestSpec given = options.overrides().withOptional(TestKey.BINARY, binary);
-        for (String name : reproducer.test().get(TestKey.NEEDS)) {
-            if (TestKey.named(name).filter(given::has).isEmpty()) {
-                throw new IllegalArgumentException("the recording had --" + name
-                        + ", which a replay takes only from you; add --" + name + " VALUE");
-            }
-        }
+        reproducer.test().requireNeedsIn(given);
         TestSpec test = reproducer.test().withDefault(TestKey.SYSTEM, system());
         if (!comparedFaults().isEmpty()) {
             // The comparison decides which faults are needed, so the run must not.
@@ -116,6 +129,18 @@ final class RunReplay implements Replayer.Recording {
                     .toList()));
         }
         return test.overriddenBy(given).without(TestKey.EXPECT, TestKey.NEEDS);
+    }
+
+    /** Restores what {@link #test} has removed, so that the run's test file replays as strictly as this reproducer. */
+    private void storeAsReproducer(Path run) {
+        Path file = run.resolve(TestFile.NAME);
+        if (reproducer.test().has(TestKey.EXPECT) && Files.isRegularFile(file)) {
+            TestSpec requested = reproducer.test().overriddenBy(options.overrides());
+            RunStore.open(run)
+                    .writeTest(TestFile.read(file)
+                            .withOptional(TestKey.PLAN, requested.inlinePlan().map(FaultPlan.class::cast))
+                            .with(TestKey.EXPECT, reproducer.expected()));
+        }
     }
 
     /** Returns the faults that a run must repeat to say anything about the expected failure. */
@@ -224,13 +249,10 @@ final class RunReplay implements Replayer.Recording {
         divergence.ifPresent(description -> summary.add("differs " + description));
         run.filter(directory -> card.isEmpty())
                 .ifPresent(directory -> summary.add("report  " + directory.reportFile()));
-        return new Trial(
-                finding,
-                verdict,
-                reason,
-                divergence,
-                run.map(RunDirectory::path),
-                summary,
-                card.<Map<String, Object>>map(found -> Map.of("id", found.id())).orElse(Map.of()));
+        Map<String, Object> details = new LinkedHashMap<>();
+        card.ifPresent(found -> details.put("id", found.id()));
+        run.flatMap(RunDirectory::readVerdict)
+                .ifPresent(result -> details.put(CONDITIONS, RecordedIncident.conditionsIn(result)));
+        return new Trial(finding, verdict, reason, divergence, run.map(RunDirectory::path), summary, details);
     }
 }

@@ -1,8 +1,10 @@
 package io.schism.nightly.internal.campaign;
 
 import io.schism.api.bugs.KnownBug;
+import io.schism.core.spi.options.TestNames;
 import io.schism.core.spi.plugin.Plugins;
 import io.schism.core.spi.run.Replayer;
+import io.schism.nemesis.input.InputValue;
 import io.schism.results.RunInfo;
 import io.schism.results.spec.TestFile;
 import io.schism.results.spec.TestKey;
@@ -26,7 +28,7 @@ public final class RunReplayer implements Replayer {
         }
         Optional<RunReproducer> reproducer = Files.isDirectory(path) || RunStore.isFaultLog(path)
                 ? readRun(path, options.plugins())
-                : readTest(path, options.plugins()).map(RunReproducer::untrusted);
+                : readTest(path, options).map(RunReproducer::untrusted);
         reproducer.ifPresent(found -> found.validate(options));
         return reproducer.map(found -> new RunReplay(found, options));
     }
@@ -39,13 +41,14 @@ public final class RunReplayer implements Replayer {
                 : Optional.of(new RecordedIncident(plugins, run, Optional.empty()).whole());
     }
 
-    private static Optional<TestSpec> readTest(Path path, Plugins plugins) throws IOException {
+    private static Optional<TestSpec> readTest(Path path, Options options) throws IOException {
+        Plugins plugins = options.plugins();
         if (path.toString().startsWith(TestSpec.BUILTIN)) {
             return Optional.of(Replayer.testOfPlan(plugins, path));
         }
         String text = new String(Files.readAllBytes(path), StandardCharsets.UTF_8);
         if (TestFile.hasExtension(path)) {
-            return Optional.of(TestFile.parse(text));
+            return Optional.of(TestNames.read(InputValue.parse(text), options.overrides(), plugins));
         }
         return text.stripLeading().startsWith("{") ? Optional.of(Replayer.testOfPlan(plugins, path)) : Optional.empty();
     }

@@ -62,7 +62,12 @@ record RunReproducer(TestSpec test) {
         // Only a recording, which describes its violation, says that no known bug explained it.
         boolean recordedAsNew = bug.isEmpty() && !expected().violation().isEmpty();
         return (Fingerprint.guarantee(failure).equals(guarantee)
-                        || failure.anomaly().id().equals(guarantee))
+                        || failure.anomaly().id().equals(guarantee)
+                        || (failure.checker() + ": " + failure.anomaly()).equals(guarantee)
+                        || failure.anomaly()
+                                .systemFailure()
+                                .filter(kind -> kind.id().equals(guarantee))
+                                .isPresent())
                 && (!recordedAsNew || failure.bug().isEmpty());
     }
 

@@ -6,6 +6,9 @@ import io.schism.core.spi.plugin.Plugins;
 import io.schism.core.spi.run.Replayer.Finding;
 import io.schism.core.spi.run.Replayer.Options;
 import io.schism.core.spi.run.Replayer.Trial;
+import io.schism.core.spi.run.Tally;
+import io.schism.core.spi.run.TrialRunner;
+import io.schism.core.spi.run.TrialSeries;
 import io.schism.nightly.internal.campaign.RecordedIncident.Selection;
 import io.schism.nightly.internal.report.CampaignRun;
 import io.schism.results.RunInfo;
@@ -14,9 +17,7 @@ import io.schism.results.spec.TestKey;
 import io.schism.results.spec.TestSpec;
 import io.schism.results.spi.report.CommandLine;
 import io.schism.results.spi.store.AtomicFile;
-import io.schism.results.spi.store.JsonLines;
 import io.schism.results.spi.store.RunDirectory;
-import io.schism.results.spi.store.RunStore;
 import io.schism.workloads.SessionWorkload;
 import io.schism.workloads.Workload;
 import java.nio.charset.StandardCharsets;
@@ -26,10 +27,11 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.Deque;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
@@ -58,7 +60,6 @@ public final class RunShrinker {
     /** The request timeout under a lighter load. A longer one can block all of its few clients until a fault ends. */
     private static final Duration LIGHT_CALL_TIMEOUT = Duration.ofMillis(500);
 
-    private static final int MAX_INCONCLUSIVE = 3;
     private static final int RECENT_FAULTS = 4;
     private static final int FEW_FAULTS = 2;
     private static final int MIN_NODES = 3;
@@ -66,33 +67,24 @@ public final class RunShrinker {
     /** A workload with more clients per node than this still works with half of them. */
     private static final int FEW_CLIENTS_PER_NODE = 10;
 
+    /** Fewer clients per node than this hardly overlap. */
+    private static final int MIN_CLIENTS_PER_NODE = 4;
+
+    private static final int CLIENT_DIVISOR = 4;
+
     private final RecordedIncident incident;
     private final Options options;
     private final Optional<String> binary;
     private final Path file;
-    private final Path log;
-    private final Duration budget;
     private final Consumer<String> progress;
-    private final List<LoggedTrial> trials;
+    private final TrialRunner trials;
+    private final Map<RunReproducer, TrialSeries<Trial>> series = new HashMap<>();
     private final List<Selection> tooSmall = new ArrayList<>();
 
     /** The selections that have failed, smallest first. */
     private final Deque<Selection> failing = new ArrayDeque<>();
 
-    private final long startNanos = System.nanoTime();
-    private volatile boolean stopped;
-    private volatile Optional<RunReplay> playing = Optional.empty();
     private Optional<RunReproducer> announced = Optional.empty();
-
-    /** A line of the log. {@code key} identifies the reproducer and the binary. */
-    private record LoggedTrial(String key, Finding finding, List<String> conditions) {}
-
-    /** The trials of one selection. Those that were inconclusive are not among the {@code runs}. */
-    private record Tally(int failed, int runs, int inconclusive) {
-        double rate() {
-            return runs == 0 ? 0 : (double) failed / runs;
-        }
-    }
 
     /**
      * The result of a search.
@@ -144,12 +136,8 @@ public final class RunShrinker {
         this.options = options;
         this.binary = binary;
         this.file = run.resolve(CampaignRun.shrunkFile(incident.id()));
-        this.log = file.resolveSibling("trials.jsonl");
-        this.budget = budget;
         this.progress = progress;
-        this.trials = new ArrayList<>(JsonLines.read(log, LoggedTrial.class));
-        // The machine may have recovered since.
-        trials.removeIf(trial -> trial.finding != Finding.FAILED && trial.finding != Finding.PASSED);
+        this.trials = new TrialRunner(progress, Optional.of(budget), Optional.of(file.resolveSibling("trials.jsonl")));
     }
 
     /** Returns the directory for the trials of a run. */
@@ -176,10 +164,10 @@ public final class RunShrinker {
             finished = false;
         }
         String resume =
-                "The search " + (stopped ? "was stopped" : "ran out of time") + "; run schism shrink to resume it.";
+                "The search " + (stopped() ? "was stopped" : "ran out of time") + "; run schism shrink to resume it.";
         if (failing.isEmpty()) {
             if (finished) {
-                AtomicFile.write(log, ""); // the next search would otherwise only read these trials
+                trials.forget(); // the next search would otherwise only read these trials
             }
             String advice = "Shrink again on an idle machine, or use the run directory in place of a reproducer.";
             return new Result(
@@ -200,13 +188,12 @@ public final class RunShrinker {
 
     /** Stops the current trial and the search. */
     public void stop() {
-        stopped = true;
-        playing.ifPresent(RunReplay::stop);
+        trials.stop();
     }
 
     /** Returns whether {@link #stop} was called. */
     public boolean stopped() {
-        return stopped;
+        return trials.stopped();
     }
 
     /** Tries ever larger parts of the run until one fails. */
@@ -239,11 +226,13 @@ public final class RunShrinker {
         incident.recentCrash().ifPresent(crash -> guesses.add(1, narrow.withFaults(List.of(crash))));
         for (Selection guess : Stream.concat(guesses.stream(), guesses.stream().map(this::repeated))
                 .toList()) {
-            if (adoptIfFailing(guess)) {
+            if (!diverged(guess.withRounds(1)) && adoptIfFailing(guess)) {
                 return;
             }
         }
-        if (playUntil(whole, tally -> tally.failed > 0 || tally.runs >= WHOLE_RUN_TRIALS).failed > 0) {
+        if (playUntil(whole, tally -> tally.failed() > 0 || tally.conclusive() >= WHOLE_RUN_TRIALS)
+                        .failed()
+                > 0) {
             adopt(whole);
         }
     }
@@ -265,8 +254,21 @@ public final class RunShrinker {
         adoptIfFailing(best().withFaults(List.of()));
         adoptIfFailing(best().withFaults(best().faults()));
         adoptIfFailing(best().withOptions(lighterLoad(best())));
+        reduceClients();
         adoptIfFailing(best().withOptions(fewerNodes(best())));
         adoptIfFailing(best().withHalvedHolds());
+    }
+
+    /** Divides the number of clients for as long as a trial fails. */
+    private void reduceClients() {
+        while (true) {
+            TestSpec current = incident.part(best()).test();
+            int fewer =
+                    nodes(current) * Math.max(MIN_CLIENTS_PER_NODE, clients(current) / nodes(current) / CLIENT_DIVISOR);
+            if (fewer >= clients(current) || !adoptIfFailing(best().withOptions(withClients(fewer)))) {
+                return;
+            }
+        }
     }
 
     /**
@@ -274,12 +276,12 @@ public final class RunShrinker {
      * so a pass undoes it. If none is that reliable, takes the one with the highest failure rate.
      */
     private void measure() {
-        Predicate<Tally> measured = tally -> tally.runs >= MEASUREMENTS;
+        Predicate<Tally> measured = tally -> tally.conclusive() >= MEASUREMENTS;
         double highest = 0;
         for (Selection selection : List.copyOf(failing)) {
             Selection repeated = repeated(selection);
-            double rate = playUntil(repeated, measured.or(tally -> tally.failed < tally.runs))
-                    .rate();
+            double rate = playUntil(repeated, measured.or(tally -> tally.failed() < tally.conclusive()))
+                    .failureRate();
             if (rate > highest) {
                 highest = rate;
                 adopt(repeated);
@@ -360,13 +362,13 @@ public final class RunShrinker {
         if (tooSmall.stream().anyMatch(guess -> guess.includes(smaller))) {
             return false;
         }
-        Tally tally = playUntil(smaller, sofar -> sofar.runs > 0);
-        if (tally.failed > 0) {
+        Tally tally = playUntil(smaller, sofar -> sofar.conclusive() > 0 || diverged(smaller));
+        if (tally.failed() > 0) {
             adopt(smaller);
-        } else if (tally.runs > 0) {
+        } else if (tally.conclusive() > 0) {
             tooSmall.add(smaller);
         }
-        return tally.failed > 0;
+        return tally.failed() > 0;
     }
 
     private void adopt(Selection selection) {
@@ -374,82 +376,54 @@ public final class RunShrinker {
         var unused = write(selection); // in case this process is killed
     }
 
+    /** Returns whether the faults of a selection have never landed as recorded. More trials of it would waste the budget. */
+    private boolean diverged(Selection selection) {
+        TrialSeries<Trial> played = seriesOf(incident.part(selection));
+        return played.tally().conclusive() == 0
+                && played.trials().stream().anyMatch(trial -> trial.divergence().isPresent());
+    }
+
     /** Plays a selection until its tally suffices, or too many of its trials were inconclusive. */
     private Tally playUntil(Selection selection, Predicate<Tally> enough) {
         RunReproducer reproducer = incident.part(selection);
-
-        Tally tally = tally(reproducer);
-        while (!enough.test(tally) && tally.inconclusive < MAX_INCONCLUSIVE + tally.runs) {
-            Duration load = reproducer.timeLimit();
-            if (stopped || System.nanoTime() - startNanos + load.toNanos() > budget.toNanos()) {
-                throw new BudgetExhaustedException();
-            }
-            if (!announced.equals(Optional.of(reproducer))) {
-                progress.accept("trying " + reproducer.describe());
-                announced = Optional.of(reproducer);
-            }
-            if (!play(reproducer)) {
-                break;
-            }
-            tally = tally(reproducer);
+        TrialSeries<Trial> played = seriesOf(reproducer);
+        if (played.needsTrial(enough) && !announced.equals(Optional.of(reproducer))) {
+            progress.accept("trying " + reproducer.describe());
+            announced = Optional.of(reproducer);
         }
-        return tally;
-    }
-
-    /** Plays and logs one trial. Returns false if the system or the workload rejects the options. */
-    private boolean play(RunReproducer reproducer) {
-        RunReplay replay = new RunReplay(reproducer, options);
-        playing = Optional.of(replay);
-        long start = System.nanoTime();
-        Trial trial;
         try {
-            trial = replay.play(binary);
+            played.playUntil(enough);
         } catch (IllegalArgumentException e) {
             progress.accept("  rejected: " + e.getMessage());
-            return false;
+            return played.tally();
         }
-        List<String> conditions = trial.directory()
-                .flatMap(directory -> RunStore.open(directory).readVerdict())
-                .map(RecordedIncident::conditionsIn)
-                .orElse(List.of());
-        LoggedTrial logged = new LoggedTrial(key(reproducer), trial.finding(), conditions);
-        trials.add(logged);
-        JsonLines.add(log, logged);
-        progress.accept(
-                "%4d s  %s".formatted(TimeUnit.NANOSECONDS.toSeconds(System.nanoTime() - start), trial.describe()));
-        return true;
+        if (played.needsTrial(enough)) {
+            throw new BudgetExhaustedException();
+        }
+        return played.tally();
     }
 
-    private String key(RunReproducer reproducer) {
-        return UUID.nameUUIDFromBytes(
-                        (TestFile.format(reproducer.test()) + binary.orElse("")).getBytes(StandardCharsets.UTF_8))
-                .toString();
-    }
-
-    private List<LoggedTrial> trials(RunReproducer reproducer, Finding finding) {
-        String key = key(reproducer);
-        return trials.stream()
-                .filter(trial -> trial.key.equals(key) && trial.finding == finding)
-                .toList();
-    }
-
-    private Tally tally(RunReproducer reproducer) {
-        int failed = trials(reproducer, Finding.FAILED).size();
-        return new Tally(
-                failed,
-                failed + trials(reproducer, Finding.PASSED).size(),
-                trials(reproducer, Finding.INCONCLUSIVE).size());
+    private TrialSeries<Trial> seriesOf(RunReproducer reproducer) {
+        return series.computeIfAbsent(reproducer, unused -> {
+            byte[] identity = (TestFile.format(reproducer.test()) + binary.orElse("")).getBytes(StandardCharsets.UTF_8);
+            return trials.series(
+                    UUID.nameUUIDFromBytes(identity).toString(), "", new RunReplay(reproducer, options), binary);
+        });
     }
 
     /** Writes the file, with the failure rate and the conditions that every failing trial has met. */
     private RunReproducer write(Selection selection) {
         RunReproducer reproducer = incident.part(selection);
-        List<LoggedTrial> failed = trials(reproducer, Finding.FAILED);
-        List<String> conditions = failed.get(0).conditions.stream()
-                .filter(condition -> failed.stream().allMatch(trial -> trial.conditions.contains(condition)))
+        TrialSeries<Trial> played = seriesOf(reproducer);
+        List<List<String>> failed = played.trials().stream()
+                .filter(trial -> trial.finding() == Finding.FAILED)
+                .map(RunReplay::conditionsOf)
                 .toList();
-        RunReproducer measured =
-                reproducer.expecting(reproducer.expected().measured(failed.size(), tally(reproducer).runs, conditions));
+        List<String> conditions = failed.get(0).stream()
+                .filter(condition -> failed.stream().allMatch(met -> met.contains(condition)))
+                .toList();
+        RunReproducer measured = reproducer.expecting(
+                reproducer.expected().measured(failed.size(), played.tally().conclusive(), conditions));
         AtomicFile.write(file, TestFile.format(measured.test()));
         return measured;
     }

@@ -4,6 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.within;
 
 import io.schism.core.spi.run.Replayer.Finding;
+import io.schism.core.spi.run.Tally;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
 import java.util.Random;
 import java.util.function.IntFunction;
 import org.junit.jupiter.api.Tag;
@@ -53,10 +57,12 @@ class NoisyBisectionTest {
     }
 
     private static NoisyBisection search(int versions, IntFunction<Finding> run) {
-        NoisyBisection search = new NoisyBisection(versions);
+        List<Tally> tallies = new ArrayList<>(Collections.nCopies(versions, Tally.NONE));
+        NoisyBisection search = new NoisyBisection(tallies);
         while (search.next().isPresent()) {
             int version = search.next().getAsInt();
-            search.record(version, run.apply(version));
+            tallies.set(version, tallies.get(version).plus(run.apply(version)));
+            search = new NoisyBisection(tallies);
         }
         return search;
     }

@@ -69,6 +69,16 @@ class RunReplayTest {
     }
 
     @Test
+    void storesTheRequiredFaultsAndTheExpectationWithItsRun() throws IOException {
+        Path run = play(scripted.run, ":").directory().orElseThrow();
+
+        RunReproducer stored = new RunReproducer(TestFile.read(run.resolve(TestFile.NAME)));
+
+        assertThat(stored.faults()).isEqualTo(whole().faults()).anyMatch(step -> !step.optional());
+        assertThat(stored.expected()).isEqualTo(whole().expected());
+    }
+
+    @Test
     void saysWhyAFaultWasNotInjected() throws IOException {
         assertThat(play(scripted.run, "skipped=5").divergence())
                 .contains("fault 5 (partition@one) was not injected: no quorum");
@@ -106,7 +116,7 @@ class RunReplayTest {
     @CsvSource(delimiter = '|', textBlock = """
             read: serializable | upgrade-to: reboot | repeat it with --set upgrade-to
             read: serializable | "@file": 1         | setting @file is malformed
-            system: etcd       | system: other      | for the system other
+            system: etcd       | system: other      | system (other)
             fault: kill        | fault: explode     | explode
             hold: 4s           | hold: 4            | is not a duration
             expect:            | expected:          | did you mean expect?

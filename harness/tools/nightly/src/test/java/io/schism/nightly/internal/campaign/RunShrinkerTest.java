@@ -42,7 +42,7 @@ class RunShrinkerTest {
         assertThat(lines.get(1))
                 .isEqualTo("trying partition@one (leader) for 4.00 s; 48 clients of store on 3 nodes for 6s");
         assertThat(shrunk.describe())
-                .isEqualTo("4 rounds of partition@one (leader) for 3.00 s; 48 clients of store on 3 nodes for 17s");
+                .isEqualTo("4 rounds of partition@one (leader) for 3.00 s; 12 clients of store on 3 nodes for 17s");
         assertThat(shrunk.faults()).allSatisfy(step -> {
             assertThat(step.fault().parameters())
                     .containsEntry("nodes", "n2,n3,n1")
@@ -53,11 +53,11 @@ class RunShrinkerTest {
                 .containsExactly(5, 5);
         assertThat(TestFile.format(shrunk.test())).doesNotContain("/builds/1/etcd");
         assertThat(scripted.calls())
-                .hasSize(8)
+                .hasSize(9)
                 .allMatch(call -> call.contains(" seed: 7 ") && call.contains("binary: /builds/1/etcd "));
         assertThat(lines)
-                .filteredOn(line -> line.matches(" +\\d+ s  (failed|passed).*"))
-                .hasSize(8);
+                .filteredOn(line -> line.matches(" +\\d+ +\\d+ s  (failed|passed).*"))
+                .hasSize(9);
     }
 
     @Test
@@ -172,6 +172,30 @@ class RunShrinkerTest {
         RunReproducer shrunk = shrink("grep -q 'id: 1,' \"$plan\" && " + "[ $partitions != 0 ] && anomaly=stale-read");
 
         assertThat(shrunk.faults()).map(step -> step.fault().id()).containsExactly(1, 5, 7, 11, 13, 17, 19, 23);
+    }
+
+    @Test
+    void dropsAGuessThatDivergesAlsoWhenItResumes() throws IOException {
+        String behavior =
+                "case \"$test\" in *'concurrency: 96'*) " + FAILS_WITH_PARTITION + " ;; *) isolated=n2 ;; esac";
+
+        RunReproducer shrunk = shrink(behavior);
+        List<String> calls = scripted.calls();
+
+        assertThat(lines.get(2)).contains("inconclusive: the replay diverged");
+        assertThat(lines.get(3)).startsWith("trying");
+        assertThat(shrink(behavior)).isEqualTo(shrunk);
+        assertThat(scripted.calls()).isEqualTo(calls);
+    }
+
+    @Test
+    void reducesTheClientsIfANarrowerWorkloadMissesTheBug() throws IOException {
+        edit("verdict.json", "\"f\": \"get\"", "\"f\": \"changes\"");
+
+        RunReproducer shrunk = shrink("case \"$test\" in *'workload: store'*) " + FAILS_WITH_PARTITION + " ;; esac");
+
+        assertThat(lines.get(1)).contains("clients of watch");
+        assertThat(shrunk.describe()).contains("12 clients of store");
     }
 
     @Test

@@ -22,7 +22,7 @@ final class ScriptedRuns {
             anomaly= verdict=valid isolated=n1 stopped=false skipped=
             %s
             [ -z "$anomaly" ] || verdict=invalid
-            run="$runs/store/$call"; mkdir -p "$run"
+            run="$runs/store/$call"; mkdir -p "$run"; cp "$2" "$run/test.yaml"
             echo '{"nodes": ["n1", "n2", "n3"]}' > "$run/run.json"
             echo '{"time":0,"node":"n1","role":"leader","term":1}' > "$run/roles.jsonl"
             sed -E 's/.*[{]id: ([0-9]+),.* fault: ([a-z]+)@([a-z]+).*/\\1 \\2 \\3/' "$plan" | while read -r id fault variant; do

@@ -1,0 +1,90 @@
+package io.schism.core.spi.options;
+
+import io.schism.api.system.DatabaseProvider;
+import io.schism.api.system.SystemWorkloads;
+import io.schism.checkers.Anomaly;
+import io.schism.checkers.SystemFailure;
+import io.schism.checkers.raft.RaftRule;
+import io.schism.core.spi.plugin.Plugins;
+import io.schism.nemesis.input.InputValue;
+import io.schism.nemesis.input.Spelling;
+import io.schism.nemesis.plan.Plan;
+import io.schism.nemesis.spi.crash.CrashPointSweep;
+import io.schism.nemesis.spi.run.Scenarios;
+import io.schism.results.spec.Expectation;
+import io.schism.results.spec.FaultPlan;
+import io.schism.results.spec.TestFile;
+import io.schism.results.spec.TestKey;
+import io.schism.results.spec.TestSpec;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Stream;
+
+/** Checks the names in a test file against the installed plug-ins, while their lines are still known. Thread-safe. */
+public final class TestNames {
+    private static final Set<String> FAULT_MODES = Set.of(Scenarios.ID, CrashPointSweep.ID);
+
+    private TestNames() {}
+
+    /**
+     * Reads a real-time test, and leaves its paths as they are.
+     *
+     * @param overrides the user's options; a value that they replace is not checked
+     * @throws IllegalArgumentException if it is malformed or has an unknown name; the message names the line
+     */
+    public static TestSpec read(InputValue file, TestSpec overrides, Plugins plugins) {
+        TestSpec written = TestFile.read(file);
+        TestSpec test = written.overriddenBy(overrides);
+        InputValue used = file.without(written.keys().stream()
+                .filter(key -> overrides.has(key) || !test.has(key))
+                .map(TestKey::name)
+                .toList());
+        used.find(TestKey.SYSTEM.name())
+                .filter(name -> plugins.findSystem(name.text()).isEmpty())
+                .ifPresent(name -> {
+                    throw name.invalid(
+                            "is unknown, or needs a --plugin" + Spelling.hint(name.text(), plugins.systemNames()));
+                });
+        used.find(TestKey.ENV.name()).ifPresent(name -> name.check(() -> plugins.environment(test.get(TestKey.ENV))));
+        used.find(TestKey.WORKLOAD.name()).ifPresent(name -> {
+            DatabaseProvider system = new RunOptions().with(test).selectedSystem(plugins);
+            name.check(() -> SystemWorkloads.named(system, name.text()));
+        });
+        used.find(TestKey.FAULTS.name())
+                .filter(list -> !FAULT_MODES.contains(test.get(TestKey.FAULTS)))
+                .ifPresent(list -> list.check(() -> plugins.faults().parse(test.get(TestKey.FAULTS))));
+        used.find(TestKey.PLAN.name()).filter(InputValue::isList).ifPresent(plan -> {
+            Iterator<FaultPlan.Step> steps =
+                    test.inlinePlan().orElseThrow().steps().iterator();
+            plan.items()
+                    .forEach(item -> item.check(() ->
+                            plugins.faults().check(new Plan(List.of(steps.next().fault())))));
+        });
+        used.find(TestKey.EXPECT.name())
+                .ifPresent(expect -> expect.check(() -> requireKnown(test.get(TestKey.EXPECT))));
+        return written;
+    }
+
+    /** A checker can name any anomaly, so one that is not declared must come with its checker, or from a recording. */
+    private static void requireKnown(Expectation expected) {
+        Set<String> known = new TreeSet<>();
+        for (Anomaly anomaly : Anomaly.declared()) {
+            known.add(anomaly.id());
+            anomaly.guarantee().ifPresent(known::add);
+        }
+        Stream.of(RaftRule.values()).map(RaftRule::id).forEach(known::add);
+        Stream.of(SystemFailure.values()).map(SystemFailure::id).forEach(known::add);
+        String name = expected.guarantee();
+        if (!known.contains(name)
+                && !name.contains(": ")
+                && expected.violation().isEmpty()) {
+            known.remove(Anomaly.UNSPECIFIED.id());
+            throw new IllegalArgumentException(
+                    "expect (" + name + ") is not a known guarantee or anomaly; did you mean "
+                            + Spelling.nearest(name, known).orElseThrow()
+                            + "? Write that of a particular checker as \"CHECKER: ANOMALY\"");
+        }
+    }
+}

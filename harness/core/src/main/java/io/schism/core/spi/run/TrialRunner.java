@@ -1,0 +1,129 @@
+package io.schism.core.spi.run;
+
+import io.schism.checkers.Verdict;
+import io.schism.core.spi.run.Replayer.Finding;
+import io.schism.core.spi.run.Replayer.Recording;
+import io.schism.core.spi.run.Replayer.Trial;
+import io.schism.results.spi.store.AtomicFile;
+import io.schism.results.spi.store.JsonLines;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+
+/**
+ * Plays the recordings of one command, such as {@code replay}, {@code shrink} or {@code bisect}. Its {@linkplain TrialSeries series} share
+ * a time budget, the progress output, and a log from which a later command resumes. Only {@link #stop} is thread-safe.
+ */
+public final class TrialRunner {
+    private final Consumer<String> progress;
+    private final Optional<Duration> budget;
+    private final Optional<Path> log;
+    private final long startNanos = System.nanoTime();
+    private volatile Optional<Recording> playing = Optional.empty();
+    private volatile boolean stopped;
+
+    /** A line of the log. */
+    private record Logged(
+            String key,
+            Finding finding,
+            Verdict verdict,
+            String reason,
+            String divergence,
+            String directory,
+            Map<String, Object> details) {
+        Logged {
+            Objects.requireNonNull(finding, "finding");
+            Objects.requireNonNull(verdict, "verdict");
+        }
+
+        static Logged of(String key, Trial trial) {
+            return new Logged(
+                    key,
+                    trial.finding(),
+                    trial.verdict(),
+                    trial.reason(),
+                    trial.divergence().orElse(""),
+                    trial.directory().map(Path::toString).orElse(""),
+                    trial.details());
+        }
+
+        Trial trial() {
+            return new Trial(
+                    finding,
+                    verdict,
+                    reason,
+                    Optional.of(divergence).filter(text -> !text.isEmpty()),
+                    Optional.empty(),
+                    List.of(),
+                    details);
+        }
+    }
+
+    /**
+     * Starts the clock of the budget.
+     *
+     * @param progress receives a line for each trial
+     * @param budget the time within which the load of every trial must end; empty for no limit
+     * @param log the file that has the trials of earlier commands, and receives those of this one
+     */
+    public TrialRunner(Consumer<String> progress, Optional<Duration> budget, Optional<Path> log) {
+        this.progress = progress;
+        this.budget = budget;
+        this.log = log;
+    }
+
+    /**
+     * Returns a series that plays a recording on a build, starting with its logged trials. Playing throws an
+     * {@link IllegalArgumentException} if the binary, a setting or an option is rejected.
+     *
+     * @param key identifies the recording and the build in the log
+     * @param label starts each line of progress
+     */
+    public TrialSeries<Trial> series(String key, String label, Recording recording, Optional<String> binary) {
+        TrialSeries<Trial> series = new TrialSeries<>(
+                number -> play(key, "%s %2d".formatted(label, number), recording, binary),
+                Trial::finding,
+                TrialSeries.MAX_INCONCLUSIVE);
+        log.stream()
+                .flatMap(file -> JsonLines.read(file, Logged.class).stream())
+                .filter(logged -> logged.key.equals(key))
+                .forEach(logged -> series.restore(logged.trial()));
+        return series;
+    }
+
+    private Optional<Trial> play(String key, String label, Recording recording, Optional<String> binary) {
+        playing = Optional.of(recording);
+        long start = System.nanoTime();
+        Duration end = recording.duration().plusNanos(start - startNanos);
+        if (stopped || budget.filter(limit -> end.compareTo(limit) > 0).isPresent()) {
+            return Optional.empty();
+        }
+        Trial trial = recording.play(binary);
+        if (!stopped || trial.finding() == Finding.FAILED) { // a trial that was cut short proves nothing else
+            log.ifPresent(file -> JsonLines.add(file, Logged.of(key, trial)));
+        }
+        progress.accept("%s %4d s  %s"
+                .formatted(label, TimeUnit.NANOSECONDS.toSeconds(System.nanoTime() - start), trial.describe()));
+        return Optional.of(trial);
+    }
+
+    /** Ends the current trial, and starts no other. */
+    public void stop() {
+        stopped = true;
+        playing.ifPresent(Recording::stop);
+    }
+
+    public boolean stopped() {
+        return stopped;
+    }
+
+    /** Empties the log, so that the next command starts afresh. */
+    public void forget() {
+        log.ifPresent(file -> AtomicFile.write(file, ""));
+    }
+}

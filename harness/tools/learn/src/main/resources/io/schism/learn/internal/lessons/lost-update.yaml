@@ -1,0 +1,5 @@
+system: ratis
+nodes: 3
+faults: none
+time-limit: 3s
+workload: bank-naive

@@ -1,0 +1,5 @@
+system: ratis
+nodes: 3
+workload: set
+time-limit: 7s
+plan: builtin:restored-backup

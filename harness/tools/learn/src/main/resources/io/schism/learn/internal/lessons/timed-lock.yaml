@@ -1,0 +1,6 @@
+system: ratis
+nodes: 3
+faults: none
+concurrency: 1n
+time-limit: 8s
+workload: lock-timed
