@@ -33,6 +33,15 @@ public interface EmbeddedLibrary extends DatabaseProvider, LockStep {
         return NodeIsolation.ON_FAILURE;
     }
 
+    /**
+     * Returns whether the nodes write their files only through {@code java.io} and {@code java.nio}, without native code or
+     * memory mapping. Their disks then run inside the JVM, which is faster than FUSE and supports crash points. False by
+     * default.
+     */
+    default boolean pureJavaStorage() {
+        return false;
+    }
+
     /** Returns how the library forms quorums. By default, they are majorities of the latest configuration in the log. */
     default Quorums quorums() {
         return Quorums.majorities(Quorums.Changes.ON_APPEND);

@@ -32,6 +32,15 @@ public interface EmbeddedServers extends LockStep.Servers {
         return NodeIsolation.ON_FAILURE;
     }
 
+    /**
+     * Returns whether the nodes write their files only through {@code java.io} and {@code java.nio}, without native code or
+     * memory mapping. Their disks then run inside the JVM, which is faster than FUSE and supports crash points. False by
+     * default.
+     */
+    default boolean pureJavaStorage() {
+        return false;
+    }
+
     /** Returns whether {@link EmbeddedNode#administer} accepts such a request. */
     boolean supports(Request request);
 

@@ -86,6 +86,11 @@ final class LibraryServers implements EmbeddedServers, RaftProtocol.Decoder {
     }
 
     @Override
+    public boolean pureJavaStorage() {
+        return library.pureJavaStorage();
+    }
+
+    @Override
     public Decoder raftDecoder() {
         return this;
     }

@@ -2,7 +2,6 @@ package io.schism.explore;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.schism.api.system.NodeIsolation;
 import io.schism.explore.internal.engine.Workspace;
@@ -63,9 +62,7 @@ class ExplorerIT {
 
     @Test
     void losesUnsyncedWritesWithoutADecoderOfLogFiles() throws IOException {
-        try (Workspace workspace = new Workspace(Optional.of(Pattern.compile("log")))) {
-            assumeTrue(workspace.disksUnsupportedReason().isEmpty(), "needs FUSE");
-        }
+
         Path schedule = Files.writeString(
                 directory.resolve("power.schedule"),
                 "system toy-store\ncluster voters=1 disks=on\nwrite n1\npower n1\nread n1\n");

@@ -63,6 +63,11 @@ final class SteppedRatis implements EmbeddedServers {
     }
 
     @Override
+    public boolean pureJavaStorage() {
+        return true;
+    }
+
+    @Override
     public Map<String, String> nodeSettings() {
         return nodeSettings;
     }

@@ -191,6 +191,10 @@ public final class DiskServer {
                             volume.commit();
                             yield 0L;
                         }
+                        case "pages" -> {
+                            volume.writeBackPages(Integer.parseInt(fields.get(2)));
+                            yield 0;
+                        }
                         case "lose" -> encode(volume.loseUnsynced(Double.parseDouble(fields.get(2))));
                         default -> throw new IllegalArgumentException("unknown command: " + fields.get(0));
                     };

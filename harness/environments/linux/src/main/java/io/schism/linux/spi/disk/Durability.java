@@ -136,6 +136,18 @@ final class Durability {
         }
     }
 
+    /** Makes the first dirty pages durable, as a write-back does that a power failure interrupts. */
+    synchronized void writeBackPages(int count) {
+        int durableEnd = pages(durableSize);
+        for (int page : blocks.stream()
+                .filter(block -> block >= durableEnd || durablePages.containsKey(block))
+                .limit(count)
+                .toArray()) {
+            durablePages.remove(page);
+            durableSize = Math.max(durableSize, Math.min(size, (page + 1L) * PAGE));
+        }
+    }
+
     /** Rolls the file back to its durable state and returns the number of unsynced bytes lost. */
     synchronized long restore(Path path) throws IOException {
         if (unsynced == 0 && size == durableSize && durablePages.isEmpty()) {

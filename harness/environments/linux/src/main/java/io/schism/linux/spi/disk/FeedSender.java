@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  * operations use separate connections, so holding one delays no other. An operation without a listener costs no
  * system call. Thread-safe.
  */
-final class FeedSender {
+final class FeedSender implements ReportingVolume.Feed {
     /** How often a held operation checks whether its caller was killed, which cannot exit until it returns. */
     private static final long KILL_POLL_MILLIS = 5;
 
@@ -57,6 +57,10 @@ final class FeedSender {
             return new Call(kind, path, newPath, file, offset, data);
         }
 
+        FileOperation toOperation(Node node, Phase phase, ByteBuffer bytes) {
+            return new FileOperation(node, kind, phase, path.substring(1), target.substring(1), file, offset, bytes);
+        }
+
         Call writing(byte[] bytes) {
             return new Call(kind, path, target, file, offset, ByteBuffer.wrap(bytes));
         }
@@ -77,18 +81,19 @@ final class FeedSender {
      *
      * @throws RefusedException if the harness fails the operation, or the caller is killed while it is held
      */
-    void report(Call call, Phase phase, Caller caller) throws IOException {
+    @Override
+    public void report(Call call, Phase phase, Caller caller) throws IOException {
         Recorded wanted = recorded;
         if (wanted != null
                 && phase == Phase.AFTER
                 && (call.kind() == Kind.WRITE || call.kind() == Kind.SYNC)
                 && wanted.paths().matcher(call.path().substring(1)).matches()) {
-            wanted.journal().append(operation(call, phase, call.data()));
+            wanted.journal().append(call.toOperation(node, phase, call.data()));
         }
         if ((mask & FeedFormat.bit(call.kind(), phase)) == 0) {
             return;
         }
-        ByteBuffer request = FeedFormat.encode(operation(call, phase, Call.NO_DATA));
+        ByteBuffer request = FeedFormat.encode(call.toOperation(node, phase, Call.NO_DATA));
         SelectionKey connection = idle.poll();
         if (connection == null) {
             connection = SocketChannel.open(UnixDomainSocketAddress.of(socket))
@@ -112,18 +117,6 @@ final class FeedSender {
         if (!proceeds) {
             throw new RefusedException(Reason.IO_ERROR);
         }
-    }
-
-    private FileOperation operation(Call call, Phase phase, ByteBuffer data) {
-        return new FileOperation(
-                node,
-                call.kind(),
-                phase,
-                call.path().substring(1),
-                call.target().substring(1),
-                call.file(),
-                call.offset(),
-                data);
     }
 
     private static boolean exchange(SelectionKey connection, ByteBuffer request, Caller caller) throws IOException {

@@ -59,6 +59,16 @@ final class MetadataJournal {
         return byInode.computeIfAbsent(inode(file), inode -> new Durability(size));
     }
 
+    /** Returns whether a regular file was created or resized past this journal, and makes it durable if so. */
+    boolean adopt(Path file) throws IOException {
+        Durability known = byInode.get(inode(file));
+        boolean unseen = known == null || known.size() != Files.size(file);
+        if (unseen) {
+            byInode.put(inode(file), new Durability(Files.size(file)));
+        }
+        return unseen;
+    }
+
     /** Creates a file, directory or link. */
     synchronized void create(Path path, Volume.Change creation) throws IOException {
         creation.apply();
@@ -106,6 +116,12 @@ final class MetadataJournal {
     synchronized void writeBack() throws IOException {
         commit();
         byInode.values().forEach(Durability::writeBack);
+    }
+
+    /** Commits, and writes back the first dirty pages of each file. */
+    synchronized void writeBackPages(int count) throws IOException {
+        commit();
+        byInode.values().forEach(file -> file.writeBackPages(count));
     }
 
     /**

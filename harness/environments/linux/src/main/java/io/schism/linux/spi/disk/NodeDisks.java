@@ -220,6 +220,14 @@ public final class NodeDisks implements DiskControl, AutoCloseable {
         return DiskServer.decodeLoss(server().execute("lose " + node + " " + undoneShare));
     }
 
+    /**
+     * Makes the directory changes and the first unsynced pages of each file durable. A power failure then tears a longer
+     * write at a page boundary.
+     */
+    public void writeBackPages(Node node, int count) {
+        execute("pages " + node + " " + count);
+    }
+
     /** See {@link Tappable#journal}. */
     public Tappable.Journal journal(Pattern paths) throws IOException {
         if (lossUnsupportedReason().isPresent()) {

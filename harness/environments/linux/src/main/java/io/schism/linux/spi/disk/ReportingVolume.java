@@ -17,10 +17,15 @@ final class ReportingVolume {
     static final String UNLINKED = "";
 
     private final Volume volume;
-    private final FeedSender feed;
+    private final Feed feed;
     private volatile List<PathMatcher> logFiles = List.of();
 
-    ReportingVolume(Volume volume, FeedSender feed) {
+    /** Receives the changes, and may hold or refuse them. */
+    interface Feed {
+        void report(Call call, Phase phase, Caller caller) throws IOException;
+    }
+
+    ReportingVolume(Volume volume, Feed feed) {
         this.volume = volume;
         this.feed = feed;
     }

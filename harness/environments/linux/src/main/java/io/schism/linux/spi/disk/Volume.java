@@ -102,6 +102,16 @@ final class Volume {
         }
     }
 
+    /** See {@link NodeDisks#writeBackPages}. */
+    void writeBackPages(int count) throws IOException {
+        change(() -> journal.writeBackPages(count));
+    }
+
+    /** See {@link MetadataJournal#adopt}. */
+    boolean adopt(Path file) throws IOException {
+        return journal.adopt(file);
+    }
+
     /** Makes all directory changes durable, whatever the impairments. */
     void commit() throws IOException {
         change(journal::commit);

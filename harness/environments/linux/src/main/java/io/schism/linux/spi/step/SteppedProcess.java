@@ -189,6 +189,11 @@ public final class SteppedProcess implements AutoCloseable {
         return exitStatus;
     }
 
+    /** Kills the process without waiting for its end. Unlike the other methods, any thread may call this one. */
+    public void signalKill() {
+        tracer.kill();
+    }
+
     /** Kills the process and waits for its end. Idempotent. */
     @Override
     public void close() throws IOException {

@@ -89,7 +89,7 @@ public final class Reference implements AutoCloseable {
      */
     public void open(int voters) throws IOException {
         if (!build.unchanged()) {
-            pool.open(Optional.of(pool.servers(defaults).raftDecoder().files()));
+            pool.open(Optional.of(pool.servers(defaults)));
             Episode first = play(
                             new ClusterShape(voters, 0, false, defaults),
                             Transfer.exact(List.of(ScheduleStep.of(StepKind.HEAL)), 0))

@@ -3,10 +3,13 @@ package io.schism.explore.internal.engine;
 import io.schism.api.system.LockStep.Message;
 import io.schism.explore.internal.schedule.ScheduleStep;
 import io.schism.explore.internal.schedule.StepKind;
+import io.schism.nemesis.control.Node;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 
 /** The messages that have been sent and not delivered. Not thread-safe. */
 public final class HeldMessages {
@@ -15,6 +18,7 @@ public final class HeldMessages {
     /** The waiting messages and the discarded ones. A schedule records no discard, so its steps count both. */
     private final List<Held> undelivered = new ArrayList<>();
 
+    private final Set<List<Node>> cut = new LinkedHashSet<>();
     private long count;
 
     /**
@@ -47,8 +51,37 @@ public final class HeldMessages {
 
     void add(Message message, long sentTime) {
         Held held = new Held(count++, message, sentTime);
-        waiting.add(held);
-        undelivered.add(held);
+        if (!isCut(held)) {
+            waiting.add(held);
+            undelivered.add(held);
+        }
+    }
+
+    /** Returns how many messages have been sent. */
+    long sent() {
+        return count;
+    }
+
+    /** Discards the messages from the first node to the second from now on, and returns false if they already are. */
+    boolean cut(List<Node> link) {
+        boolean changed = cut.add(link);
+        waiting.removeIf(this::isCut);
+        undelivered.removeIf(this::isCut);
+        return changed;
+    }
+
+    boolean heal(List<Node> link) {
+        return cut.remove(link);
+    }
+
+    /** Returns the links that are cut, each as its sender and its receiver. */
+    public List<List<Node>> cutLinks() {
+        return List.copyOf(cut);
+    }
+
+    private boolean isCut(Held held) {
+        return !cut.isEmpty()
+                && cut.contains(List.of(held.message().from(), held.message().to()));
     }
 
     /** Removes and returns the message that a step names. */

@@ -18,8 +18,6 @@ import io.schism.explore.internal.process.VirtualProcess;
 import io.schism.explore.internal.schedule.ClusterShape;
 import io.schism.linux.spi.step.SteppedProcess;
 import io.schism.nemesis.control.DiskControl.FileOperation;
-import io.schism.nemesis.control.DiskControl.Interest;
-import io.schism.nemesis.control.DiskControl.Subscription;
 import io.schism.nemesis.control.Node;
 import io.schism.results.Incident;
 import io.schism.results.RoleChange;
@@ -45,11 +43,9 @@ import java.util.regex.Pattern;
  * reaction has been recorded. All calls must come from one thread.
  */
 final class SteppedCluster implements LockStep.Host, AutoCloseable {
-    private static final int KILLED = 128 + 9;
+    static final int KILLED = 128 + 9;
     private static final Pattern EXHAUSTED =
             Pattern.compile("(?i)no space left on device|cannot allocate memory|out of memory|too many open files");
-    private static final Interest SYNCS =
-            new Interest(Set.of(FileOperation.Kind.SYNC), Set.of(FileOperation.Phase.BEFORE));
 
     /** A restart takes time, because servers derive their request IDs from the time at which they start. */
     private static final Duration RESTART_TIME = Duration.ofSeconds(1);
@@ -73,7 +69,6 @@ final class SteppedCluster implements LockStep.Host, AutoCloseable {
     private final RaftProtocol.Decoder decoder;
     private final DiskEvents diskEvents = new DiskEvents();
     private final Map<Node, SteppedNode> nodes = new LinkedHashMap<>();
-    private final List<Subscription> subscriptions = new ArrayList<>();
 
     /** The output of the node that is reacting, which is recorded after the writes and syncs that preceded it. */
     private final List<Message> sent = new ArrayList<>();
@@ -125,8 +120,11 @@ final class SteppedCluster implements LockStep.Host, AutoCloseable {
         }
         node.started = true;
         node.rejoins = false;
+        node.stopped = false;
         settle(node);
-        node.gate.enable();
+        if (node.running()) {
+            node.gate.enable();
+        }
         return true;
     }
 
@@ -137,11 +135,10 @@ final class SteppedCluster implements LockStep.Host, AutoCloseable {
     @Override
     public void launch(Node name, LaunchSpec program) throws IOException {
         SteppedNode node = starting(name);
-        if (onDisks && !node.started) {
-            subscriptions.add(workspace.disks().listen(name, SYNCS, node.gate));
-        }
+
         node.process = new ControlledProcess.Native(
                 SteppedProcess.start(program, directory(), workspace.log(name), node.clock), node.gate::held);
+        attachDisk(node);
     }
 
     /** Creates the process of an embedded node. See {@link VirtualProcess#VirtualProcess} for the slack. */
@@ -150,7 +147,14 @@ final class SteppedCluster implements LockStep.Host, AutoCloseable {
         VirtualProcess process = new VirtualProcess(
                 loader, workspace.log(name), node.clock, slack, onDisks ? node.gate::enter : () -> () -> true);
         node.process = process;
+        attachDisk(node);
         return process;
+    }
+
+    private void attachDisk(SteppedNode node) throws IOException {
+        if (onDisks) {
+            workspace.disks().attach(node);
+        }
     }
 
     @Override
@@ -179,9 +183,27 @@ final class SteppedCluster implements LockStep.Host, AutoCloseable {
         clients.abandon(node.name());
     }
 
-    void losePower(SteppedNode node) throws IOException {
+    /** Arms a node's {@link CrashPoint}, and returns false if its disk does not support that. */
+    boolean crashAt(SteppedNode node, String operation, int skip) throws IOException {
+        if (!onDisks || workspace.crashPointsUnsupportedReason().isPresent()) {
+            return false;
+        }
+        node.crashPoint.arm(operation, skip);
+        workspace.disks().watch(node);
+        return true;
+    }
+
+    /** Discards what a dead node has not synced, apart from the first pages of each file. */
+    void losePower(SteppedNode node, int keptPages, double undoneShare) throws IOException {
         readJournal();
-        var unused = workspace.disks().loseUnsynced(node.name(), 0);
+        if (keptPages > 0) {
+            workspace.disks().writeBackPages(node.name(), keptPages);
+        }
+        workspace
+                .disks()
+                .loseUnsynced(node.name(), undoneShare)
+                .undone()
+                .forEach(change -> log.milestone(node.name() + " lost the " + CrashReport.printable(change)));
         log.trace.add(new RaftEvent.PowerLost(log.now(), node.name().name()));
     }
 
@@ -189,9 +211,9 @@ final class SteppedCluster implements LockStep.Host, AutoCloseable {
         if (node.process != null) {
             node.clock += time.toNanos();
             node.process.advanceTo(node.clock);
-            int waiting = messages.all().size();
+            long before = messages.sent();
             settle(node);
-            if (node.leads() && messages.all().size() == waiting) {
+            if (node.leads() && messages.sent() == before) {
                 node.steppedDown();
             }
         }
@@ -262,9 +284,23 @@ final class SteppedCluster implements LockStep.Host, AutoCloseable {
             }
             node.gate.release();
         }
-        if (process.exitStatus().isPresent()) {
+        Optional<FileOperation> crashPoint = node.crashPoint.reached();
+        if (crashPoint.isPresent()) {
+            crashedAt(node, crashPoint.get());
+        } else if (process.exitStatus().isPresent()) {
             exited(node, process.exitStatus().getAsInt());
         }
+    }
+
+    private void crashedAt(SteppedNode node, FileOperation operation) throws IOException {
+        kill(node);
+        readJournal();
+        node.crashPoint.disarm();
+        node.stopped = true;
+        // A recording has no paths, because those of temporary files are random.
+        log.reacted("stops before " + operation.kind().id());
+        log.milestone(node.name() + " was killed before the " + operation.kind().id() + " of "
+                + CrashReport.printable(operation.path()));
     }
 
     private static void awaitIdle(SteppedNode node, ControlledProcess process) throws IOException {
@@ -306,14 +342,11 @@ final class SteppedCluster implements LockStep.Host, AutoCloseable {
     }
 
     private void readJournal() throws IOException {
-        boolean complete = workspace
-                .journal()
-                .readTo(
-                        workspace.journal().position(),
-                        (age, operation) ->
-                                diskEvents.decode(log.now(), decoder, operation).ifPresent(log.trace::add));
-        if (!complete) {
-            throw new IOException("a node wrote more in one step than the journal of its disk holds");
+        if (onDisks) {
+            workspace
+                    .disks()
+                    .readJournal((age, operation) ->
+                            diskEvents.decode(log.now(), decoder, operation).ifPresent(log.trace::add));
         }
     }
 
@@ -369,9 +402,10 @@ final class SteppedCluster implements LockStep.Host, AutoCloseable {
                     node.process.kill();
                 }
                 node.gate.disable();
+                node.crashPoint.disarm();
             }
         }
-        subscriptions.forEach(Subscription::close);
+
         workspace.clear(List.copyOf(nodes.keySet()), onDisks);
     }
 }

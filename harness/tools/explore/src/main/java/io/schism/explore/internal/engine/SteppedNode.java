@@ -16,6 +16,7 @@ public final class SteppedNode {
 
     private final Node name;
     final SyncGate gate;
+    final CrashPoint crashPoint = new CrashPoint();
 
     @Nullable ControlledProcess process;
 
@@ -29,6 +30,9 @@ public final class SteppedNode {
 
     /** Whether it has shut itself down, and a {@code join} step starts it again. */
     boolean rejoins;
+
+    /** Whether it is down until a {@code start} step. */
+    boolean stopped;
 
     boolean holdsSyncs;
     boolean removalRequested;

@@ -41,6 +41,7 @@ public final class Stepper {
     private static final int TIMEOUTS_TO_CAMPAIGN = 4;
 
     private final SteppedCluster cluster;
+    private final Outages outages;
     private final ClusterShape shape;
     private final BooleanSupplier proceed;
     private final Duration tick;
@@ -72,6 +73,7 @@ public final class Stepper {
         this.proceed = proceed;
         this.cluster = cluster;
         this.shape = shape;
+        outages = new Outages(cluster, shape.disks());
         tick = servers.tick();
         skipsMissedTicks = servers.skipsMissedTicks();
         electionTicks = servers.electionTimeout().dividedBy(tick);
@@ -172,9 +174,17 @@ public final class Stepper {
         return cluster.nodes().stream().filter(SteppedNode::running).toList();
     }
 
-    /** Returns the running nodes, or all nodes if the last one has crashed. No step applies then. */
+    /** Returns the running nodes, or all nodes if none is running. */
     public List<SteppedNode> runningOrAll() {
         return running().isEmpty() ? List.copyOf(cluster.nodes()) : running();
+    }
+
+    /** Returns the nodes that are down until a {@code start} step. */
+    public List<Node> stopped() {
+        return cluster.nodes().stream()
+                .filter(node -> node.stopped)
+                .map(SteppedNode::name)
+                .toList();
     }
 
     /** Returns the nodes that have been named in an addition, and have not joined or have shut down. */
@@ -244,6 +254,7 @@ public final class Stepper {
 
     private boolean dispatch(ScheduleStep step) throws IOException {
         if (step.kind() == StepKind.HEAL) {
+            outages.endAll();
             new FinalHeal(this, cluster).run();
             return true;
         } else if (step.kind() == StepKind.SETTLE) {
@@ -259,6 +270,8 @@ public final class Stepper {
         SteppedNode node = named.get();
         if (step.kind() == StepKind.JOIN) {
             return node.mayJoin() && join(node);
+        } else if (Outages.KINDS.contains(step.kind())) {
+            return outages.apply(node, step);
         }
         return node.running() && actOn(node, step);
     }
@@ -267,8 +280,7 @@ public final class Stepper {
         return switch (step.kind()) {
             case TICK, WAIT, TIMEOUT, PAUSE -> passTime(node, step.kind());
             case RESTART -> GracefulRestart.run(this, cluster, node);
-            case CRASH -> restart(node, false);
-            case POWER -> shape.disks() && restart(node, true);
+            
             case HOLD_SYNC, SYNC -> shape.disks() && holdSyncs(node, step.kind() == StepKind.HOLD_SYNC);
             case DELIVER, JOIN, SETTLE, HEAL -> throw new IllegalArgumentException(step + " needs no running node");
             default -> invoke(node, step);
@@ -306,24 +318,11 @@ public final class Stepper {
         for (long i = 0; i < ticks && node.campaigns == campaigns && node.gate.held() == 0; i++) {
             cluster.advance(node, tick);
         }
-        if (kind == StepKind.TIMEOUT) {
+        if (kind == StepKind.TIMEOUT && node.running()) {
             node.passive = node.campaigns == campaigns;
         }
         node.followsLeader &= kind == StepKind.TICK;
         return true;
-    }
-
-    /** A member that may have been removed need not start again. */
-    private boolean restart(SteppedNode node, boolean losePower) throws IOException {
-        if (node.removalRequested) {
-            return false;
-        }
-        cluster.log.milestone(node.name() + (losePower ? " lost power" : " was killed") + " and restarted");
-        cluster.kill(node);
-        if (losePower) {
-            cluster.losePower(node);
-        }
-        return cluster.start(node);
     }
 
     private boolean join(SteppedNode node) throws IOException {
@@ -361,14 +360,18 @@ public final class Stepper {
             }
         }
         if (step.kind() == StepKind.REMOVE || step.kind() == StepKind.REPLACE) {
-            cluster.find(members.get(1)).orElseThrow().removalRequested = true;
+            SteppedNode leaving = cluster.find(members.get(1)).orElseThrow();
+            leaving.removalRequested = true;
+            leaving.crashPoint.disarm();
         }
         var unused = cluster.invoke(node, request);
         return true;
     }
 
     private boolean hasStarted(Node node) {
-        return cluster.find(node).filter(found -> found.started).isPresent();
+        return cluster.find(node)
+                .filter(found -> found.started && !found.stopped)
+                .isPresent();
     }
 
     private Request request(ScheduleStep step) {

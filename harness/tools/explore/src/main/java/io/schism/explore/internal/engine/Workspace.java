@@ -1,9 +1,11 @@
 package io.schism.explore.internal.engine;
 
 import io.schism.api.spi.file.ScratchFiles;
-import io.schism.api.spi.tap.Tappable;
+import io.schism.api.system.EmbeddedServers;
+import io.schism.api.system.LockStep;
 import io.schism.explore.internal.schedule.ClusterShape;
 import io.schism.explore.internal.schedule.ScheduleStep;
+import io.schism.linux.spi.disk.InProcessDisk;
 import io.schism.linux.spi.disk.NodeDisks;
 import io.schism.nemesis.control.Node;
 import io.schism.results.spi.file.DirectoryTree;
@@ -21,20 +23,39 @@ public final class Workspace implements AutoCloseable {
     final NodeLoaders loaders = new NodeLoaders();
 
     private final Path root;
-    private final @Nullable NodeDisks disks;
-    private final Tappable.Journal journal;
+    private final boolean embedded;
+    private @Nullable Disks disks;
+    private Optional<String> disksUnsupportedReason = Optional.of("no disks were requested");
 
     /**
-     * Creates the directories, in memory if possible, and tries to mount the disks.
+     * Creates the directories, in memory if possible, and tries to provide disks.
      *
-     * @param logFiles matches the files whose writes and syncs are recorded; empty if no episode needs disks
+     * @param onDisks servers like those that need disks; empty if no episode does
      */
-    public Workspace(Optional<Pattern> logFiles) throws IOException {
-        root = ScratchFiles.directoryInMemory("explore");
-        disks = logFiles.isPresent() ? NodeDisks.create(NODES, root, false) : null;
+    public Workspace(Optional<LockStep.Servers> onDisks) throws IOException {
+        // The disk model recognizes its files by their paths, which a node may canonicalize.
+        root = ScratchFiles.directoryInMemory("explore").toRealPath();
+        embedded = onDisks.filter(EmbeddedServers.class::isInstance).isPresent();
+        if (onDisks.isEmpty()) {
+            return;
+        }
+        Pattern logFiles = onDisks.get().raftDecoder().files();
+        if (!(onDisks.get() instanceof EmbeddedServers servers && servers.pureJavaStorage())) {
+            mount(logFiles);
+        }
+        if (disks == null && embedded) {
+            disksUnsupportedReason = InProcessDisk.unsupportedReason();
+            disks = disksUnsupportedReason.isEmpty() ? new JavaDisks(directory(), logFiles) : null;
+        }
+    }
+
+    private void mount(Pattern logFiles) throws IOException {
+        NodeDisks mounted = NodeDisks.create(NODES, root, false);
+        disksUnsupportedReason = mounted.lossUnsupportedReason();
         try {
-            journal = disks == null ? Tappable.Journal.NONE : disks.journal(logFiles.get());
+            disks = disksUnsupportedReason.isEmpty() ? new FuseDisks(mounted, logFiles) : null;
         } catch (IOException e) {
+            mounted.close();
             close();
             throw e;
         }
@@ -42,7 +63,20 @@ public final class Workspace implements AutoCloseable {
 
     /** Returns why episodes cannot run on disks here, or empty if they can. */
     public Optional<String> disksUnsupportedReason() {
-        return disks == null ? Optional.of("no disks were requested") : disks.lossUnsupportedReason();
+        return disksUnsupportedReason;
+    }
+
+    /** Returns why nodes cannot crash at a file operation here, or empty if they can. */
+    public Optional<String> crashPointsUnsupportedReason() {
+        return embedded && disks instanceof FuseDisks
+                ? Optional.of(
+                        "native code cannot be stopped inside the JVM; if the library has none, return true from pureJavaStorage()")
+                : disksUnsupportedReason;
+    }
+
+    /** Returns a file that a power failure had to keep, because its node wrote it past the disk model. Thread-safe. */
+    public Optional<String> unmodeledFile() {
+        return disks instanceof JavaDisks java ? java.bypassedBy() : Optional.empty();
     }
 
     /** Discards the classes of embedded nodes, with their static fields, after the current episode. Thread-safe. */
@@ -50,16 +84,12 @@ public final class Workspace implements AutoCloseable {
         loaders.renew();
     }
 
-    NodeDisks disks() throws IOException {
-        if (disks == null || disksUnsupportedReason().isPresent()) {
+    Disks disks() throws IOException {
+        if (disks == null) {
             throw new IOException(
                     "the schedule needs disks: " + disksUnsupportedReason().orElseThrow());
         }
         return disks;
-    }
-
-    Tappable.Journal journal() {
-        return journal;
     }
 
     /** Returns the working directory of the nodes. */
@@ -73,20 +103,13 @@ public final class Workspace implements AutoCloseable {
 
     /** Returns a node's data directory, which is empty or missing before its first start. */
     Path data(Node node, boolean onDisk) {
-        Optional<Path> mount = onDisk && disks != null ? disks.data(node) : Optional.empty();
-        return mount.orElse(directory().resolve(node.name()));
+        return onDisk && disks != null ? disks.data(node) : directory().resolve(node.name());
     }
 
     /** Removes all that the stopped nodes of an episode have left. */
     void clear(List<Node> nodes, boolean onDisk) throws IOException {
         if (onDisk) {
-            for (Node node : nodes) {
-                for (Path entry : DirectoryTree.entries(data(node, true))) {
-                    DirectoryTree.remove(entry);
-                }
-                disks().commit(node);
-            }
-            var unused = journal.readTo(journal.position(), (age, operation) -> {});
+            disks().clear(nodes);
         }
         DirectoryTree.remove(directory());
     }

@@ -34,19 +34,19 @@ final class CallRewriter {
     private static final String THREAD_CALLS = Type.getInternalName(ThreadCalls.class);
     private static final String SYSTEM_CALLS = Type.getInternalName(SystemCalls.class);
     private static final String EXECUTOR = "Ljava/util/concurrent/Executor;";
-    private static final Set<String> POOLS =
-            Set.of("java/util/concurrent/ThreadPoolExecutor", "java/util/concurrent/ScheduledThreadPoolExecutor");
+
+    /** The classes that are instantiated and extended in place of the JDK's. */
+    private static final Map<String, String> SUBSTITUTES = Map.of(
+            "java/util/concurrent/ThreadPoolExecutor", Type.getInternalName(VirtualExecutor.class),
+            "java/util/concurrent/ScheduledThreadPoolExecutor", Type.getInternalName(VirtualExecutor.class),
+            "java/io/FileOutputStream", Type.getInternalName(VirtualFileOutputStream.class),
+            "java/io/RandomAccessFile", Type.getInternalName(VirtualRandomAccessFile.class));
+
     private static final Set<String> STAGES =
             Set.of("java/util/concurrent/CompletableFuture", "java/util/concurrent/CompletionStage");
 
     /** The types whose instances would outlive their process; see {@link SystemCalls#created}. */
-    private static final Set<String> RESOURCES =
-            Set.of("java/io/FileOutputStream", "java/io/RandomAccessFile", "java/util/Timer", "java/lang/ThreadGroup");
-
-    private static final Set<String> FILE_FACTORIES = Set.of(
-            "java/nio/channels/FileChannel.open",
-            "java/nio/file/Files.newByteChannel",
-            "java/nio/file/Files.newOutputStream");
+    private static final Set<String> RESOURCES = Set.of("java/util/Timer", "java/lang/ThreadGroup");
 
     private final String nodeClass;
     private final Function<String, Optional<byte[]>> classFiles;
@@ -63,8 +63,13 @@ final class CallRewriter {
     CallRewriter(Class<?> node, Function<String, Optional<byte[]>> classFiles) {
         nodeClass = Type.getInternalName(node);
         this.classFiles = classFiles;
-        for (Class<?> type :
-                List.of(ThreadCalls.class, BlockingCalls.class, ExecutorCalls.class, SystemCalls.class, node)) {
+        for (Class<?> type : List.of(
+                ThreadCalls.class,
+                BlockingCalls.class,
+                ExecutorCalls.class,
+                SystemCalls.class,
+                FileCalls.class,
+                node)) {
             for (Method method : type.getMethods()) {
                 Replaces replaces = method.getAnnotation(Replaces.class);
                 if (replaces != null || method.isAnnotationPresent(EmbeddedNode.Intercepts.class)) {
@@ -138,8 +143,8 @@ final class CallRewriter {
                 .findFirst();
     }
 
-    private static String pool(String type) {
-        return POOLS.contains(type) ? Type.getInternalName(VirtualExecutor.class) : type;
+    private static String substitute(String type) {
+        return SUBSTITUTES.getOrDefault(type, type);
     }
 
     private final class ClassRewrite extends ClassVisitor {
@@ -155,7 +160,7 @@ final class CallRewriter {
                 int version, int access, String name, String signature, @Nullable String parent, String[] interfaces) {
             className = name;
             this.version = version & 0xFFFF;
-            super.visit(version, access, name, signature, parent == null ? null : pool(parent), interfaces);
+            super.visit(version, access, name, signature, parent == null ? null : substitute(parent), interfaces);
         }
 
         @Override
@@ -327,7 +332,7 @@ final class CallRewriter {
         @Override
         public void visitTypeInsn(int opcode, String type) {
             newResources += opcode == Opcodes.NEW && RESOURCES.contains(type) ? 1 : 0;
-            super.visitTypeInsn(opcode, opcode == Opcodes.NEW ? pool(type) : type);
+            super.visitTypeInsn(opcode, opcode == Opcodes.NEW ? substitute(type) : type);
         }
 
         @Override
@@ -348,10 +353,11 @@ final class CallRewriter {
                 super.visitMethodInsn(opcode, owner, name, descriptor.replace(")", EXECUTOR + ")"), isInterface);
             } else {
                 super.visitMethodInsn(
-                        opcode, opcode == Opcodes.INVOKESPECIAL ? pool(owner) : owner, name, descriptor, isInterface);
-                if (opcode == Opcodes.INVOKESTATIC && FILE_FACTORIES.contains(owner + "." + name)) {
-                    created();
-                }
+                        opcode,
+                        opcode == Opcodes.INVOKESPECIAL ? substitute(owner) : owner,
+                        name,
+                        descriptor,
+                        isInterface);
             }
         }
 
@@ -360,7 +366,8 @@ final class CallRewriter {
             if (unseeded) {
                 call(SYSTEM_CALLS, "seed", "()J");
             }
-            super.visitMethodInsn(Opcodes.INVOKESPECIAL, pool(owner), "<init>", unseeded ? "(J)V" : descriptor, false);
+            super.visitMethodInsn(
+                    Opcodes.INVOKESPECIAL, substitute(owner), "<init>", unseeded ? "(J)V" : descriptor, false);
             if (newResources > 0 && RESOURCES.contains(owner)) {
                 newResources--;
                 created();

@@ -1,11 +1,8 @@
 package io.schism.explore.internal.process;
 
 import java.io.File;
-import java.io.FileDescriptor;
-import java.io.IOException;
 import java.io.OutputStream;
 import java.io.PrintStream;
-import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.time.Clock;
 import java.time.Instant;
@@ -23,7 +20,7 @@ import javax.management.ObjectName;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The clock, random numbers, properties, output and files of a {@link VirtualProcess}. Public only because rewritten
+ * The clock, random numbers, properties and output of a {@link VirtualProcess}. Public only because rewritten
  * classes call it.
  */
 public final class SystemCalls {
@@ -172,14 +169,12 @@ public final class SystemCalls {
     @Replaces
     public static void unregisterMBean(MBeanServer server, ObjectName name) {}
 
-    /** Receives each file that is opened for writing, each timer and each thread group. */
+    /** Receives each timer and each thread group. */
     public static void created(Object resource) {
         if (Strand.current() == null) {
             return;
         }
-        if (resource instanceof AutoCloseable file) {
-            process().own(file);
-        } else if (resource instanceof Timer timer) {
+        if (resource instanceof Timer timer) {
             // Its tasks run on strands. Its real thread would only keep the class loader alive.
             timer.cancel();
         } else if (resource instanceof ThreadGroup group) {
@@ -197,18 +192,6 @@ public final class SystemCalls {
     @Replaces
     public static void deleteOnExit(File file) {
         process().loader.own(() -> Files.deleteIfExists(file.toPath()));
-    }
-
-    @Replaces
-    public static void force(FileChannel channel, boolean metadata) throws IOException {
-        process().await(process().syncGate.get());
-        channel.force(metadata);
-    }
-
-    @Replaces
-    public static void sync(FileDescriptor file) throws IOException {
-        process().await(process().syncGate.get());
-        file.sync();
     }
 
     private static final class NodeClock extends Clock {

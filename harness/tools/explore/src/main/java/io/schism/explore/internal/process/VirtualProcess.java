@@ -1,8 +1,11 @@
 package io.schism.explore.internal.process;
 
+import io.schism.linux.spi.disk.InProcessDisk;
 import java.io.ByteArrayOutputStream;
+import java.io.FileDescriptor;
 import java.io.IOException;
 import java.io.PrintStream;
+import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -47,6 +50,11 @@ public final class VirtualProcess implements ControlledProcess {
 
     /** The strands that have not ended, except the running one, in the order in which they began to wait. */
     final List<Strand> waiting = new ArrayList<>();
+
+    /** The channels on its disk, by the descriptors of their streams. */
+    final Map<FileDescriptor, FileChannel> channels = new HashMap<>();
+
+    @Nullable InProcessDisk disk;
 
     /** How many of the waiting strands hold a monitor. */
     int monitorHolders;
@@ -146,6 +154,11 @@ public final class VirtualProcess implements ControlledProcess {
         }
     }
 
+    /** Redirects the changes of the files on a disk. Call this before the first thread runs. */
+    public void mount(InProcessDisk newDisk) {
+        disk = newDisk;
+    }
+
     /** Sets the object that the node's interceptors receive. */
     public void setNode(Object node) {
         this.node = node;
@@ -188,7 +201,8 @@ public final class VirtualProcess implements ControlledProcess {
     @Nullable Strand next() {
         if (unwinding()) {
             waiting.removeIf(strand -> !strand.begun());
-            return waiting.isEmpty() ? null : waiting.remove(0);
+            // Latest first: a strand that crashed in a file operation may hold the real lock of a stream.
+            return waiting.isEmpty() ? null : waiting.remove(waiting.size() - 1);
         }
         while (state == State.RUNNING && ++turns < MAX_TURNS) {
             while (!alarms.isEmpty() && alarms.element().time() <= now) {
@@ -291,6 +305,8 @@ public final class VirtualProcess implements ControlledProcess {
             threads.clear();
             alarms.clear();
             attachments.clear();
+            channels.clear();
+            disk = null;
             node = null;
         }
         carriers.clear();

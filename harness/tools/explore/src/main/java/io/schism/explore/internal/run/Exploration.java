@@ -175,7 +175,7 @@ public final class Exploration {
         // Closing the pool frees the nodes' memory, which concluding may need.
         try (pool;
                 reference) {
-            pool.open(Optional.of(pool.servers(variants.usual()).raftDecoder().files()));
+            pool.open(Optional.of(pool.servers(variants.usual())));
             RandomSearch search = new RandomSearch(pool, options.seed());
             if (reference == null) {
                 Optional<Hit> hit = search(search, variants, episode -> examine(episode, null, pool, run));

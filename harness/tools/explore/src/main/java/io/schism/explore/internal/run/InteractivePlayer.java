@@ -69,7 +69,7 @@ public final class InteractivePlayer {
         ClusterShape shape = new ClusterShape(recorded.voters(), recorded.learners(), recorded.disks(), all);
         try (EpisodePool pool = new EpisodePool(system, binary, 1)) {
             LockStep.Servers servers = pool.servers(all);
-            pool.open(shape.disks() ? Optional.of(servers.raftDecoder().files()) : Optional.empty());
+            pool.open(shape.disks() ? Optional.of(servers) : Optional.empty());
             Observer observer = new Observer(schedule.system(), servers);
             Episode episode = pool.runFresh(shape, cluster -> {
                 observer.observe(cluster);

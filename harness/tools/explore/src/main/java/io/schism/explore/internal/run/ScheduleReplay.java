@@ -102,7 +102,7 @@ public final class ScheduleReplay {
             LockStepRun run = new LockStepRun(target, "replay", 0, pool, settings);
             Optional<String> problem = Optional.empty();
             try {
-                pool.open(shape.disks() ? Optional.of(servers.raftDecoder().files()) : Optional.empty());
+                pool.open(shape.disks() ? Optional.of(servers) : Optional.empty());
                 while (played.size() < times && !stopped) {
                     played.add(play(pool, shape));
                 }

@@ -32,7 +32,6 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
-import java.util.regex.Pattern;
 
 /** Runs episodes of one build in parallel, each on a thread and in a workspace of its own. Thread-safe. */
 public final class EpisodePool implements AutoCloseable {
@@ -110,16 +109,16 @@ public final class EpisodePool implements AutoCloseable {
     /**
      * Creates the workspaces. Call this once, before the first episode.
      *
-     * @param logFiles see {@link Workspace#Workspace}
+     * @param onDisks see {@link Workspace#Workspace}
      */
-    public void open(Optional<Pattern> logFiles) throws IOException {
+    public void open(Optional<LockStep.Servers> onDisks) throws IOException {
         // A fixed thread pool starts a new thread for each of its first tasks.
         List<Future<Workspace>> opening = new ArrayList<>();
         for (int i = 0; i < size; i++) {
             int index = i;
             opening.add(threads.submit(() -> {
                 SteppedProcess.pinThread(index, size);
-                Workspace workspace = new Workspace(logFiles);
+                Workspace workspace = new Workspace(onDisks);
                 workspaces.put(Thread.currentThread(), workspace);
                 return workspace;
             }));

@@ -30,6 +30,7 @@ abstract sealed class Policy permits SingleSteps, Rounds {
     final RandomNetwork network;
 
     private final StepWeights weights;
+    private final RandomOutages outages;
     private final double crashesOnChange;
     private final double requestsOnElection;
     private final double readsOnCommit;
@@ -42,7 +43,7 @@ abstract sealed class Policy permits SingleSteps, Rounds {
     private final Set<Node> learners = new HashSet<>();
     private int largeWrites;
 
-    Policy(Stepper cluster, RandomGenerator random) {
+    Policy(Stepper cluster, RandomGenerator random, Set<ExtraSteps> extras) {
         this.cluster = cluster;
         this.random = random;
         network = new RandomNetwork(cluster.messages(), random);
@@ -53,14 +54,16 @@ abstract sealed class Policy permits SingleSteps, Rounds {
         smoothChanges = oneOf(0.3, 0.7, 0.9);
         impatience = oneOf(0.1, 0.4, 0.7);
         staleResponses = oneOf(0.1, 0.5, 0.9);
+        outages = new RandomOutages(this, cluster, extras);
         if (cluster.shape().learners() > 0) {
             learners.add(ClusterShape.node(cluster.shape().size()));
         }
     }
 
     /** Applies random steps until the episode has the given length, and then heals the cluster. */
-    static void play(Stepper cluster, RandomGenerator random, int length) throws IOException {
-        Policy policy = random.nextInt(3) == 0 ? new SingleSteps(cluster, random) : new Rounds(cluster, random);
+    static void play(Stepper cluster, RandomGenerator random, int length, Set<ExtraSteps> extras) throws IOException {
+        Policy policy =
+                random.nextInt(3) == 0 ? new SingleSteps(cluster, random, extras) : new Rounds(cluster, random, extras);
         // Steps that do not apply are not counted, so bound the attempts too.
         for (int i = 0; i < 2 * length && cluster.length() < length && !cluster.ended(); i++) {
             policy.next();
@@ -168,7 +171,7 @@ abstract sealed class Policy permits SingleSteps, Rounds {
                 .filter(peer ->
                         peer.equals(node) || (network.connects(node.name(), peer.name()) && supports.test(peer)))
                 .count();
-        return 2 * supporters > cluster.running().size();
+        return 2 * supporters > cluster.running().size() + cluster.stopped().size();
     }
 
     /** Lets a candidate's peers lose their trust in the old leader, as they would in real time. */
@@ -351,6 +354,7 @@ abstract sealed class Policy permits SingleSteps, Rounds {
 
     /** Sometimes starts a new member, or ends the hold of a sync with a crash or without. */
     final void followUp(double probability) throws IOException {
+        outages.next(probability);
         for (Node node : cluster.joining()) {
             if (chance(probability)) {
                 apply(StepKind.JOIN, node);

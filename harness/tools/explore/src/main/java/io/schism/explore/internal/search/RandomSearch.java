@@ -10,10 +10,12 @@ import io.schism.explore.internal.schedule.ScheduleStep;
 import io.schism.results.Failure;
 import java.io.IOException;
 import java.util.ArrayDeque;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Queue;
+import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -32,6 +34,7 @@ public final class RandomSearch {
 
     private final EpisodePool pool;
     private final SplittableRandom seeds;
+    private final Set<ExtraSteps> extras;
 
     /**
      * An episode and the failure of interest in it.
@@ -78,6 +81,12 @@ public final class RandomSearch {
 
     /** Creates a search on an open pool. */
     public RandomSearch(EpisodePool pool, long seed) {
+        this(pool, seed, EnumSet.allOf(ExtraSteps.class));
+    }
+
+    /** Creates a search that takes only some of the extra steps. */
+    public RandomSearch(EpisodePool pool, long seed, Set<ExtraSteps> extras) {
+        this.extras = extras;
         this.pool = pool;
         seeds = new SplittableRandom(seed);
     }
@@ -95,14 +104,14 @@ public final class RandomSearch {
         return search(random -> draw(random, voters, disks, settings), examiner, proceed);
     }
 
-    static Draw draw(RandomGenerator random, OptionalInt voters, boolean disks, SettingSpace settings) {
+    Draw draw(RandomGenerator random, OptionalInt voters, boolean disks, SettingSpace settings) {
         ClusterShape shape = new ClusterShape(
                 voters.orElseGet(() -> anyOf(VOTERS, random)),
                 voters.isEmpty() && random.nextInt(8) == 0 ? 1 : 0,
                 random.nextBoolean() && disks,
                 settings.draw(random));
         int length = anyOf(LENGTHS, random);
-        return new Draw(shape, cluster -> Policy.play(cluster, random, length));
+        return new Draw(shape, cluster -> Policy.play(cluster, random, length, extras));
     }
 
     /** Continues an episode that has broken a rule with random steps, until a client or an operator would see harm. */
@@ -110,7 +119,7 @@ public final class RandomSearch {
         return search(
                 random -> new Draw(start.shape(), cluster -> {
                     Stepper.Script.of(start.steps()).play(cluster);
-                    Policy.play(cluster, random, cluster.length() + anyOf(EXTENSIONS, random));
+                    Policy.play(cluster, random, cluster.length() + anyOf(EXTENSIONS, random), extras);
                 }),
                 episode -> harmIn(episode).map(harm -> new Hit(episode, harm)),
                 proceed);

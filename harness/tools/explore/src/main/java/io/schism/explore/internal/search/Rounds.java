@@ -10,6 +10,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.random.RandomGenerator;
 
 /**
@@ -41,8 +42,8 @@ final class Rounds extends Policy {
 
     private final Map<Node, Integer> rebuildsSeen = new HashMap<>();
 
-    Rounds(Stepper cluster, RandomGenerator random) {
-        super(cluster, random);
+    Rounds(Stepper cluster, RandomGenerator random, Set<ExtraSteps> extras) {
+        super(cluster, random, extras);
     }
 
     @Override

@@ -6,6 +6,7 @@ import io.schism.explore.internal.engine.Stepper;
 import io.schism.explore.internal.schedule.StepKind;
 import java.io.IOException;
 import java.util.List;
+import java.util.Set;
 import java.util.random.RandomGenerator;
 
 /** Draws every step on its own, so that requests, timeouts and crashes land in the middle of any exchange. */
@@ -23,8 +24,8 @@ final class SingleSteps extends Policy {
     /** How often a node times out during another's election. Otherwise few elections would ever end. */
     private final double rivalry = oneOf(0.03, 0.1, 0.3);
 
-    SingleSteps(Stepper cluster, RandomGenerator random) {
-        super(cluster, random);
+    SingleSteps(Stepper cluster, RandomGenerator random, Set<ExtraSteps> extras) {
+        super(cluster, random, extras);
     }
 
     @Override

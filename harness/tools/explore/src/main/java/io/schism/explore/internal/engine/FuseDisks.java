@@ -1,0 +1,106 @@
+package io.schism.explore.internal.engine;
+
+import io.schism.api.spi.tap.Tappable;
+import io.schism.explore.internal.process.ControlledProcess;
+import io.schism.linux.spi.disk.NodeDisks;
+import io.schism.linux.spi.step.SteppedProcess;
+import io.schism.nemesis.control.DiskControl.FileListener.Decision;
+import io.schism.nemesis.control.DiskControl.FileOperation;
+import io.schism.nemesis.control.DiskControl.Interest;
+import io.schism.nemesis.control.DiskControl.Loss;
+import io.schism.nemesis.control.DiskControl.Subscription;
+import io.schism.nemesis.control.Node;
+import io.schism.results.spi.file.DirectoryTree;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.regex.Pattern;
+
+/** Mounted disks, for native processes and for Java nodes with native storage. */
+final class FuseDisks implements Disks {
+    private static final Interest SYNCS =
+            new Interest(Set.of(FileOperation.Kind.SYNC), Set.of(FileOperation.Phase.BEFORE));
+    private static final Interest OTHERS =
+            new Interest(EnumSet.complementOf(EnumSet.of(FileOperation.Kind.SYNC)), SYNCS.phases());
+
+    private final NodeDisks disks;
+    private final Tappable.Journal journal;
+    private final List<Subscription> subscriptions = new ArrayList<>();
+    private final Map<Node, SteppedProcess> processes = new ConcurrentHashMap<>();
+
+    FuseDisks(NodeDisks disks, Pattern logFiles) throws IOException {
+        this.disks = disks;
+        journal = disks.journal(logFiles);
+    }
+
+    @Override
+    public Path data(Node node) {
+        return disks.data(node).orElseThrow();
+    }
+
+    @Override
+    public void attach(SteppedNode node) {
+        if (node.process instanceof ControlledProcess.Native program
+                && processes.put(node.name(), program.process()) == null) {
+            subscriptions.add(
+                    disks.listen(node.name(), SYNCS, sync -> crashes(node, sync) ? Decision.FAIL : node.gate.on(sync)));
+        }
+    }
+
+    @Override
+    public void watch(SteppedNode node) {
+        node.crashPoint.closeWhenDisarmed(disks.listen(
+                node.name(), OTHERS, operation -> crashes(node, operation) ? Decision.FAIL : Decision.PROCEED));
+    }
+
+    /** The signal is pending before the system call returns, so the node never sees it fail. */
+    private boolean crashes(SteppedNode node, FileOperation operation) {
+        boolean crashes = node.crashPoint.stops(operation);
+        if (crashes) {
+            Objects.requireNonNull(processes.get(node.name())).signalKill();
+        }
+        return crashes;
+    }
+
+    @Override
+    public void readJournal(Tappable.Journal.Handler handler) throws IOException {
+        if (!journal.readTo(journal.position(), handler)) {
+            throw new IOException("a node wrote more in one step than the journal of its disk holds");
+        }
+    }
+
+    @Override
+    public void writeBackPages(Node node, int count) {
+        disks.writeBackPages(node, count);
+    }
+
+    @Override
+    public Loss loseUnsynced(Node node, double undoneShare) {
+        return disks.loseUnsynced(node, undoneShare);
+    }
+
+    @Override
+    public void clear(List<Node> nodes) throws IOException {
+        subscriptions.forEach(Subscription::close);
+        subscriptions.clear();
+        processes.clear();
+        for (Node node : nodes) {
+            for (Path entry : DirectoryTree.entries(data(node))) {
+                DirectoryTree.remove(entry);
+            }
+            disks.commit(node);
+        }
+        var unused = journal.readTo(journal.position(), (age, operation) -> {});
+    }
+
+    @Override
+    public void close() {
+        disks.close();
+    }
+}

@@ -1,0 +1,97 @@
+package io.schism.explore.internal.engine;
+
+import io.schism.api.spi.tap.Tappable;
+import io.schism.explore.internal.process.VirtualProcess;
+import io.schism.linux.spi.disk.InProcessDisk;
+import io.schism.nemesis.control.DiskControl.FileOperation;
+import io.schism.nemesis.control.DiskControl.Loss;
+import io.schism.nemesis.control.Node;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayDeque;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Queue;
+import java.util.regex.Pattern;
+
+/** Disks inside the JVM, for embedded nodes. */
+final class JavaDisks implements Disks {
+    private final Path root;
+    private final Pattern logFiles;
+    private final Map<Node, InProcessDisk> disks = new HashMap<>();
+    private final Queue<FileOperation> journal = new ArrayDeque<>();
+    private volatile Optional<String> bypassedBy = Optional.empty();
+
+    JavaDisks(Path root, Pattern logFiles) {
+        this.root = root;
+        this.logFiles = logFiles;
+    }
+
+    @Override
+    public Path data(Node node) {
+        return root.resolve(node.name());
+    }
+
+    @Override
+    public void attach(SteppedNode node) {
+        if (node.process instanceof VirtualProcess process) {
+            process.mount(disks.computeIfAbsent(
+                    node.name(), name -> new InProcessDisk(name, data(name), operation -> observe(node, operation))));
+        }
+    }
+
+    private void observe(SteppedNode node, FileOperation operation) {
+        if (operation.phase() == FileOperation.Phase.BEFORE) {
+            if (node.crashPoint.stops(operation) && node.process instanceof VirtualProcess process) {
+                process.exit(SteppedCluster.KILLED);
+            }
+        } else if ((operation.kind() == FileOperation.Kind.WRITE || operation.kind() == FileOperation.Kind.SYNC)
+                && logFiles.matcher(operation.path()).matches()) {
+            journal.add(operation);
+        }
+    }
+
+    /** Does nothing, because every operation is observed anyway. */
+    @Override
+    public void watch(SteppedNode node) {}
+
+    @Override
+    public void readJournal(Tappable.Journal.Handler handler) throws IOException {
+        while (!journal.isEmpty()) {
+            handler.accept(0, journal.remove());
+        }
+    }
+
+    @Override
+    public void writeBackPages(Node node, int count) throws IOException {
+        Objects.requireNonNull(disks.get(node)).writeBackPages(count);
+    }
+
+    @Override
+    public Loss loseUnsynced(Node node, double undoneShare) throws IOException {
+        InProcessDisk disk = Objects.requireNonNull(disks.get(node));
+        Loss loss = disk.loseUnsynced(undoneShare);
+        if (bypassedBy.isEmpty()) {
+            bypassedBy = disk.bypassedBy();
+        }
+        return loss;
+    }
+
+    /** Returns a file that a power failure had to keep; see {@link InProcessDisk#bypassedBy}. Thread-safe. */
+    Optional<String> bypassedBy() {
+        return bypassedBy;
+    }
+
+    /** The directories go with that of the episode. */
+    @Override
+    public void clear(List<Node> nodes) throws IOException {
+        for (InProcessDisk disk : disks.values()) {
+            disk.close();
+        }
+        disks.clear();
+        journal.clear();
+    }
+}
