@@ -13,6 +13,8 @@ import java.util.Optional;
 public enum SystemFailure {
     /** A process exited, and no fault explains it. */
     CRASH("crash", "Crash"),
+    /** Threads of a node wait for each other's locks. */
+    DEADLOCK("deadlock", "Deadlock"),
     /** A node did not start again after a fault that it must survive. */
     FAILED_RESTART("failed-restart", "Failed restart"),
     /** A node left the membership, although its removal was never requested. */

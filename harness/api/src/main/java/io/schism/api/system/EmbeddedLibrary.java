@@ -42,6 +42,15 @@ public interface EmbeddedLibrary extends DatabaseProvider, LockStep {
         return false;
     }
 
+    /**
+     * Returns the prefixes of the names of the classes in which threads can be preempted, such as {@code org.example.raft.}.
+     * Whatever calls these classes must be thread-safe. Leave out those that lock static fields, which nodes may share. By
+     * default there are none, so a thread runs until it blocks.
+     */
+    default List<String> preemptedClasses() {
+        return List.of();
+    }
+
     /** Returns how the library forms quorums. By default, they are majorities of the latest configuration in the log. */
     default Quorums quorums() {
         return Quorums.majorities(Quorums.Changes.ON_APPEND);

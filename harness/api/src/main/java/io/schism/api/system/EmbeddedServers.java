@@ -41,6 +41,15 @@ public interface EmbeddedServers extends LockStep.Servers {
         return false;
     }
 
+    /**
+     * Returns the prefixes of the names of the classes in which threads can be preempted, such as {@code org.example.raft.}.
+     * Whatever calls these classes must be thread-safe. Leave out those that lock static fields, which nodes may share. By
+     * default there are none, so a thread runs until it blocks.
+     */
+    default List<String> preemptedClasses() {
+        return List.of();
+    }
+
     /** Returns whether {@link EmbeddedNode#administer} accepts such a request. */
     boolean supports(Request request);
 

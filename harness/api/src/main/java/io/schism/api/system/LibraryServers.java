@@ -91,6 +91,11 @@ final class LibraryServers implements EmbeddedServers, RaftProtocol.Decoder {
     }
 
     @Override
+    public List<String> preemptedClasses() {
+        return library.preemptedClasses();
+    }
+
+    @Override
     public Decoder raftDecoder() {
         return this;
     }

@@ -56,6 +56,11 @@ public class ToyStore extends StateMachineCluster implements EmbeddedLibrary {
     }
 
     @Override
+    public boolean pureJavaStorage() {
+        return true;
+    }
+
+    @Override
     public Duration heartbeatInterval() {
         return Duration.ofSeconds(1);
     }
@@ -86,7 +91,7 @@ public class ToyStore extends StateMachineCluster implements EmbeddedLibrary {
     /** Appends each command to a file before it applies it. */
     public static class Server implements EmbeddedNode {
         private final KeyValueStateMachine store = new KeyValueStateMachine();
-        private String flaw;
+        private String flaw = "";
         private FileChannel log;
         private long index;
 

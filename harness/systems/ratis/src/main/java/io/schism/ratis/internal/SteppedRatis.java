@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.OptionalInt;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /** A Ratis build and its settings, for lock-step. Thread-safe. */
 final class SteppedRatis implements EmbeddedServers {
@@ -65,6 +66,31 @@ final class SteppedRatis implements EmbeddedServers {
     @Override
     public boolean pureJavaStorage() {
         return true;
+    }
+
+    /** Returns the server, and those utilities that hold the state of a server. */
+    @Override
+    public List<String> preemptedClasses() {
+        return Stream.of(
+                        "server.impl.",
+                        "server.leader.",
+                        "server.raftlog.",
+                        "server.storage.",
+                        "server.util.",
+                        "server.Division",
+                        "server.RaftServer$",
+                        "server.RaftConfiguration",
+                        "grpc.server.",
+                        "statemachine.",
+                        "util.AutoCloseable",
+                        "util.AwaitForSignal",
+                        "util.Data",
+                        "util.LifeCycle",
+                        "util.OpenCloseState",
+                        "util.PeerProxyMap",
+                        "util.TaskQueue")
+                .map(name -> "org.apache.ratis." + name)
+                .toList();
     }
 
     @Override

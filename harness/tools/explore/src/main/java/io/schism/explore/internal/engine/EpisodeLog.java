@@ -66,6 +66,28 @@ final class EpisodeLog {
         return line;
     }
 
+    /** Inserts a step without a reaction before the current one, whose events so far keep their times. */
+    void insert(ScheduleStep earlier) {
+        lines.add(new Line(earlier, Optional.of("nothing")));
+        Integer cause = causes.remove(step);
+        step++;
+        time += STEP_NANOS;
+        if (cause != null) {
+            causes.put(step, cause);
+        }
+    }
+
+    /** Returns the step of an event. If its time is that of a {@code park} step, that step was {@linkplain #insert inserted}. */
+    static int stepOf(long time, List<Line> lines) {
+        int number = Episode.stepAt(time);
+        while (number > 0
+                && number <= lines.size()
+                && lines.get(number - 1).step().kind() == StepKind.PARK) {
+            number++;
+        }
+        return number;
+    }
+
     /** Adds to the recording of the current step. */
     void reacted(String reaction) {
         reactions.add(reaction);
@@ -75,8 +97,8 @@ final class EpisodeLog {
     void delivered(HeldMessages.Held held) {
         held.message().raft().ifPresent(raft -> trace.add(new RaftEvent.Delivered(now(), raft, held.sentTime())));
         // A heal delivers messages too, but only its own.
-        if (Episode.stepAt(held.sentTime()) < step) {
-            causes.put(step, Episode.stepAt(held.sentTime()));
+        if (stepOf(held.sentTime(), lines) < step) {
+            causes.put(step, stepOf(held.sentTime(), lines));
         }
     }
 

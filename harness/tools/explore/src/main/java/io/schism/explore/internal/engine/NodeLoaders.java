@@ -35,7 +35,7 @@ final class NodeLoaders implements AutoCloseable {
     }
 
     private static RewritingLoader create(EmbeddedServers servers) {
-        return new RewritingLoader(servers.nodeClass(), servers.classPath());
+        return new RewritingLoader(servers.nodeClass(), servers.classPath(), servers.preemptedClasses());
     }
 
     /** Discards the warm loaders at the end of the current episode. */

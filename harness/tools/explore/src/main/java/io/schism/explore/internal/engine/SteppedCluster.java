@@ -53,6 +53,7 @@ final class SteppedCluster implements LockStep.Host, AutoCloseable {
     final EpisodeLog log = new EpisodeLog();
     final SteppedClients clients = new SteppedClients(log);
     final HeldMessages messages = new HeldMessages();
+    final NodeThreads threads = new NodeThreads(this);
     final List<Incident.Failed> failures = new ArrayList<>();
     final List<Invocation> invocations = new ArrayList<>();
     final List<Node> voters;
@@ -213,7 +214,7 @@ final class SteppedCluster implements LockStep.Host, AutoCloseable {
             node.process.advanceTo(node.clock);
             long before = messages.sent();
             settle(node);
-            if (node.leads() && messages.sent() == before) {
+            if (node.leads() && messages.sent() == before && node.parked().isEmpty()) {
                 node.steppedDown();
             }
         }
@@ -278,6 +279,7 @@ final class SteppedCluster implements LockStep.Host, AutoCloseable {
             do {
                 awaitIdle(node, process);
             } while (driver.poll());
+            threads.observe(node);
             recordOutput();
             if (node.holdsSyncs || node.gate.held() == 0) {
                 break;

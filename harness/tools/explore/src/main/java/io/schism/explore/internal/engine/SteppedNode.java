@@ -2,9 +2,11 @@ package io.schism.explore.internal.engine;
 
 import io.schism.checkers.raft.RaftMessage;
 import io.schism.explore.internal.process.ControlledProcess;
+import io.schism.explore.internal.process.VirtualProcess;
 import io.schism.nemesis.control.Node;
 import io.schism.results.RoleChange.Role;
 import java.time.Instant;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
@@ -92,6 +94,11 @@ public final class SteppedNode {
     /** Returns whether its last {@code timeout} started no election, as at a learner or at the only voter. */
     public boolean passive() {
         return passive;
+    }
+
+    /** Returns the sites at which its threads are parked, oldest first. */
+    public List<String> parked() {
+        return process instanceof VirtualProcess virtual ? virtual.preemption().parked() : List.of();
     }
 
     /** Returns whether a {@code hold-sync} step is in effect. */

@@ -25,6 +25,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CancellationException;
 import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
 
 /**
  * Runs one episode: sets up a new cluster, and then applies the steps that a {@link Script} chooses. All calls must come
@@ -41,7 +42,7 @@ public final class Stepper {
     private static final int TIMEOUTS_TO_CAMPAIGN = 4;
 
     private final SteppedCluster cluster;
-    private final Outages outages;
+    final Outages outages;
     private final ClusterShape shape;
     private final BooleanSupplier proceed;
     private final Duration tick;
@@ -237,7 +238,16 @@ public final class Stepper {
     /** Applies a step, and returns it with its recording; empty if it does not apply in the current state. */
     public Optional<Line> apply(ScheduleStep step) throws IOException {
         cluster.log.beginStep();
+        cluster.threads.beginStep(step);
         return perform(step) ? Optional.of(cluster.log.endStep(step)) : Optional.empty();
+    }
+
+    /**
+     * From now on, parks a thread of a Java node whenever a chooser accepts its site. The schedule then gets the {@code park}
+     * step that has the same effect.
+     */
+    public void parkWhere(Predicate<String> chooser) {
+        cluster.threads.chooser = chooser;
     }
 
     /** Applies a step as a part of the current one, and returns whether it applied. */
@@ -254,7 +264,7 @@ public final class Stepper {
 
     private boolean dispatch(ScheduleStep step) throws IOException {
         if (step.kind() == StepKind.HEAL) {
-            outages.endAll();
+            
             new FinalHeal(this, cluster).run();
             return true;
         } else if (step.kind() == StepKind.SETTLE) {
@@ -280,7 +290,7 @@ public final class Stepper {
         return switch (step.kind()) {
             case TICK, WAIT, TIMEOUT, PAUSE -> passTime(node, step.kind());
             case RESTART -> GracefulRestart.run(this, cluster, node);
-            
+case PARK, UNPARK -> cluster.threads.apply(node, step);
             case HOLD_SYNC, SYNC -> shape.disks() && holdSyncs(node, step.kind() == StepKind.HOLD_SYNC);
             case DELIVER, JOIN, SETTLE, HEAL -> throw new IllegalArgumentException(step + " needs no running node");
             default -> invoke(node, step);
@@ -318,7 +328,7 @@ public final class Stepper {
         for (long i = 0; i < ticks && node.campaigns == campaigns && node.gate.held() == 0; i++) {
             cluster.advance(node, tick);
         }
-        if (kind == StepKind.TIMEOUT && node.running()) {
+        if (kind == StepKind.TIMEOUT && node.running() && node.parked().isEmpty()) {
             node.passive = node.campaigns == campaigns;
         }
         node.followsLeader &= kind == StepKind.TICK;

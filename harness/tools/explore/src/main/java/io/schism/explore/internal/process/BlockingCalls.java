@@ -14,8 +14,6 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicReference;
-import java.util.concurrent.locks.Condition;
-import java.util.concurrent.locks.Lock;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -130,44 +128,5 @@ public final class BlockingCalls {
             throws InterruptedException {
         return Strand.require().await(() -> semaphore.availablePermits() >= permits, unit.toNanos(time))
                 && semaphore.tryAcquire(permits);
-    }
-
-    @Replaces
-    public static void lock(Lock lock) {
-        while (!lock.tryLock()) {
-            Strand.require().block(() -> seemsFree(lock), NEVER);
-        }
-    }
-
-    @Replaces
-    public static void lockInterruptibly(Lock lock) throws InterruptedException {
-        var unused = tryLock(lock, NEVER, NANOSECONDS);
-    }
-
-    @Replaces
-    public static boolean tryLock(Lock lock, long time, TimeUnit unit) throws InterruptedException {
-        Strand strand = Strand.require();
-        long deadline = strand.process.after(unit.toNanos(time));
-        while (!lock.tryLock()) {
-            if (strand.process.now >= deadline) {
-                return false;
-            }
-            strand.await(() -> seemsFree(lock), deadline - strand.process.now);
-        }
-        return true;
-    }
-
-    /** Also true on the thread that holds the lock, so the waiting strand must try again. */
-    private static boolean seemsFree(Lock lock) {
-        boolean free = lock.tryLock();
-        if (free) {
-            lock.unlock();
-        }
-        return free;
-    }
-
-    @Replaces
-    public static Condition newCondition(Lock lock) {
-        return new VirtualCondition(lock);
     }
 }

@@ -17,6 +17,7 @@ import org.jspecify.annotations.Nullable;
 import org.objectweb.asm.ClassReader;
 import org.objectweb.asm.ClassVisitor;
 import org.objectweb.asm.ClassWriter;
+import org.objectweb.asm.FieldVisitor;
 import org.objectweb.asm.Handle;
 import org.objectweb.asm.Label;
 import org.objectweb.asm.MethodVisitor;
@@ -26,7 +27,8 @@ import org.objectweb.asm.Type;
 /**
  * Rewrites a class so that it runs in a {@link VirtualProcess}. It redirects the calls that a method {@link Replaces}
  * or that the node {@linkplain EmbeddedNode.Intercepts intercepts}, the monitors, the thread pools and the standard
- * output, counts the iterations of loops, and guards catch blocks. No branch changes, so the stack map frames stay
+ * output, counts the iterations of loops, guards catch blocks, and
+ * marks the sites of {@link Preemption}. No branch changes, so the stack map frames stay
  * valid. Thread-safe.
  */
 final class CallRewriter {
@@ -49,18 +51,22 @@ final class CallRewriter {
     private static final Set<String> RESOURCES = Set.of("java/util/Timer", "java/lang/ThreadGroup");
 
     private final String nodeClass;
+    private final List<String> preempted;
     private final Function<String, Optional<byte[]>> classFiles;
 
     /** The replacements, by the name and the parameters of the method that they replace. */
     private final Map<String, List<Replacement>> replacements = new HashMap<>();
 
     private final Map<String, Set<String>> supertypes = new ConcurrentHashMap<>();
+    private final Map<String, Set<String>> volatileFields = new ConcurrentHashMap<>();
 
     /** A static method that is called instead of a method of {@code owner} or of a subtype. */
     private record Replacement(String owner, boolean isStatic, boolean takesNode, Handle method) {}
 
     /** Creates a rewriter. {@code classFiles} finds a class by its internal name. */
-    CallRewriter(Class<?> node, Function<String, Optional<byte[]>> classFiles) {
+    CallRewriter(Class<?> node, List<String> preempted, Function<String, Optional<byte[]>> classFiles) {
+        this.preempted =
+                preempted.stream().map(prefix -> prefix.replace('.', '/')).toList();
         nodeClass = Type.getInternalName(node);
         this.classFiles = classFiles;
         for (Class<?> type : List.of(
@@ -69,6 +75,7 @@ final class CallRewriter {
                 ExecutorCalls.class,
                 SystemCalls.class,
                 FileCalls.class,
+                LockCalls.class,
                 node)) {
             for (Method method : type.getMethods()) {
                 Replaces replaces = method.getAnnotation(Replaces.class);
@@ -136,6 +143,34 @@ final class CallRewriter {
         }
     }
 
+    private boolean isPreempted(String type) {
+        return preempted.stream().anyMatch(type::startsWith);
+    }
+
+    private boolean isVolatile(String owner, String field) {
+        return supertypes(owner).stream()
+                .filter(this::isPreempted)
+                .anyMatch(type -> volatileFields
+                        .computeIfAbsent(type, this::readVolatileFields)
+                        .contains(field));
+    }
+
+    private Set<String> readVolatileFields(String type) {
+        Set<String> names = new HashSet<>();
+        ClassVisitor collector = new ClassVisitor(Opcodes.ASM9) {
+            @Override
+            public @Nullable FieldVisitor visitField(
+                    int access, String name, String descriptor, String signature, Object value) {
+                if ((access & Opcodes.ACC_VOLATILE) != 0) {
+                    names.add(name);
+                }
+                return null;
+            }
+        };
+        classFiles.apply(type).ifPresent(bytes -> new ClassReader(bytes).accept(collector, ClassReader.SKIP_CODE));
+        return names;
+    }
+
     private Optional<Replacement> find(boolean isStatic, String owner, String name, String descriptor) {
         return replacements.getOrDefault(signature(name, descriptor), List.of()).stream()
                 .filter(candidate ->
@@ -149,6 +184,7 @@ final class CallRewriter {
 
     private final class ClassRewrite extends ClassVisitor {
         private String className = "";
+        private @Nullable SiteMarker sites;
         private int version;
 
         ClassRewrite(ClassVisitor next) {
@@ -159,6 +195,9 @@ final class CallRewriter {
         public void visit(
                 int version, int access, String name, String signature, @Nullable String parent, String[] interfaces) {
             className = name;
+            sites = isPreempted(name)
+                    ? new SiteMarker(name, CallRewriter.this::isPreempted, CallRewriter.this::isVolatile)
+                    : null;
             this.version = version & 0xFFFF;
             super.visit(version, access, name, signature, parent == null ? null : substitute(parent), interfaces);
         }
@@ -176,6 +215,7 @@ final class CallRewriter {
                             exceptions),
                     className);
             next = new CatchBlocks(next, version);
+            next = sites == null ? next : sites.mark(name, next);
             return locks ? new SynchronizedBody(next, className, (access & Opcodes.ACC_STATIC) != 0, version) : next;
         }
     }
@@ -230,6 +270,8 @@ final class CallRewriter {
         private final boolean isStatic;
         private final int version;
         private final Label start = new Label();
+        private final Label entry = new Label();
+        private boolean entryHasLine;
 
         SynchronizedBody(MethodVisitor next, String className, boolean isStatic, int version) {
             super(Opcodes.ASM9, next);
@@ -241,6 +283,7 @@ final class CallRewriter {
         @Override
         public void visitCode() {
             super.visitCode();
+            super.visitLabel(entry);
             if (isStatic) {
                 super.visitLdcInsn(version >= Opcodes.V1_5 ? Type.getObjectType(className) : className);
             } else {
@@ -248,6 +291,15 @@ final class CallRewriter {
             }
             super.visitInsn(Opcodes.MONITORENTER);
             super.visitLabel(start);
+        }
+
+        @Override
+        public void visitLineNumber(int line, Label label) {
+            if (!entryHasLine) {
+                entryHasLine = true;
+                super.visitLineNumber(line, entry);
+            }
+            super.visitLineNumber(line, label);
         }
 
         @Override

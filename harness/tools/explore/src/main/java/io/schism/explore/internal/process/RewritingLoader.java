@@ -35,7 +35,7 @@ public final class RewritingLoader extends ClassLoader implements AutoCloseable 
     private final Library library;
     private final Deque<AutoCloseable> resources = new ConcurrentLinkedDeque<>();
 
-    private record Source(Class<?> nodeClass, List<Path> classPath) {}
+    private record Source(Class<?> nodeClass, List<Path> classPath, List<String> preempted) {}
 
     /** The class files of a source, each of which is rewritten once for all threads. Thread-safe. */
     private static final class Library {
@@ -55,7 +55,7 @@ public final class RewritingLoader extends ClassLoader implements AutoCloseable 
                 }
             }
             preferred = new URLClassLoader(urls.toArray(URL[]::new), null);
-            rewriter = new CallRewriter(source.nodeClass(), this::classFile);
+            rewriter = new CallRewriter(source.nodeClass(), source.preempted(), this::classFile);
         }
 
         @Nullable URL resource(String name) {
@@ -80,10 +80,11 @@ public final class RewritingLoader extends ClassLoader implements AutoCloseable 
      * Creates a loader whose classes have not been initialized yet.
      *
      * @param classPath takes precedence over the class path of the node's class
+     * @param preempted see {@link io.schism.api.system.EmbeddedServers#preemptedClasses}
      */
-    public RewritingLoader(Class<?> nodeClass, List<Path> classPath) {
+    public RewritingLoader(Class<?> nodeClass, List<Path> classPath, List<String> preempted) {
         super("lock-step", getPlatformClassLoader());
-        library = LIBRARIES.computeIfAbsent(new Source(nodeClass, classPath), Library::new);
+        library = LIBRARIES.computeIfAbsent(new Source(nodeClass, classPath, preempted), Library::new);
     }
 
     /** Closes a resource with this loader, because a static field may hold it beyond the end of its process. */
@@ -115,7 +116,7 @@ public final class RewritingLoader extends ClassLoader implements AutoCloseable 
                             path -> library.classFile(path).map(library.rewriter::rewrite))
                     .orElseThrow(() -> new ClassNotFoundException(name));
             return defineClass(name, bytes, 0, bytes.length);
-        } catch (IllegalArgumentException e) {
+        } catch (IllegalArgumentException | IndexOutOfBoundsException e) {
             // A node that throws an exception at its start has crashed, but this is a limit of ASM.
             throw new LinkageError("cannot rewrite " + name, e);
         }

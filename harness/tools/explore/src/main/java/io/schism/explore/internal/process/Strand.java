@@ -2,7 +2,9 @@ package io.schism.explore.internal.process;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.locks.Lock;
 import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -30,6 +32,15 @@ final class Strand {
 
     /** The monitor that it has released to wait for a notification. */
     @Nullable Object released;
+
+    /** The reentrant locks that it holds, once for each acquisition. */
+    final List<Lock> locks = new ArrayList<>();
+
+    /** Accepts the holders of the monitor or lock that it waits for without a timeout. */
+    @Nullable Predicate<Strand> blockedBy;
+
+    /** Whether it has used shared state since its last site; see {@link Preemption#beforeCall}. */
+    boolean accessed = true;
 
     boolean notified;
     boolean interrupted;
@@ -95,6 +106,11 @@ final class Strand {
             }
         }
         return false;
+    }
+
+    /** Returns the frames of a blocked strand. */
+    List<StackTraceElement> stack() {
+        return carrier == null ? List.of() : List.of(carrier.getStackTrace());
     }
 
     void resume() {
@@ -185,6 +201,7 @@ final class Strand {
         clockReads = 0;
         iterations = 0;
         draws = 0;
+        accessed = true;
         int holder = monitors.isEmpty() ? 0 : 1;
         process.monitorHolders += holder;
         if (unwindings < MAX_UNWINDINGS) {

@@ -143,7 +143,7 @@ public final class ThreadCalls {
         Strand strand = Strand.current();
         if (strand != null) {
             if (strand.process.monitorHolders > 0 && !strand.process.unwinding()) {
-                strand.awaitUninterruptibly(() -> isFree(strand.process, monitor));
+                awaitMonitor(strand, monitor);
             }
             strand.monitors.add(monitor);
         }
@@ -154,6 +154,15 @@ public final class ThreadCalls {
         Strand strand = Strand.current();
         if (strand != null) {
             strand.monitors.remove(strand.monitors.size() - 1);
+            strand.accessed = true;
+        }
+    }
+
+    private static void awaitMonitor(Strand strand, Object monitor) {
+        if (!isFree(strand.process, monitor)) {
+            strand.blockedBy = other -> other.holds(monitor);
+            strand.block(() -> isFree(strand.process, monitor), NEVER);
+            strand.blockedBy = null;
         }
     }
 
@@ -195,7 +204,7 @@ public final class ThreadCalls {
             strand.await(() -> strand.notified, unit.toNanos(time));
         } finally {
             strand.notified = true;
-            strand.awaitUninterruptibly(() -> isFree(strand.process, monitor));
+            awaitMonitor(strand, monitor);
             strand.released = null;
         }
     }

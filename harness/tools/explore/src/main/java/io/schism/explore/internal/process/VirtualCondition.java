@@ -24,14 +24,14 @@ final class VirtualCondition implements Condition {
         int holds = holdCount();
         waiters.add(strand);
         for (int i = 0; i < holds; i++) {
-            lock.unlock();
+            LockCalls.unlock(lock);
         }
         try {
             return strand.await(() -> !waiters.contains(strand), unit.toNanos(time));
         } finally {
             waiters.remove(strand);
             for (int i = 0; i < holds; i++) {
-                BlockingCalls.lock(lock);
+                LockCalls.lock(lock);
             }
         }
     }

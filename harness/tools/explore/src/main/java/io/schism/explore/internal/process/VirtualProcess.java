@@ -20,6 +20,7 @@ import java.util.Map;
 import java.util.OptionalInt;
 import java.util.PriorityQueue;
 import java.util.Queue;
+import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
@@ -42,6 +43,7 @@ public final class VirtualProcess implements ControlledProcess {
     /** Far more than any reaction needs, so the strands are waking each other without end. */
     private static final int MAX_TURNS = 50_000;
 
+    final Preemption preemption = new Preemption();
     final RewritingLoader loader;
     final CarrierPool carriers = new CarrierPool();
     final Supplier<BooleanSupplier> syncGate;
@@ -50,6 +52,9 @@ public final class VirtualProcess implements ControlledProcess {
 
     /** The strands that have not ended, except the running one, in the order in which they began to wait. */
     final List<Strand> waiting = new ArrayList<>();
+
+    /** The read lock of each write lock. */
+    final Map<Lock, Lock> readLocks = new HashMap<>();
 
     /** The channels on its disk, by the descriptors of their streams. */
     final Map<FileDescriptor, FileChannel> channels = new HashMap<>();
@@ -152,6 +157,11 @@ public final class VirtualProcess implements ControlledProcess {
         if (thrown instanceof OutOfMemoryError || thrown.getCause() instanceof OutOfMemoryError) {
             abort(thrown);
         }
+    }
+
+    /** Returns the control of its threads. */
+    public Preemption preemption() {
+        return preemption;
     }
 
     /** Redirects the changes of the files on a disk. Call this before the first thread runs. */
@@ -299,6 +309,8 @@ public final class VirtualProcess implements ControlledProcess {
         kill();
         if (!busy) {
             state = State.UNWINDING;
+            preemption.beginStep(null);
+            var unused = preemption.resume("");
             runStrands();
             kill();
             // A static field of the library may still refer to this process.

@@ -16,6 +16,7 @@ import io.schism.linux.spi.step.SteppedProcess;
 import io.schism.nemesis.spi.thread.DaemonThread;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -131,6 +132,29 @@ public final class EpisodePool implements AutoCloseable {
     /** Returns why episodes cannot run on disks, or empty if they can. */
     public Optional<String> disksUnsupportedReason() {
         return disksUnsupportedReason;
+    }
+
+    /** Returns why episodes with these settings cannot take some of the extra steps. Call this while the pool is open. */
+    public Map<ExtraSteps, String> unsupportedSteps(Map<String, String> settings) {
+        Map<ExtraSteps, String> reasons = new EnumMap<>(ExtraSteps.class);
+        workspaces
+                .values()
+                .forEach(workspace -> workspace
+                        .crashPointsUnsupportedReason()
+                        .ifPresent(reason -> reasons.put(ExtraSteps.CRASH_POINTS, reason)));
+        if (!(servers(settings) instanceof EmbeddedServers embedded)) {
+            reasons.put(ExtraSteps.PREEMPTION, "only Java threads can be parked");
+        } else if (embedded.preemptedClasses().isEmpty()) {
+            reasons.put(ExtraSteps.PREEMPTION, "the library names no classes in preemptedClasses()");
+        }
+        return reasons;
+    }
+
+    /** See {@link Workspace#unmodeledFile}. Call this while the pool is open. */
+    public Optional<String> unmodeledFile() {
+        return workspaces.values().stream()
+                .flatMap(workspace -> workspace.unmodeledFile().stream())
+                .findFirst();
     }
 
     int size() {

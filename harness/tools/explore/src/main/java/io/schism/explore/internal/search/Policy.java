@@ -31,6 +31,7 @@ abstract sealed class Policy permits SingleSteps, Rounds {
 
     private final StepWeights weights;
     private final RandomOutages outages;
+    private final RandomPreemption preemption;
     private final double crashesOnChange;
     private final double requestsOnElection;
     private final double readsOnCommit;
@@ -55,6 +56,7 @@ abstract sealed class Policy permits SingleSteps, Rounds {
         impatience = oneOf(0.1, 0.4, 0.7);
         staleResponses = oneOf(0.1, 0.5, 0.9);
         outages = new RandomOutages(this, cluster, extras);
+        preemption = new RandomPreemption(this, cluster, extras);
         if (cluster.shape().learners() > 0) {
             learners.add(ClusterShape.node(cluster.shape().size()));
         }
@@ -192,7 +194,7 @@ abstract sealed class Policy permits SingleSteps, Rounds {
         deliverAny(held -> held.message().to().equals(receiver) && network.isLate(held));
     }
 
-    private void deliverAny(Predicate<Held> eligible) throws IOException {
+    final void deliverAny(Predicate<Held> eligible) throws IOException {
         Optional<Held> drawn = network.draw(eligible);
         if (drawn.isPresent()) {
             var unused = deliver(drawn.get());
@@ -235,6 +237,7 @@ abstract sealed class Policy permits SingleSteps, Rounds {
         List<Held> all = cluster.messages().all();
         long newest = all.isEmpty() ? -1 : all.get(all.size() - 1).id();
         cluster.apply(step);
+        preemption.after(actor);
         if (chance(staleResponses)) {
             Set<String> awaited = all.stream()
                     .filter(held -> held.id() > newest)

@@ -66,6 +66,7 @@ public final class ScheduleShrinker {
         for (ShrinkTrial before = null; !current.equals(before) && proceed.getAsBoolean(); ) {
             before = current;
             var unused = indexOfFailing(withoutPrefix());
+            removeParks();
             int simplified;
             do {
                 simplified = indexOfFailing(simplerClusters());
@@ -126,6 +127,15 @@ public final class ScheduleShrinker {
         return pool.settingSpace().simplerThan(current.shape().settings()).stream()
                 .map(settings -> new ShrinkTrial(current.shape().withSettings(settings), current.items()))
                 .toList();
+    }
+
+    /** The messages that a resumed thread sent are then sent earlier, so their deliveries stay. */
+    private void removeParks() throws IOException {
+        Predicate<Item> parks = item -> item.step().kind() == StepKind.PARK;
+        int count = (int) current.items().stream().filter(parks).count();
+        for (int chunk = count; chunk > 0; chunk /= 2) {
+            removeChunks(parks, ShrinkTrial::without, chunk);
+        }
     }
 
     private void removeClasses() throws IOException {

@@ -20,6 +20,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class EmbeddedDriverTest {
     private static final String CALL = "add-voter n1 n2, deliver ping n1>n2, ";
@@ -100,6 +101,26 @@ class EmbeddedDriverTest {
     void aCallTimesOutOnTheClockOfItsCaller() throws IOException {
         assertThat(play(ClassLoading.WARM, CALL + "tick n1, tick n1, deliver ping-response n2>n1"))
                 .isEqualTo("timeout");
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                CALL + "drop ping-response n2>n1",
+                CALL + "cut n2 n1, heal-link n2 n1",
+                "cut n1 n2, " + CALL + "heal-link n1 n2"
+            })
+    void aDiscardedMessageCannotBeDelivered(String steps) throws IOException {
+        assertThat(play(ClassLoading.WARM, steps + ", deliver ping-response n2>n1"))
+                .isEmpty();
+    }
+
+    @Test
+    void aLinkIsCutInOneDirectionUntilItIsHealed() throws IOException {
+        assertThat(play(
+                        ClassLoading.WARM,
+                        "cut n1 n2, heal-link n1 n2, " + CALL + "cut n1 n2, deliver ping-response n2>n1"))
+                .isEqualTo("hello");
     }
 
     @Test

@@ -32,7 +32,7 @@ class VirtualProcessTest {
     }
 
     private VirtualProcess start(String program) throws IOException {
-        RewritingLoader loader = new RewritingLoader(Programs.class, List.of());
+        RewritingLoader loader = new RewritingLoader(Programs.class, List.of(), List.of(Programs.class.getName()));
         VirtualProcess process =
                 new VirtualProcess(loader, data.resolve("log"), clock, Duration.ZERO, () -> () -> syncsProceed);
         processes.add(process);

@@ -1,0 +1,117 @@
+package io.schism.explore.internal.engine;
+
+import io.schism.api.spi.process.CrashReport;
+import io.schism.checkers.SystemFailure;
+import io.schism.explore.internal.process.LockWaits;
+import io.schism.explore.internal.process.Preemption;
+import io.schism.explore.internal.process.VirtualProcess;
+import io.schism.explore.internal.schedule.ScheduleStep;
+import io.schism.explore.internal.schedule.StepKind;
+import io.schism.results.Incident;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/** The steps that park and resume the threads of Java nodes, and the detection of deadlocks. Not thread-safe. */
+final class NodeThreads {
+    private final SteppedCluster cluster;
+
+    /** See {@link Stepper#parkWhere}. */
+    @Nullable Predicate<String> chooser;
+
+    NodeThreads(SteppedCluster cluster) {
+        this.cluster = cluster;
+    }
+
+    void beginStep(ScheduleStep step) {
+        // A park step that preceded an unpark step could be undone by it.
+        boolean chooses =  step.kind() != StepKind.UNPARK;
+        for (SteppedNode node : cluster.nodes()) {
+            if (node.process instanceof VirtualProcess process) {
+                process.preemption().beginStep(chooses ? chooser : null);
+            }
+        }
+    }
+
+    /** Returns whether the step applied. */
+    boolean apply(SteppedNode node, ScheduleStep step) throws IOException {
+        if (step.kind() == StepKind.UNPARK) {
+            return resume(node, step.subject());
+        }
+        return node.process instanceof VirtualProcess process
+                && process.preemption().arm(step.subject(), step.option("skip"));
+    }
+
+    /** Resumes all threads of a node, and parks none for the rest of the step. */
+void release(SteppedNode node) throws IOException {
+if (node.process instanceof VirtualProcess process) { process.preemption().beginStep(null); var unused = resume(node, ""); }
+}
+
+    private boolean resume(SteppedNode node, String site) throws IOException {
+        int parked = node.parked().size();
+        boolean applied = node.process instanceof VirtualProcess process
+                && process.preemption().resume(site);
+        if (node.parked().size() < parked) {
+            cluster.log.milestone("a parked thread of " + node.name() + " continued");
+            cluster.settle(node);
+        }
+        return applied;
+    }
+
+    /** Records where the threads of an idle node have parked, and whether some are deadlocked. */
+    void observe(SteppedNode node) {
+        if (!(node.process instanceof VirtualProcess process)) {
+            return;
+        }
+        for (Preemption.Stop stop : process.preemption().takeStops()) {
+            String source = " (" + stop.source() + ")";
+            stop.chosenAfter()
+                    .ifPresent(skip -> cluster.log.insert(ScheduleStep.of(StepKind.PARK, node.name())
+                            .with(stop.site() + (skip == 0 ? "" : " skip=" + skip) + source)));
+            // The recording has no line number, so that it holds for another build.
+            cluster.log.reacted("parks at " + stop.site());
+            cluster.log.milestone("a thread of " + node.name() + " was parked at " + stop.site() + source);
+        }
+        List<LockWaits.Blocked> cycle = LockWaits.deadlock(process);
+        if (!cycle.isEmpty() && cluster.failures.isEmpty()) {
+            String methods = cycle.stream()
+                    .map(LockWaits.Blocked::method)
+                    .distinct()
+                    .sorted()
+                    .collect(Collectors.joining(" and "));
+            cluster.log.reacted("deadlocks");
+            cluster.failures.add(new Incident.Failed(
+                    cluster.log.now(),
+                    SystemFailure.DEADLOCK,
+                    methods,
+                    List.of(node.name().name()),
+                    "threads of " + node.name() + " wait for each other's locks in " + methods,
+                    Incident.NodeFacts.NONE,
+                    stacks(cycle)));
+        }
+    }
+
+    /** Returns the stacks of the threads that contend for locks, for the report of a stall. */
+    List<String> contention() {
+        List<String> lines = new ArrayList<>();
+        for (SteppedNode node : cluster.nodes()) {
+            List<String> stacks =
+                    node.process instanceof VirtualProcess process ? stacks(LockWaits.contenders(process)) : List.of();
+            if (!stacks.isEmpty()) {
+                lines.add("Blocked threads of " + node.name() + ":");
+                lines.addAll(stacks);
+            }
+        }
+        return lines;
+    }
+
+    private static List<String> stacks(List<LockWaits.Blocked> threads) {
+        return threads.stream()
+                .flatMap(thread -> thread.stack().stream())
+                .map(CrashReport::printable)
+                .toList();
+    }
+}

@@ -1,0 +1,134 @@
+package io.schism.explore.internal.process;
+
+import java.lang.StackWalker.StackFrame;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.OptionalInt;
+import java.util.function.Predicate;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Parks the strands of one {@link VirtualProcess} at the sites that a {@link SiteMarker} has named, and keeps them parked
+ * across steps. Used only by whoever has the turn.
+ */
+public final class Preemption {
+    private static final int MAX_CHOSEN = 2;
+
+    /** A high count would not survive shrinking. */
+    private static final int MAX_CHOSEN_SKIP = 3;
+
+    /** These classes are not rewritten and call back under a real lock, which would block a strand that has the turn. */
+    private static final Pattern LOCKING = Pattern.compile(
+            "java\\.(io\\.|nio\\.|lang\\.(ClassLoader|StringBuffer|Throwable)|util\\.(logging\\.|Hashtable|Vector"
+                    + "|Collections\\$Synchronized|concurrent\\.(ConcurrentHashMap|CopyOnWrite|\\w*Blocking|DelayQueue)))");
+
+    /** How many more arrivals to pass over, by site. */
+    private final Map<String, Integer> armed = new HashMap<>();
+
+    private final Map<String, Integer> arrivalsInStep = new HashMap<>();
+    private final Map<Strand, String> parked = new LinkedHashMap<>();
+    private final List<Stop> stops = new ArrayList<>();
+    private @Nullable Predicate<String> chooser;
+
+    /**
+     * A strand has been parked.
+     *
+     * @param source the file and the line, such as {@code Server.java:12}
+     * @param chosenAfter if the site was not armed: how many arrivals at it preceded this one in the step
+     */
+    public record Stop(String site, String source, OptionalInt chosenAfter) {}
+
+    Preemption() {}
+
+    /** Parks a strand at a site after passing over some arrivals. Returns false if the site is already armed. */
+    public boolean arm(String site, int skip) {
+        return armed.putIfAbsent(site, skip) == null;
+    }
+
+    /** Begins a step, in which a strand also parks at any site that the chooser accepts. */
+    public void beginStep(@Nullable Predicate<String> newChooser) {
+        chooser = newChooser;
+        arrivalsInStep.clear();
+    }
+
+    /** Disarms a site and resumes its strands, or all if it is empty. Returns whether there were any. */
+    public boolean resume(String site) {
+        Predicate<String> named = other -> site.isEmpty() || site.equals(other);
+        boolean disarmed = armed.keySet().removeIf(named);
+        return parked.values().removeIf(named) || disarmed;
+    }
+
+    /** Returns the sites of the parked strands, oldest first. */
+    public List<String> parked() {
+        return List.copyOf(parked.values());
+    }
+
+    /** Returns the stops since the last call. */
+    public List<Stop> takeStops() {
+        List<Stop> taken = List.copyOf(stops);
+        stops.clear();
+        return taken;
+    }
+
+    /** Precedes each use of a monitor, lock, volatile field, atomic variable, future, queue or map in the library. */
+    public static void beforeAccess(String site) {
+        Strand strand = Strand.current();
+        if (strand != null) {
+            strand.process.preemption.arrive(strand, site, true);
+            strand.accessed = true;
+        }
+    }
+
+    /**
+     * Precedes each call within the library. Many accesses hide in getters with dozens of callers, so only the call that
+     * follows tells those places apart. Further calls before the next access are equivalent to it, and are never chosen.
+     */
+    public static void beforeCall(String site) {
+        Strand strand = Strand.current();
+        if (strand != null) {
+            strand.process.preemption.arrive(strand, site, strand.accessed);
+            strand.accessed = false;
+        }
+    }
+
+    private void arrive(Strand strand, String site, boolean distinct) {
+        if (!armed.isEmpty() && armed.containsKey(site)) {
+            if (armed.merge(site, -1, Integer::sum) < 0) {
+                park(strand, site, OptionalInt.empty());
+            }
+        } else if (chooser != null && parked.size() < MAX_CHOSEN) {
+            int earlier = arrivalsInStep.merge(site, 1, Integer::sum) - 1;
+            if (distinct && earlier <= MAX_CHOSEN_SKIP && chooser.test(site) && !parked.containsValue(site)) {
+                park(strand, site, OptionalInt.of(earlier));
+            }
+        }
+    }
+
+    private void park(Strand strand, String site, OptionalInt chosenAfter) {
+        List<StackFrame> frames = StackWalker.getInstance()
+                .walk(all -> all.dropWhile(frame -> frame.getClassName().equals(Preemption.class.getName()))
+                        .toList());
+        if (strand.process.unwinding() || frames.stream().anyMatch(Preemption::mustNotBlock)) {
+            return;
+        }
+        StackFrame top = frames.get(0);
+        armed.remove(site);
+        parked.put(strand, site);
+        stops.add(new Stop(
+                site,
+                top.getLineNumber() > 0 ? top.getFileName() + ":" + top.getLineNumber() : "unknown",
+                chosenAfter));
+        strand.awaitUninterruptibly(() -> !parked.containsKey(strand));
+    }
+
+    /** The scheduler runs the library's code when it evaluates the condition of a waiting strand. */
+    private static boolean mustNotBlock(StackFrame frame) {
+        return frame.getMethodName().equals("<clinit>")
+                || frame.getClassName().equals(VirtualProcess.class.getName())
+                || LOCKING.matcher(frame.getClassName()).lookingAt();
+    }
+}

@@ -1,0 +1,91 @@
+package io.schism.explore.internal.search;
+
+import io.schism.explore.internal.engine.SteppedNode;
+import io.schism.explore.internal.engine.Stepper;
+import io.schism.explore.internal.schedule.ScheduleStep;
+import io.schism.explore.internal.schedule.StepKind;
+import io.schism.nemesis.control.Node;
+import java.io.IOException;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.SplittableRandom;
+
+/**
+ * Adds {@link ExtraSteps#PREEMPTION} to most episodes: parks a thread, gives its node input that may race with it, and
+ * resumes it. Not thread-safe.
+ *
+ * <p>The probability of parking at a site falls with each visit, so the code of an election gets nearly as much attention
+ * as that of a heartbeat. LiteRace samples in this way (Marino et al., PLDI 2009).
+ */
+final class RandomPreemption {
+    /** After this many visits, the probability has halved. */
+    private static final int FREQUENT = 2;
+
+    private final Policy policy;
+    private final Stepper cluster;
+    private final Map<String, Integer> visits = new HashMap<>();
+
+    /** For each parked thread, the step that resumes it and the probability of that step after an input of its node. */
+    private final Map<ScheduleStep, Double> releases = new HashMap<>();
+
+    private final Map<Node, SteppedNode.RaftState> states = new HashMap<>();
+
+    RandomPreemption(Policy policy, Stepper cluster, Set<ExtraSteps> extras) {
+        this.policy = policy;
+        this.cluster = cluster;
+        double rate = extras.contains(ExtraSteps.PREEMPTION) ? policy.oneOf(0, 0.003, 0.01) : 0;
+        if (rate > 0) {
+            long seed = policy.random.nextLong();
+            cluster.parkWhere(site -> {
+                // No sequence of random numbers, which any visit during the initialization of a class would shift.
+                int visit = visits.merge(site, 1, Integer::sum);
+                return new SplittableRandom(seed + ((long) site.hashCode() << Integer.SIZE) + visit).nextDouble()
+                        < rate * FREQUENT / (FREQUENT + visit);
+            });
+        }
+    }
+
+    /** Reacts to a step in which a node got an input. */
+    void after(Node actor) throws IOException {
+        for (SteppedNode node : cluster.running()) {
+            if (node.name().equals(actor)) {
+                boolean changed = !node.state().equals(states.put(actor, node.state()));
+                for (String site : node.parked()) {
+                    decide(node, ScheduleStep.of(StepKind.UNPARK, actor).with(site), changed);
+                }
+            }
+        }
+    }
+
+    private void decide(SteppedNode node, ScheduleStep unpark, boolean stateChanged) throws IOException {
+        Double release = releases.get(unpark);
+        if (release == null && policy.chance(0.8)) {
+            releases.put(unpark, policy.oneOf(0.6, 0.25, 0.08));
+            if (policy.chance(0.6)) {
+                provoke(node);
+            }
+        } else if (release == null || policy.chance(release) || (stateChanged && policy.chance(0.5))) {
+            // Even a thread that continues at once has let all others go first.
+            releases.remove(unpark);
+            cluster.apply(unpark);
+        }
+    }
+
+    private void provoke(SteppedNode node) throws IOException {
+        SteppedNode peer = policy.anyNode(1, other -> !other.equals(node));
+        switch (policy.random.nextInt(4)) {
+            case 0 -> policy.deliverAny(held -> held.message().to().equals(node.name()));
+            case 1 -> policy.act(policy.drawKind(), node.name());
+            case 2 -> {
+                policy.expireLeaderFor(peer);
+                policy.act(StepKind.TIMEOUT, peer.name());
+            }
+            default ->
+                policy.act(
+                        policy.anyOf(List.of(StepKind.WRITE, StepKind.READ, StepKind.TICK)),
+                        policy.anyNode(1, SteppedNode::leads).name());
+        }
+    }
+}
