@@ -129,7 +129,14 @@ public final class Explorer {
         try {
             Exploration.Result result = new Exploration(
                             target(),
-                            new Exploration.Options(nodes, timeLimit, shrinkLimit, seed, against, against.isPresent()),
+                            new Exploration.Options(
+                                    nodes,
+                                    timeLimit,
+                                    shrinkLimit,
+                                    seed,
+                                    against,
+                                    against.isPresent(),
+                                    Optional.empty()),
                             line -> {})
                     .execute();
             Optional<Exploration.Saved> saved = result.found().map(Exploration.Found::reproducer);

@@ -1,9 +1,7 @@
 package io.schism.explore;
 
-import io.grpc.Server;
 import io.schism.api.system.EmbeddedNode;
 import io.schism.statemachine.KeyValueStateMachine;
-import io.schism.workloads.generate.Context;
 import java.io.FileOutputStream;
 import java.io.FileWriter;
 import java.io.IOException;

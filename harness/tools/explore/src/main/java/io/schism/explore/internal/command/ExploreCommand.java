@@ -17,6 +17,7 @@ import io.schism.explore.internal.run.Exploration.Saved;
 import io.schism.explore.internal.run.LockStepTarget;
 import io.schism.explore.internal.schedule.ClusterShape;
 import io.schism.explore.internal.schedule.StepKind;
+import io.schism.explore.internal.search.ExtraSteps;
 import io.schism.explore.internal.search.SearchTotals;
 import io.schism.results.ReferenceComparison;
 import io.schism.results.spec.TestKey;
@@ -66,6 +67,13 @@ public final class ExploreCommand extends LockStepCommand {
             description = "Further time for shrinking a failure and extending it to harm (default: 60s).")
     private Duration shrinkLimit = Duration.ofSeconds(60);
 
+    @Option(
+            names = "--extra-steps",
+            paramLabel = "LIST",
+            description =
+                    "Further steps to take: outages, crash-points, preemption, or none (default: all that the system supports).")
+    private Optional<String> extraSteps = Optional.empty();
+
     @Spec
     void addTestOptions(CommandSpec command) {
         TestOptions.add(
@@ -113,7 +121,8 @@ public final class ExploreCommand extends LockStepCommand {
                 shrinkLimit,
                 drawnSeed,
                 test.find(TestKey.AGAINST),
-                test.has(TestKey.AGAINST) || acceptsKnownBugs());
+                test.has(TestKey.AGAINST) || acceptsKnownBugs(),
+                extraSteps.map(ExtraSteps::parse));
         Exploration.Result result;
         try (ProgressLine line = ProgressLine.onErr(json ? new PrintWriter(Writer.nullWriter()) : err())) {
             Exploration exploration = new Exploration(target, options, line::println);
@@ -247,6 +256,7 @@ public final class ExploreCommand extends LockStepCommand {
             missed.add("no case of " + String.join(", ", unused));
         }
         result.disksUnsupportedReason().ifPresent(reason -> missed.add("syncs and power failures: " + reason));
+        missed.addAll(result.skipped());
         totals.firstGap()
                 .ifPresent(gap -> missed.add("the rules in " + Formats.count(totals.partlyChecked(), "episode") + " ("
                         + gap.replaceFirst("^after [^,]*, ", "") + ")"));
@@ -282,6 +292,7 @@ public final class ExploreCommand extends LockStepCommand {
             Map<String, Long> accepted,
             int unconfirmed,
             @Nullable String disksUnsupportedReason,
+            List<String> skipped,
             List<Decision> rejected,
             @Nullable String reproducer,
             @Nullable Integer reproducerSteps,
@@ -306,6 +317,7 @@ public final class ExploreCommand extends LockStepCommand {
                     result.accepted(),
                     result.unconfirmed(),
                     result.disksUnsupportedReason().orElse(null),
+                    result.skipped(),
                     outcome.verdict().rejected(),
                     saved.map(found -> found.file().toString()).orElse(null),
                     saved.map(Saved::steps).orElse(null),

@@ -104,7 +104,7 @@ public record Episode(
     public int stepOf(Failure failure) {
         return evidenceOf(failure).stream()
                 .flatMapToLong(evidence -> evidence.time().stream())
-                .mapToInt(Episode::stepAt)
+                .mapToInt(this::stepOfEvent)
                 .findFirst()
                 .orElse(lines.size());
     }
@@ -119,7 +119,7 @@ public record Episode(
                 result.allEvidence()
                         .filter(evidence -> evidence.anomaly().equals(failure.anomaly()))
                         .flatMapToLong(evidence -> evidence.time().stream())
-                        .forEach(time -> all.add(new Occurrence(stepAt(time), failure.anomaly())));
+                        .forEach(time -> all.add(new Occurrence(stepOfEvent(time), failure.anomaly())));
             }
         }
         return all.stream().sorted(Comparator.comparingInt(Occurrence::step)).toList();
@@ -132,8 +132,8 @@ public record Episode(
         RaftChecker checker = new RaftChecker();
         for (int i = 0; i < trace.size(); i++) {
             checker.accept(trace.get(i));
-            int step = stepAt(trace.get(i).time());
-            if (i + 1 == trace.size() || stepAt(trace.get(i + 1).time()) != step) {
+            int step = stepOfEvent(trace.get(i).time());
+            if (i + 1 == trace.size() || stepOfEvent(trace.get(i + 1).time()) != step) {
                 checker.report().findings().stream()
                         .collect(Collectors.groupingBy(
                                 ProtocolReport.Finding::rule,
@@ -153,5 +153,9 @@ public record Episode(
         return result.allEvidence()
                 .filter(evidence -> evidence.anomaly().equals(failure.anomaly()))
                 .findFirst();
+    }
+
+    private int stepOfEvent(long time) {
+        return EpisodeLog.stepOf(time, lines);
     }
 }

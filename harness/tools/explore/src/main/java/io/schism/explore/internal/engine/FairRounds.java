@@ -47,7 +47,11 @@ final class FairRounds {
         this.stepper = stepper;
         this.cluster = cluster;
         cluster.log.milestone("the network healed");
-        cluster.messages.clear(); stepper.outages.endAll(); for (SteppedNode node : stepper.running()) { cluster.threads.release(node); }
+        cluster.messages.clear();
+        stepper.outages.endAll();
+        for (SteppedNode node : stepper.running()) {
+            cluster.threads.release(node);
+        }
         cluster.nodes().forEach(node -> logOffsets.put(node.name(), cluster.outputSize(node)));
         for (SteppedNode node : stepper.running()) {
             stepper.perform(ScheduleStep.of(StepKind.SYNC, node.name()));
@@ -147,7 +151,8 @@ final class FairRounds {
             logged.forEach(error -> log.add((error.duringHeal() ? "during" : "before") + " the heal: " + error.text()));
             errors.addAll(logged);
         }
-        log.addAll(cluster.threads.contention()); cluster.failures.add(new Incident.Failed(
+        log.addAll(cluster.threads.contention());
+        cluster.failures.add(new Incident.Failed(
                 cluster.log.now(),
                 SystemFailure.NO_PROGRESS,
                 kind.signature(),

@@ -22,7 +22,8 @@ final class GracefulRestart {
         if (node.removalRequested || node.holdsSyncs || !cluster.supports(new Request.ShutDown())) {
             return false;
         }
-        Invocation shutdown = cluster.invoke(node, new Request.ShutDown()); cluster.threads.release(node);
+        Invocation shutdown = cluster.invoke(node, new Request.ShutDown());
+        cluster.threads.release(node);
         for (int i = 0; i < MAX_TICKS && shutdown.response.isEmpty(); i++) {
             if (!stepper.perform(ScheduleStep.of(StepKind.TICK, node.name()))) {
                 return true;

@@ -28,7 +28,7 @@ final class NodeThreads {
 
     void beginStep(ScheduleStep step) {
         // A park step that preceded an unpark step could be undone by it.
-        boolean chooses =  step.kind() != StepKind.UNPARK;
+        boolean chooses = step.kind() != StepKind.UNPARK;
         for (SteppedNode node : cluster.nodes()) {
             if (node.process instanceof VirtualProcess process) {
                 process.preemption().beginStep(chooses ? chooser : null);
@@ -46,9 +46,12 @@ final class NodeThreads {
     }
 
     /** Resumes all threads of a node, and parks none for the rest of the step. */
-void release(SteppedNode node) throws IOException {
-if (node.process instanceof VirtualProcess process) { process.preemption().beginStep(null); var unused = resume(node, ""); }
-}
+    void release(SteppedNode node) throws IOException {
+        if (node.process instanceof VirtualProcess process) {
+            process.preemption().beginStep(null);
+            var unused = resume(node, "");
+        }
+    }
 
     private boolean resume(SteppedNode node, String site) throws IOException {
         int parked = node.parked().size();

@@ -264,7 +264,7 @@ public final class Stepper {
 
     private boolean dispatch(ScheduleStep step) throws IOException {
         if (step.kind() == StepKind.HEAL) {
-            
+
             new FinalHeal(this, cluster).run();
             return true;
         } else if (step.kind() == StepKind.SETTLE) {
@@ -290,7 +290,7 @@ public final class Stepper {
         return switch (step.kind()) {
             case TICK, WAIT, TIMEOUT, PAUSE -> passTime(node, step.kind());
             case RESTART -> GracefulRestart.run(this, cluster, node);
-case PARK, UNPARK -> cluster.threads.apply(node, step);
+            case PARK, UNPARK -> cluster.threads.apply(node, step);
             case HOLD_SYNC, SYNC -> shape.disks() && holdSyncs(node, step.kind() == StepKind.HOLD_SYNC);
             case DELIVER, JOIN, SETTLE, HEAL -> throw new IllegalArgumentException(step + " needs no running node");
             default -> invoke(node, step);

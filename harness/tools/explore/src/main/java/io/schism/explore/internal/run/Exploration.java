@@ -1,5 +1,6 @@
 package io.schism.explore.internal.run;
 
+import io.schism.api.spi.process.CrashReport;
 import io.schism.api.system.Binaries;
 import io.schism.api.system.SettingSpace;
 import io.schism.checkers.CheckResult;
@@ -19,6 +20,7 @@ import io.schism.explore.internal.schedule.ScheduleFile;
 import io.schism.explore.internal.schedule.ScheduleStep;
 import io.schism.explore.internal.schedule.StepKind;
 import io.schism.explore.internal.search.EpisodePool;
+import io.schism.explore.internal.search.ExtraSteps;
 import io.schism.explore.internal.search.RandomSearch;
 import io.schism.explore.internal.search.RandomSearch.Hit;
 import io.schism.explore.internal.search.ScheduleShrinker;
@@ -31,10 +33,12 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
@@ -73,6 +77,8 @@ public final class Exploration {
     /** Why each unconfirmed failure leaves the run unknown. */
     private final List<String> unconfirmed = new ArrayList<>();
 
+    private final List<String> skipped = new ArrayList<>();
+
     private volatile boolean stopped;
     private volatile String phase = "starting";
 
@@ -84,6 +90,7 @@ public final class Exploration {
      * @param shrinkLimit the further time for shrinking a failure, and for extending it to harm
      * @param against the reference build; by default, the release of the tested version, if it is available
      * @param acceptsOld whether the run passes if the reference has all of its failures too
+     * @param extraSteps the groups of steps that the user asked for; empty for all that are supported
      */
     public record Options(
             OptionalInt voters,
@@ -91,7 +98,8 @@ public final class Exploration {
             Duration shrinkLimit,
             long seed,
             Optional<String> against,
-            boolean acceptsOld) {}
+            boolean acceptsOld,
+            Optional<Set<ExtraSteps>> extraSteps) {}
 
     /**
      * A schedule that fails.
@@ -126,6 +134,7 @@ public final class Exploration {
      * @param accepted in how many episodes the baseline accepted a failure, by its id
      * @param unconfirmed how many failures did not recur with fresh classes
      * @param disksUnsupportedReason why no episode had disks, if none could
+     * @param skipped what else the search left out, each with its reason
      */
     public record Result(
             RunOutcome outcome,
@@ -135,7 +144,8 @@ public final class Exploration {
             Optional<ReferenceComparison> comparison,
             Map<String, Long> accepted,
             int unconfirmed,
-            Optional<String> disksUnsupportedReason) {}
+            Optional<String> disksUnsupportedReason,
+            List<String> skipped) {}
 
     /** Creates a search. {@code progress} receives one-line messages. */
     public Exploration(LockStepTarget target, Options options, Consumer<String> progress) {
@@ -169,6 +179,7 @@ public final class Exploration {
                 Runtime.getRuntime().availableProcessors());
 
         Reference reference = selectReference(pool, variants.usual());
+        requireExtraSteps(pool, variants.usual());
         LockStepRun run = new LockStepRun(target, "explore", options.seed(), pool, variants.usual());
         run.storeTest(options);
         Optional<String> problem = Optional.empty();
@@ -176,7 +187,7 @@ public final class Exploration {
         try (pool;
                 reference) {
             pool.open(Optional.of(pool.servers(variants.usual())));
-            RandomSearch search = new RandomSearch(pool, options.seed());
+            RandomSearch search = new RandomSearch(pool, options.seed(), selectExtraSteps(pool, variants.usual()));
             if (reference == null) {
                 Optional<Hit> hit = search(search, variants, episode -> examine(episode, null, pool, run));
                 if (hit.isPresent()) {
@@ -185,6 +196,9 @@ public final class Exploration {
             } else {
                 compare(reference, search, variants, pool, run);
             }
+            pool.unmodeledFile()
+                    .ifPresent(file -> skipped.add("power failures for files that bypass the disk model, such as "
+                            + CrashReport.printable(file)));
         } catch (IOException | OutOfMemoryError e) {
             problem = Optional.of(Heap.exhaustion(e).orElse(String.valueOf(e.getMessage())));
         }
@@ -209,7 +223,34 @@ public final class Exploration {
                 comparison,
                 accepted,
                 unconfirmed.size(),
-                pool.disksUnsupportedReason());
+                pool.disksUnsupportedReason(),
+                skipped);
+    }
+
+    /** Rejects steps that were asked for but are unsupported, which shows only once the disks exist. */
+    private void requireExtraSteps(EpisodePool pool, Map<String, String> settings) throws IOException {
+        for (ExtraSteps extra : options.extraSteps().orElse(Set.of())) {
+            pool.open(Optional.of(pool.servers(settings)));
+            String reason = pool.unsupportedSteps(settings).get(extra);
+            if (reason != null) {
+                pool.close();
+                throw new IllegalArgumentException(target.system().name() + " does not support " + extra.id() + " ("
+                        + reason + "); remove it from --extra-steps");
+            }
+        }
+    }
+
+    private Set<ExtraSteps> selectExtraSteps(EpisodePool pool, Map<String, String> settings) {
+        Map<ExtraSteps, String> unsupported = pool.unsupportedSteps(settings);
+        Set<ExtraSteps> selected = EnumSet.allOf(ExtraSteps.class);
+        options.extraSteps().ifPresent(selected::retainAll);
+        selected.removeAll(unsupported.keySet());
+        for (ExtraSteps extra : ExtraSteps.values()) {
+            if (!selected.contains(extra)) {
+                skipped.add(extra.id() + ": " + unsupported.getOrDefault(extra, "not in --extra-steps"));
+            }
+        }
+        return selected;
     }
 
     /** Returns the reference that the user named, or else the release of the tested version; null if there is none. */

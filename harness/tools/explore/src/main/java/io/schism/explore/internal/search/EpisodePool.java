@@ -108,11 +108,14 @@ public final class EpisodePool implements AutoCloseable {
     }
 
     /**
-     * Creates the workspaces. Call this once, before the first episode.
+     * Creates the workspaces. Call this before the first episode; later calls do nothing.
      *
      * @param onDisks see {@link Workspace#Workspace}
      */
     public void open(Optional<LockStep.Servers> onDisks) throws IOException {
+        if (!workspaces.isEmpty()) {
+            return;
+        }
         // A fixed thread pool starts a new thread for each of its first tasks.
         List<Future<Workspace>> opening = new ArrayList<>();
         for (int i = 0; i < size; i++) {
