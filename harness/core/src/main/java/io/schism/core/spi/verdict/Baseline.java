@@ -8,7 +8,6 @@ import io.schism.results.ReferenceComparison;
 import java.time.LocalDate;
 import java.util.ArrayList;
 import java.util.HashSet;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -107,7 +106,8 @@ public record Baseline(List<Entry> entries) {
 
     /**
      * Returns one decision for each fingerprint among the failures of a run, in order of first occurrence. The
-     * anomalies that {@linkplain Fingerprint#group follow a divergence} count under its id only if that has no entry.
+     * anomalies that {@linkplain Fingerprint#group follow a divergence} count under its id. Accepting it leaves
+     * them {@linkplain RunVerdict#doubt unchecked}.
      *
      * @param target the {@linkplain Fingerprint#target name of the target}
      * @param faults the {@linkplain #verifiedLabels labels of the verified faults}
@@ -118,11 +118,8 @@ public record Baseline(List<Entry> entries) {
                 failures.stream().collect(Collectors.partitioningBy(failure -> !failure.unexamined()));
         List<Decision> decisions = new ArrayList<>();
         Fingerprint.group(target, byExamined.getOrDefault(true, List.of())).forEach((id, group) -> {
-            // Nothing shows that the others follow from the first, so its entry must not cover them.
-            boolean listed = find(id).isPresent();
-            Map<String, Failure> byId = new LinkedHashMap<>();
-            group.forEach(failure -> byId.merge(listed ? Fingerprint.of(target, failure) : id, failure, Failure::plus));
-            byId.forEach((each, failure) -> decisions.add(decision(each, failure, faults, today)));
+            Failure all = group.stream().reduce(Failure::plus).orElseThrow();
+            decisions.add(decision(id, all, faults, today));
         });
         // Nothing then shows that the others are new. RunVerdict makes such a run unknown.
         boolean accepted = !decisions.isEmpty() && decisions.stream().allMatch(Decision::accepted);

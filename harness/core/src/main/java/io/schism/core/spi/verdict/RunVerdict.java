@@ -52,7 +52,21 @@ public record RunVerdict(
                 .filter(Failure::unexamined)
                 .findFirst()
                 .map(rest -> Formats.count(rest.count(), "violation")
-                        + " could not be compared with the known bugs; raise --check-budget, or use shorter runs");
+                        + " could not be compared with the known bugs; raise --check-budget, or use shorter runs")
+                .or(this::uncheckedConsequences);
+    }
+
+    /** Nothing proves that the anomalies after a divergence follow from it, so its entry cannot make them pass. */
+    private Optional<String> uncheckedConsequences() {
+        if (!onlyAccepted()) {
+            return Optional.empty();
+        }
+        return Fingerprint.group("", Failure.chronological(classification.failures())).entrySet().stream()
+                .filter(group -> group.getValue().stream()
+                        .anyMatch(failure -> !Fingerprint.of("", failure).equals(group.getKey())))
+                .findFirst()
+                .map(group -> "the anomalies that followed the accepted "
+                        + group.getValue().get(0).anomaly() + " are unchecked, and may hide another bug");
     }
 
     /** Returns the three results, in which accepted failures do not count. */

@@ -4,11 +4,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
 
 import io.schism.checkers.Anomaly;
+import io.schism.checkers.CheckResult;
+import io.schism.checkers.Verdict;
 import io.schism.core.spi.verdict.Baseline.Decision;
 import io.schism.core.spi.verdict.Baseline.Entry;
+import io.schism.results.Classification;
 import io.schism.results.Failure;
 import java.time.LocalDate;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 class BaselineTest {
@@ -27,7 +31,7 @@ class BaselineTest {
     }
 
     @Test
-    void acceptedDivergenceHidesNoOtherAnomaly() {
+    void acceptedDivergenceKeepsOneIdAndLeavesItsConsequencesUnchecked() {
         Failure diverged = new Failure("replica-consistency", Anomaly.REPLICAS_DIVERGED, "", 1, "");
         Failure lost = new Failure("replay", Anomaly.LOST_WRITE, "", 1, "");
         String id = Fingerprint.of("etcd", diverged);
@@ -38,7 +42,21 @@ class BaselineTest {
                 .containsExactly(id);
         assertThat(baseline.decide("etcd", List.of(), List.of(lost, diverged), DAY))
                 .extracting(Decision::id, Decision::accepted)
-                .containsExactly(tuple(id, true), tuple(Fingerprint.of("etcd", lost), false));
+                .containsExactly(tuple(id, true));
+        assertThat(verdict(baseline, diverged)).isEqualTo(Verdict.VALID);
+        assertThat(verdict(baseline, diverged, lost)).isEqualTo(Verdict.UNKNOWN);
+        assertThat(verdict(baseline, lost)).isEqualTo(Verdict.INVALID);
+        assertThat(verdict(baseline, diverged, lost, new Failure("supervisor", Anomaly.of("crash"), "", 1, "")))
+                .isEqualTo(Verdict.INVALID);
+    }
+
+    private static Verdict verdict(Baseline baseline, Failure... failures) {
+        return new RunVerdict(
+                        CheckResult.of("replay", Verdict.INVALID, "scripted", Map.of()),
+                        Classification.of(List.of(failures)),
+                        baseline.decide("etcd", List.of(), List.of(failures), DAY),
+                        false)
+                .verdict();
     }
 
     @Test
