@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The totally ordered changes of a store, assembled from watch responses. Each successful poll of a watch on all keys
  * (a {@code changes} operation) claims to contain every change in a range of revisions. Responses that cover the same
- * revision must agree. If they do not, that is a violation, and the log keeps the events that most responses delivered.
+ * revision must agree. If they do not, that is a violation, and the log keeps the events that most nodes delivered.
  *
  * <p>The log holds the state at its {@link #floor}, the replayed revisions from there to its {@link #end}, and later
  * revisions that have been delivered but not yet replayed. Queries for an earlier state throw

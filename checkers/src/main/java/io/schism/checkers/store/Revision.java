@@ -21,11 +21,21 @@ final class Revision {
     static final class Vote {
         final List<Entry> changes;
         final StoreCall delivery;
-        private long count = 1;
+        private final List<String> nodes = new ArrayList<>(3);
+        private long count;
 
         private Vote(List<Entry> changes, StoreCall delivery) {
             this.changes = List.copyOf(changes);
             this.delivery = delivery;
+            add(delivery);
+        }
+
+        private void add(StoreCall poll) {
+            count++;
+            String node = poll.completion().node();
+            if (node != null && !nodes.contains(node)) {
+                nodes.add(node);
+            }
         }
     }
 
@@ -51,7 +61,7 @@ final class Revision {
     /** Counts another delivery of this revision, and returns whether it differs from {@link #changes}. */
     boolean vote(List<Entry> changes, StoreCall delivery) {
         if (chosen.changes.equals(changes)) {
-            chosen.count++;
+            chosen.add(delivery);
             return false;
         }
         if (votes == null) {
@@ -59,7 +69,7 @@ final class Revision {
         }
         for (Vote vote : votes) {
             if (vote.changes.equals(changes)) {
-                vote.count++;
+                vote.add(delivery);
                 return true;
             }
         }
@@ -72,14 +82,15 @@ final class Revision {
     }
 
     /**
-     * Returns the delivered versions, the most frequent first. In a tie, the longer list of events comes first, because
-     * a member is more likely to drop an event than to invent one.
+     * Returns the delivered versions, first that of the most nodes, and then the most frequent. In a tie, the longer
+     * list of events comes first, because a member is more likely to drop an event than to invent one.
      */
     List<Vote> ranking() {
         return votes == null
                 ? List.of(chosen)
                 : votes.stream()
-                        .sorted(Comparator.comparingLong((Vote vote) -> -vote.count)
+                        .sorted(Comparator.comparingInt((Vote vote) -> -vote.nodes.size())
+                                .thenComparingLong(vote -> -vote.count)
                                 .thenComparingInt(vote -> -vote.changes.size()))
                         .toList();
     }

@@ -20,4 +20,20 @@ public record ReplicaStates(List<Reported> states) {
     public List<String> nodes() {
         return states.stream().map(Reported::node).distinct().sorted().toList();
     }
+
+    /** Returns the nodes with another state than more than half of the nodes have; empty if there is no such majority. */
+    public List<String> minority() {
+        for (Reported candidate : states) {
+            List<String> others = states.stream()
+                    .filter(other -> !other.state.equals(candidate.state))
+                    .map(Reported::node)
+                    .distinct()
+                    .sorted()
+                    .toList();
+            if (2 * others.size() < nodes().size()) {
+                return others;
+            }
+        }
+        return List.of();
+    }
 }

@@ -1,7 +1,6 @@
 package io.schism.results.spi.cluster;
 
 import io.schism.checkers.Anomaly;
-import io.schism.checkers.Evidence;
 import io.schism.checkers.history.FaultPeriod;
 import io.schism.checkers.spi.Formats;
 import io.schism.results.Cause;
@@ -61,9 +60,8 @@ final class Facts {
     }
 
     /** Returns one sentence per node, for a violation without client calls, such as a crash or diverged replicas. */
-    static List<String> of(RunRecord run, Evidence evidence, long time) {
-        Facts facts = new Facts(run, time);
-        return facts.describe(evidence.nodes()).toList();
+    static List<String> of(RunRecord run, List<String> nodes, long time) {
+        return new Facts(run, time).describe(nodes).toList();
     }
 
     private Stream<String> describe(List<String> nodes) {

@@ -10,6 +10,7 @@ import io.schism.checkers.spi.Formats;
 import io.schism.checkers.store.StoreRequest;
 import io.schism.results.Cause;
 import io.schism.results.Failure;
+import io.schism.results.NodeEvent;
 import io.schism.results.RecordedCall;
 import io.schism.results.RunRecord;
 import io.schism.results.Traffic;
@@ -22,6 +23,7 @@ import io.schism.results.spi.cluster.Diagram.Partition;
 import io.schism.results.spi.metrics.Aggregates;
 import io.schism.results.spi.metrics.TimeSeries;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -60,10 +62,21 @@ public final class RunDiagram {
                                 node,
                                 focus.spans(roles.of(node)),
                                 gaps(end, fault -> fault.down().contains(node), fault -> label(fault, fault.name())),
-                                gaps(
-                                        end,
-                                        fault -> affectsOtherwise(fault, node),
-                                        fault -> label(fault, describe(fault, node)))))
+                                Stream.concat(
+                                                gaps(
+                                                        end,
+                                                        fault -> affectsOtherwise(fault, node),
+                                                        fault -> label(fault, describe(fault, node)))
+                                                        .stream(),
+                                                suspectSnapshot()
+                                                        .filter(event ->
+                                                                event.node().equals(node))
+                                                        .map(event -> new Gap(
+                                                                event.time(),
+                                                                Math.min(end, event.time() + MIN_MARGIN_NANOS),
+                                                                event.action()))
+                                                        .stream())
+                                        .toList()))
                         .toList(),
                 focus.faults().stream()
                         .filter(fault -> fault.begun() != null && !fault.cut().isEmpty())
@@ -138,13 +151,18 @@ public final class RunDiagram {
         if (evidence.isEmpty()) {
             return List.of();
         }
+        Optional<MinorityReplicas> minority =
+                MinorityReplicas.of(run).filter(found -> failure.anomaly().isDivergence() && cause == null);
+        if (minority.isPresent()) {
+            return minority.get().describe(Math.min(failure.time(), diagram.end()));
+        }
         if (violation != null && violation.evidence().equals(evidence.get())) {
             return Stream.concat(Stream.ofNullable(cause).map(Cause::description), facts().stream())
                     .toList();
         }
         return CauseContext.of(run, evidence.get())
                 .map(context -> Facts.of(context, null))
-                .orElseGet(() -> Facts.of(run, evidence.get(), Math.min(failure.time(), diagram.end())));
+                .orElseGet(() -> Facts.of(run, evidence.get().nodes(), Math.min(failure.time(), diagram.end())));
     }
 
     /** Returns the lines of a console table of the first violation's calls; empty if there is no violation. */
@@ -230,6 +248,7 @@ public final class RunDiagram {
             return null;
         }
         long from = cause == null ? Long.MAX_VALUE : cause.from();
+        from = Math.min(from, suspectSnapshot().map(NodeEvent::time).orElse(from));
         long to = violation.offending().end();
         for (RecordedCall call : violation.calls()) {
             from = Math.min(from, call.start());
@@ -237,6 +256,17 @@ public final class RunDiagram {
         }
         long margin = Math.max(MIN_MARGIN_NANOS, (long) ((to - from) * MARGIN));
         return List.of(Math.max(0, from - margin), Math.min(diagram.end(), to + margin));
+    }
+
+    /** Returns the last snapshot that a replica in the minority installed before the violation. */
+    private Optional<NodeEvent> suspectSnapshot() {
+        long time = violation == null ? -1 : violation.offending().end();
+        return MinorityReplicas.of(run)
+                .flatMap(minority -> run.events().stream()
+                        .filter(event -> event.kind() == NodeEvent.Kind.SNAPSHOT_INSTALLED
+                                && minority.nodes().contains(event.node())
+                                && event.time() <= time)
+                        .max(Comparator.comparingLong(NodeEvent::time)));
     }
 
     private List<Gap> gaps(long end, Predicate<FaultPeriod> filter, Function<FaultPeriod, String> label) {

@@ -1,5 +1,6 @@
 package io.schism.results.spi.report;
 
+import io.schism.checkers.Anomaly;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Evidence;
 import io.schism.checkers.spi.Formats;
@@ -48,12 +49,24 @@ record EvidenceSections(List<EvidenceSection> sections, String omittedNote, Map<
         Map<String, Integer> shown = new LinkedHashMap<>();
         int images = 0;
         long omitted = 0;
-        for (CheckerEvidence found : found(Headline.checkers(result))) {
+        List<CheckerEvidence> all = found(Headline.checkers(result));
+        boolean diverged =
+                all.stream().anyMatch(found -> found.evidence().anomaly().isDivergence());
+        for (CheckerEvidence found : all) {
             String kind = found.checker().checker() + "/" + found.evidence().anomaly();
             int before = shown.merge(kind, 1, Integer::sum);
             String drawing = found.evidence().drawing();
             int size = drawing == null ? 0 : drawing.length() / 3 * 4;
-            if (sections.size() >= maxSections || before > MAX_PER_ANOMALY || images + size > MAX_IMAGE_BYTES) {
+            // Once replicas have diverged, these anomalies accuse the correct ones as often as the faulty one.
+            Anomaly anomaly = found.evidence().anomaly();
+            boolean consequence = diverged
+                    && !sections.isEmpty()
+                    && anomaly.mayFollow(Anomaly.REPLICAS_DIVERGED)
+                    && (!anomaly.isDivergence() || before > 1);
+            if (sections.size() >= maxSections
+                    || consequence
+                    || before > MAX_PER_ANOMALY
+                    || images + size > MAX_IMAGE_BYTES) {
                 omitted++;
                 continue;
             }
@@ -67,8 +80,8 @@ record EvidenceSections(List<EvidenceSection> sections, String omittedNote, Map<
         }
         String note = omitted == 0
                 ? ""
-                : Formats.count(omitted, "more piece") + " of evidence " + (omitted == 1 ? "is" : "are")
-                        + " not shown; see verdict.json.";
+                : Formats.count(omitted, "more piece") + " of evidence " + (omitted == 1 ? "is" : "are") + " not shown"
+                        + (diverged ? ", such as what follows from the divergence" : "") + "; see verdict.json.";
         return new EvidenceSections(sections, note, drawings);
     }
 

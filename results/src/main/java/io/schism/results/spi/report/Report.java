@@ -179,7 +179,8 @@ public final class Report {
                 subheading(info),
                 bug.orElse(null),
                 card.orElse(null),
-                card.filter(lead -> !headline.reason().contains(lead.violation()))
+                card.filter(lead -> !headline.reason().contains(lead.violation())
+                                || !lead.consequences().isEmpty())
                         .isPresent(),
                 IssueText.of(run, heading, bug, cluster, logs, Path.of(directory)),
                 logs,
