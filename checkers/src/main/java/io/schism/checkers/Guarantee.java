@@ -68,6 +68,11 @@ public record Guarantee(String id, long checked, List<Excused> excused) {
         return checked > 0;
     }
 
+    /** Returns whether a rule {@linkplain #skipped excluded} it from the whole run, so that no longer run would test it. */
+    public boolean skippedThroughout() {
+        return excused.size() == 1 && equals(skipped(id, excused.get(0).rule()));
+    }
+
     /** Returns the number of cases that any rule excused. */
     public long excusedCases() {
         return excused.stream().mapToLong(Excused::cases).sum();

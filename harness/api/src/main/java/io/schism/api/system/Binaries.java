@@ -34,6 +34,21 @@ public interface Binaries {
     }
 
     /**
+     * Returns the value of {@code --binary} that selects the release from which a build derives. A campaign compares the
+     * build with it, unless {@code --against} names another reference. A release derives from itself. Empty by default.
+     *
+     * @param program the value of {@code --binary}; empty for the default binary
+     */
+    default Optional<String> releaseOf(Optional<String> program) {
+        return Optional.empty();
+    }
+
+    /** Returns the commit that a build says it was made from, which campaigns show beside its digest. Empty by default. */
+    default Optional<String> commitOf(Optional<String> program) {
+        return Optional.empty();
+    }
+
+    /**
      * Returns additional checks for {@code doctor}, such as those of optional tools. They follow the version of the
      * binary, or replace it if the system {@linkplain #needsProgram has no default binary}.
      */

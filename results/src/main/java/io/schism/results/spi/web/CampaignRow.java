@@ -77,12 +77,15 @@ record CampaignRow(
                         TreeMap::new,
                         Collectors.counting()));
         ResultFile summary = ResultFile.read(path.resolve("summary.json"));
+        String label = summary.text("verdict")
+                .map(id -> id.equals("accepted") ? id : summary.verdict())
+                .orElse("none");
         return new CampaignRow(
                 name,
                 "campaigns/" + RunFiles.encode(name),
                 Files.isRegularFile(path.resolve(PAGE)) ? PAGE : "",
-                summary.verdict(),
-                summary.text("verdict").isPresent() ? summary.verdict() : "none",
+                label.equals("accepted") ? "valid" : summary.verdict(),
+                label,
                 runs.stream().map(Run::target).distinct().sorted().toList(),
                 counts.entrySet().stream()
                         .map(count -> new Count(count.getKey(), count.getValue()))

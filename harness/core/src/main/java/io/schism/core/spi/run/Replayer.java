@@ -121,6 +121,11 @@ public interface Replayer {
         /** Returns whether it is played in lock-step, so that its outcome on one build does not depend on chance. */
         boolean lockStep();
 
+        /** Returns the values of {@code --set} that it has recorded. */
+        default Map<String, String> settings() {
+            return Map.of();
+        }
+
         /**
          * Plays it once, and stores that run.
          *

@@ -33,7 +33,7 @@ class KubernetesCampaignIT {
     /** Runs 1 and 3, in shard 1, have the seeded bug. Run 2, in shard 2, is the control. The plug-in adds stutter. */
     private static final String MATRIX = """
             targets:
-              - {system: etcd, set: {read: serializable}}
+              - {system: etcd, set: {read: serializable}, against: none}
               - {system: etcd}
             workloads: [register]
             faults: ["partition@leader", "stutter@one"]

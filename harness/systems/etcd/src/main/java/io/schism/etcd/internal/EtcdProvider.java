@@ -278,6 +278,20 @@ public final class EtcdProvider
     }
 
     @Override
+    public Optional<String> releaseOf(Optional<String> program) {
+        EtcdRelease build = EtcdRelease.of(SystemOptions.local(Map.of(), program));
+        return Optional.of(
+                build.isUnmodified()
+                        ? program.orElse(EtcdRelease.PROGRAM)
+                        : build.version().upstream());
+    }
+
+    @Override
+    public Optional<String> commitOf(Optional<String> program) {
+        return EtcdVersion.commitOf(EtcdReleases.ofThisMachine().program(program.orElse(EtcdRelease.PROGRAM)));
+    }
+
+    @Override
     public List<Optional<String>> programs() {
         List<Optional<String>> programs = new ArrayList<>();
         if (EtcdReleases.installed(EtcdRelease.PROGRAM)) {

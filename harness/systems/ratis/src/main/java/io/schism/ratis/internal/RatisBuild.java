@@ -20,8 +20,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Properties;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
+import java.util.jar.JarEntry;
+import java.util.jar.JarFile;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.ratis.server.RaftServer;
@@ -107,6 +110,24 @@ record RatisBuild(String version, String sha256, boolean isRelease, List<Path> j
         } catch (IOException | URISyntaxException e) {
             throw new EnvironmentException("cannot read Ratis from the class path (" + e + "); reinstall Schism", e);
         }
+    }
+
+    /** Returns the commit that the build of Ratis has recorded in the user's jars. */
+    Optional<String> commit() {
+        Properties properties = new Properties();
+        for (Path path : jars) {
+            try (JarFile jar = new JarFile(path.toFile())) {
+                JarEntry entry = jar.getJarEntry("ratis-version.properties");
+                if (entry != null) {
+                    properties.load(jar.getInputStream(entry));
+                }
+            } catch (IOException e) {
+                throw new EnvironmentException("cannot read " + path + ": " + e.getMessage(), e);
+            }
+        }
+        return Optional.ofNullable(properties.getProperty("revision"))
+                .filter(revision -> revision.matches("[0-9a-f]{40}"))
+                .map(revision -> revision.substring(0, 12));
     }
 
     private static String digest(List<Path> files) throws IOException {

@@ -105,6 +105,19 @@ public final class RatisProvider
                 """;
     }
 
+    /** A snapshot has the version of a future release, so it derives from the bundled one. */
+    @Override
+    public Optional<String> releaseOf(Optional<String> program) {
+        String version = RatisBuild.select(program, line -> {}).version();
+        return Optional.of(
+                version.endsWith("-SNAPSHOT") ? RatisBuild.current().version() : version.replaceFirst("-.*", ""));
+    }
+
+    @Override
+    public Optional<String> commitOf(Optional<String> program) {
+        return RatisBuild.select(program, line -> {}).commit();
+    }
+
     @Override
     public Database create(SystemOptions options) {
         LibraryUsage.requireUsual(options.settings());

@@ -26,6 +26,7 @@ public record EtcdVersion(int major, int minor, String text) implements Comparab
             .thenComparing(EtcdVersion::stage)
             .thenComparingInt(EtcdVersion::candidate)
             .thenComparing(EtcdVersion::text);
+    private static final Pattern COMMIT_OUTPUT = Pattern.compile("Git SHA: ([0-9a-f]{7,12})");
     private static final Pattern VERSION_OUTPUT = Pattern.compile("etcd Version: ((\\d+)\\.(\\d+)\\S*)");
 
     /**
@@ -34,9 +35,26 @@ public record EtcdVersion(int major, int minor, String text) implements Comparab
      * @throws EnvironmentException if the binary is missing or is not etcd
      */
     public static EtcdVersion of(String binary) {
-        String output;
+        return parse(binary, versionOutput(binary));
+    }
+
+    /** Runs the binary to read the commit that etcd's build script has recorded in it. */
+    public static Optional<String> commitOf(String binary) {
+        return COMMIT_OUTPUT
+                .matcher(versionOutput(binary))
+                .results()
+                .map(found -> found.group(1))
+                .findFirst();
+    }
+
+    /** Returns the version without the suffix of a fork: {@code 3.7.5} for {@code 3.7.5-acme.2}. */
+    public String upstream() {
+        return text.replaceFirst("^([\\d.]+(-(alpha|beta|rc)\\.\\d+)?).*", "$1");
+    }
+
+    private static String versionOutput(String binary) {
         try {
-            output = Subprocess.run(TIMEOUT, binary, "--version").output();
+            return Subprocess.run(TIMEOUT, binary, "--version").output();
         } catch (Subprocess.TimedOutException e) {
             throw new EnvironmentException(e.getMessage() + "; is it etcd?", e);
         } catch (IOException e) {
@@ -45,7 +63,6 @@ public record EtcdVersion(int major, int minor, String text) implements Comparab
                             + EtcdReleases.fetchCommand("3.7") + " and give --binary 3.7",
                     e);
         }
-        return parse(binary, output);
     }
 
     public static EtcdVersion parse(String binary, String output) {

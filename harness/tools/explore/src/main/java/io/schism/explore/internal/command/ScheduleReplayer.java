@@ -66,6 +66,11 @@ public final class ScheduleReplayer implements Replayer, Replayer.Stepwise {
         }
 
         @Override
+        public Map<String, String> settings() {
+            return schedule.shape().settings();
+        }
+
+        @Override
         public boolean lockStep() {
             return true;
         }

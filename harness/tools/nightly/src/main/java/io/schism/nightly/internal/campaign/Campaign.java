@@ -9,18 +9,17 @@ import io.schism.nightly.internal.report.CampaignReport;
 import io.schism.nightly.internal.report.CampaignRun;
 import io.schism.nightly.internal.report.EarlierCampaigns;
 import io.schism.nightly.internal.report.Gate;
-import io.schism.nightly.internal.report.Scope;
 import io.schism.results.spi.store.AtomicFile;
 import io.schism.results.spi.store.RunStoreException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
-import java.util.function.Supplier;
 
 /**
  * A campaign: many runs under one time budget, with one verdict. The canary, a run with a known bug that must be
@@ -44,7 +43,7 @@ public final class Campaign {
     private final Consumer<String> progress;
     private final RunProcess process;
     private final RunExecutor executor;
-    private final FailureShrinker shrinker;
+    private final Triage triage;
 
     /** The targets of the plan, without the explorations that have turned out to be impossible. */
     private List<CampaignTarget> targets;
@@ -52,8 +51,7 @@ public final class Campaign {
     /** Whether this process continues a campaign that was interrupted. */
     private final boolean resumed;
 
-    private List<PlannedRun> regressions = List.of();
-    private int unplayedRegressions;
+    private Map<Integer, PlannedRun> regressions = Map.of();
 
     /** The number of runs that this process has completed, excluding canaries. */
     private int completedRuns;
@@ -61,7 +59,7 @@ public final class Campaign {
     private int skippedRuns;
 
     /**
-     * Creates a campaign, or resumes the one in {@code campaignDirectory}. If that campaign used a different matrix,
+     * Creates a campaign, or resumes the one in {@code campaignDirectory}. If that campaign had another matrix or build,
      * the new one gets a sibling directory.
      *
      * @param schism the command that starts Schism, without a subcommand
@@ -99,7 +97,9 @@ public final class Campaign {
                 keep,
                 progress,
                 clock,
-                TargetResolver::resolve);
+                (read, lines) -> TargetResolver.resolve(read, lines).stream()
+                        .map(target -> target.pinned(plugins))
+                        .toList());
     }
 
     private Campaign(
@@ -119,8 +119,9 @@ public final class Campaign {
         this.planOptions = planOptions;
         this.baseline = baseline;
         this.gate = this.matrix.gate(baseline);
-        this.campaignDirectory = MatrixFile.directory(campaignDirectory, this.matrix);
-        this.storedPlan = loadOrMakePlan(() -> findTargets.apply(this.matrix, progress));
+        List<CampaignTarget> found = findTargets.apply(this.matrix, progress);
+        this.campaignDirectory = directoryFor(campaignDirectory, this.matrix, found, progress);
+        this.storedPlan = loadOrMakePlan(found);
         this.targets = storedPlan.targets();
         this.resumed = CampaignShard.read(this.campaignDirectory.path())
                 .filter(CampaignShard::resumable)
@@ -134,12 +135,32 @@ public final class Campaign {
         this.disk = new DiskBudget(this.campaignDirectory, keep, progress);
         this.progress = progress;
         this.process = new RunProcess(schism, this.campaignDirectory.path());
-        this.executor = new RunExecutor(this.matrix, this.campaignDirectory, process, time, disk, progress);
-        this.shrinker = new FailureShrinker(plugins, schism, targets, this.campaignDirectory, time, progress);
+        this.triage = new Triage(plugins, schism, targets, this.campaignDirectory, time, progress);
+        this.executor =
+                new RunExecutor(this.matrix, targets, triage, this.campaignDirectory, process, time, disk, progress);
+    }
+
+    /** Returns the first of a directory and its numbered siblings that has no runs of another matrix or build. */
+    private static CampaignDirectory directoryFor(
+            CampaignDirectory first, Matrix matrix, List<CampaignTarget> targets, Consumer<String> progress) {
+        CampaignDirectory directory = first;
+        for (int number = 2; !directory.runs().isEmpty(); number++) {
+            if (MatrixFile.of(matrix.plugins(), directory).definesSameCampaign(matrix)
+                    && StoredPlan.in(directory.path())
+                            .flatMap(plan -> plan.otherBuilds(targets))
+                            .isEmpty()) {
+                return directory;
+            }
+            directory = first.another(number);
+        }
+        if (!directory.name().equals(first.name())) {
+            progress.accept("campaign " + first.name() + " had another build or matrix, so this is a new one");
+        }
+        return directory;
     }
 
     /** Returns the plan that the campaign has followed so far, or else the given one, or else a new one. */
-    private StoredPlan loadOrMakePlan(Supplier<List<CampaignTarget>> findTargets) {
+    private StoredPlan loadOrMakePlan(List<CampaignTarget> found) {
         Optional<StoredPlan> given = planOptions.file().map(StoredPlan::read);
         Optional<StoredPlan> followed =
                 campaignDirectory.runs().isEmpty() ? Optional.empty() : StoredPlan.in(campaignDirectory.path());
@@ -150,7 +171,7 @@ public final class Campaign {
                         + " was started with another --seed or --plan; choose a new --name");
             }
         });
-        List<CampaignTarget> found = findTargets.get();
+
         if (found.stream().noneMatch(CampaignTarget::usable)) {
             throw new EnvironmentException("nothing can be tested on this machine; see the skipped targets above");
         }
@@ -173,7 +194,12 @@ public final class Campaign {
      */
     public CampaignReport run() {
         try (CampaignDirectory.Lock lock = campaignDirectory.lock()) {
-            return runLocked();
+            try {
+                return runLocked();
+            } catch (PinnedBuilds.ReplacedException e) {
+                process.recorded();
+                return report(EarlierCampaigns.before(campaignDirectory), String.valueOf(e.getMessage()), true);
+            }
         }
     }
 
@@ -226,6 +252,8 @@ public final class Campaign {
             share(inProgressStatus(), true).write(campaignDirectory);
         });
         progress.accept(storedPlan.describe());
+        CampaignTarget.scope(targets, "").references().forEach(progress);
+        triage.comparePending(gate);
         EarlierCampaigns earlier = EarlierCampaigns.before(campaignDirectory);
         CampaignPlan plan = new CampaignPlan(matrix.plugins(), storedPlan);
         Steering steering = new Steering(matrix, storedPlan.targets(), executor::unexplorableReason);
@@ -235,16 +263,13 @@ public final class Campaign {
                     "resuming after " + Formats.count(campaignDirectory.runs().size(), "run") + " of this campaign");
         }
         executor.canary(gate);
-        // Their numbers are negative, because they are not part of the plan that shards divide.
-        for (int i = 0; i < regressions.size() && planOptions.shard() == 1; i++) {
-            if (!completedNumbers.contains(-1 - i)) {
-                boolean played = time.hasTimeForRun(Duration.ZERO)
-                        && executor.executeWithRetry(-1 - i, regressions.get(i), gate);
-                unplayedRegressions += played ? 0 : 1;
+        regressions.forEach((number, replay) -> {
+            if (!completedNumbers.contains(number) && time.hasTimeForRun(Duration.ZERO)) {
+                executor.executeWithRetry(number, replay, gate);
             }
-        }
+        });
         CampaignReport report = report(earlier, inProgressStatus(), true);
-        shrinker.shrinkNewFailures(report);
+        triage.shrinkNewFailures(report);
         // Every shard and every resumed campaign walks through the whole plan, and skips the runs that belong to
         // another shard or are already complete.
         while (plan.number() < planOptions.maxRuns() && time.hasTimeForRun(Duration.ZERO)) {
@@ -263,10 +288,11 @@ public final class Campaign {
                 report = report(earlier, inProgressStatus(), true);
                 disk.enforce();
             }
-            shrinker.shrinkNewFailures(report);
+            triage.shrinkNewFailures(report);
         }
-        shrinker.shrinkRemainingFailures(report);
+        triage.shrinkRemainingFailures(report);
         executor.removeLeakedContainers();
+        disk.releaseData(gate);
         return report(earlier, missing(), time.stopped());
     }
 
@@ -295,9 +321,9 @@ public final class Campaign {
         if (time.stopped()) {
             return "the campaign was stopped after " + time.describeElapsed();
         }
-        if (unplayedRegressions > 0) {
-            return "the budget ended before " + Formats.count(unplayedRegressions, "replay")
-                    + " of regression files; increase --budget";
+        Optional<String> unproven = Regressions.unproven(regressions, campaignDirectory.runs(), gate);
+        if (unproven.isPresent()) {
+            return unproven.get();
         }
         // A campaign that was interrupted just before its end has nothing left to run, but has done its work.
         if (completedRuns == 0 && (!resumed || campaignDirectory.runs().stream().allMatch(CampaignRun::canary))) {
@@ -315,12 +341,8 @@ public final class Campaign {
 
     /** Writes the report and the shard's progress. */
     private CampaignReport report(EarlierCampaigns earlier, String missing, boolean resumable) {
-        CampaignReport report = new CampaignReport(
-                campaignDirectory,
-                earlier,
-                new Scope(
-                        Optional.of(missing).filter(text -> !text.isEmpty()), CampaignTarget.describeLeftOut(targets)),
-                gate);
+        CampaignReport report =
+                new CampaignReport(campaignDirectory, earlier, CampaignTarget.scope(targets, missing), gate);
         disk.retryIfFull(time, () -> {
             campaignDirectory.write(report);
             share(missing, resumable).write(campaignDirectory);
@@ -344,13 +366,16 @@ public final class Campaign {
      * @throws IllegalArgumentException if the directory or one of its files is unreadable or damaged
      */
     public void replayFirst(Path directory) {
-        regressions = Regressions.plan(directory, matrix.plugins(), targets, progress);
+        // They are not part of the plan that shards divide.
+        if (planOptions.shard() == 1) {
+            regressions = Regressions.plan(directory, matrix.plugins(), targets, progress);
+        }
     }
 
     /** Stops the current run early and starts no further runs. */
     public void stop() {
         time.stop();
-        shrinker.stop();
+        triage.stop();
         process.stop();
     }
 

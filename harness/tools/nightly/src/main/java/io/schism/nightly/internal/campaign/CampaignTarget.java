@@ -23,6 +23,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /**
  * A campaign target: one version of a system in one environment. Immutable.
@@ -35,6 +36,7 @@ import java.util.TreeMap;
  * @param leftOut the reason why each other fault variant is not used
  * @param exploredAs the name of the target in lock-step, such as {@code etcd 3.4.23, lock-step}; empty if it is not
  *     explored
+ * @param builds the tested build and its reference
  */
 record CampaignTarget(
         String name,
@@ -43,7 +45,8 @@ record CampaignTarget(
         List<String> faults,
         int weight,
         Map<String, String> leftOut,
-        String exploredAs) {
+        String exploredAs,
+        PinnedBuilds builds) {
     /** The reason for leaving out a fault that is available, but that the matrix does not select. */
     static final String NOT_SELECTED = "not selected in nightly.yaml";
 
@@ -56,6 +59,66 @@ record CampaignTarget(
         workloads = List.copyOf(workloads);
         faults = List.copyOf(faults);
         leftOut = Collections.unmodifiableMap(new TreeMap<>(leftOut));
+        builds = Objects.requireNonNullElse(builds, PinnedBuilds.UNKNOWN);
+    }
+
+    /** Creates a target whose builds are not {@linkplain #pinned pinned} yet. */
+    CampaignTarget(
+            String name,
+            TestSpec options,
+            List<String> workloads,
+            List<String> faults,
+            int weight,
+            Map<String, String> leftOut,
+            String exploredAs) {
+        this(name, options, workloads, faults, weight, leftOut, exploredAs, PinnedBuilds.UNKNOWN);
+    }
+
+    /** Returns a copy with the builds that are now on this machine. */
+    CampaignTarget pinned(Plugins plugins) {
+        return new CampaignTarget(
+                name, options, workloads, faults, weight, leftOut, exploredAs, PinnedBuilds.of(plugins, options));
+    }
+
+    /** Returns the target that has a name, in real time or in lock-step. */
+    static Optional<CampaignTarget> named(String name, List<CampaignTarget> targets) {
+        return targets.stream()
+                .filter(target -> target.name.equals(name) || target.exploredAs.equals(name))
+                .findFirst();
+    }
+
+    /** Returns whether this is its own reference, so that none of its failures can be a regression. */
+    boolean unchanged() {
+        return builds.tested().isSame(builds.reference()) && !options.has(TestKey.SET);
+    }
+
+    /** Says what the failures of this target are compared with. */
+    String describeReference() {
+        if (!builds.hasReference()) {
+            return name + ": "
+                    + (builds.problem().isEmpty()
+                            ? "no reference, so every failure that is not in the baseline counts"
+                            : builds.problem());
+        }
+        if (unchanged()) {
+            return name + ": survey of " + builds.tested().description()
+                    + "; nothing is changed, so its failures are listed as upstream bugs";
+        }
+        return name + ": " + builds.tested().description() + " against "
+                + builds.reference().description() + (builds.released() ? ", the release that it derives from" : "")
+                + (options.has(TestKey.SET) ? ", without your settings" : "");
+    }
+
+    /** Returns the scope of a campaign on these targets, given what else it lacks. */
+    static Scope scope(List<CampaignTarget> targets, String missing) {
+        List<CampaignTarget> usable =
+                targets.stream().filter(CampaignTarget::usable).toList();
+        return new Scope(
+                Stream.concat(usable.stream().map(target -> target.builds.problem()), Stream.of(missing))
+                        .filter(text -> !text.isEmpty())
+                        .findFirst(),
+                describeLeftOut(targets),
+                usable.stream().map(CampaignTarget::describeReference).toList());
     }
 
     /** Returns whether some runs use {@code schism explore}. */
@@ -79,7 +142,7 @@ record CampaignTarget(
     CampaignTarget unexplored(String reason) {
         Map<String, String> reasons = new TreeMap<>(leftOut);
         reasons.put(CampaignRun.EXPLORE, reason);
-        return new CampaignTarget(name, options, workloads, faults, weight, reasons, "");
+        return new CampaignTarget(name, options, workloads, faults, weight, reasons, "", builds);
     }
 
     /**
@@ -159,6 +222,17 @@ record CampaignTarget(
         return rows;
     }
 
+    /** Returns the settings under which an isolated node soon needs a snapshot, apart from those that the target has. */
+    Map<String, String> frequentSnapshots(Plugins plugins) {
+        Map<String, String> settings = new TreeMap<>();
+        options.find(TestKey.SYSTEM)
+                .flatMap(plugins::findSystem)
+                .filter(system -> !options.has(TestKey.COMPOSE))
+                .ifPresent(system -> settings.putAll(TestDefaults.of(system).frequentSnapshotSettings()));
+        settings.keySet().removeAll(options.get(TestKey.SET).keySet());
+        return settings;
+    }
+
     /**
      * Returns the settings that enable the system's internal assertions; empty if the target already has one of them, or
      * if a Compose file configures its nodes.
@@ -181,6 +255,7 @@ record CampaignTarget(
      */
     boolean covers(CampaignTarget stored, Matrix matrix) {
         return options.equals(stored.options)
+                && !builds.differFrom(stored.builds)
                 && workloads.containsAll(stored.workloads)
                 && (explores() || !stored.explores())
                 && stored.faults.stream()

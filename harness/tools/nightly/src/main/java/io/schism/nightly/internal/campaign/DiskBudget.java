@@ -1,8 +1,10 @@
 package io.schism.nightly.internal.campaign;
 
 import io.schism.checkers.Verdict;
+import io.schism.core.spi.verdict.Baseline;
 import io.schism.nightly.internal.report.CampaignDirectory;
 import io.schism.nightly.internal.report.CampaignRun;
+import io.schism.nightly.internal.report.Gate;
 import io.schism.results.spec.TestFile;
 import io.schism.results.spi.file.DirectoryTree;
 import io.schism.results.spi.store.RunStoreException;
@@ -11,6 +13,7 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.HashSet;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
@@ -54,6 +57,31 @@ final class DiskBudget {
             }
         } catch (IOException | UncheckedIOException e) {
             progress.accept("cannot free disk space in " + campaignDirectory.path() + ": " + e.getMessage());
+        }
+    }
+
+    /** Deletes the nodes' data of every run but the first with each failure that the gate rejects. */
+    void releaseData(Gate gate) {
+        Set<String> kept = new HashSet<>();
+        for (CampaignRun run : campaignDirectory.runs()) {
+            boolean first = kept.addAll(gate.decide(run).stream()
+                    .filter(decision -> !decision.accepted())
+                    .map(Baseline.Decision::id)
+                    .toList());
+            Optional<Path> data = run.trustedDirectory()
+                    .map(path -> campaignDirectory.path().resolve(path).resolve(CampaignRun.DATA));
+            if (!first && data.isPresent()) {
+                remove(data.get());
+            }
+        }
+    }
+
+    /** Deletes a directory, or says why it cannot. */
+    void remove(Path directory) {
+        try {
+            DirectoryTree.remove(directory);
+        } catch (IOException e) {
+            progress.accept("cannot remove " + directory + ": " + e.getMessage());
         }
     }
 

@@ -124,24 +124,6 @@ record MatrixFile(Path path, String text, Map<String, Integer> lines) {
         return YAML.readerFor(Matrix.class).with(new InjectableValues.Std().addValue(Plugins.class, plugins));
     }
 
-    /**
-     * Returns the directory for a campaign with this matrix. Tries {@code first} and then its numbered siblings, until
-     * one has no runs or holds a campaign with the same matrix.
-     */
-    static CampaignDirectory directory(CampaignDirectory first, Matrix matrix) {
-        CampaignDirectory directory = first;
-        for (int number = 2; !isUsableFor(directory, matrix); number++) {
-            directory = first.another(number);
-        }
-        return directory;
-    }
-
-    /** Returns whether the directory holds a campaign of this matrix, or no runs. */
-    private static boolean isUsableFor(CampaignDirectory directory, Matrix matrix) {
-        return of(matrix.plugins(), directory).definesSameCampaign(matrix)
-                || directory.runs().isEmpty();
-    }
-
     /** Returns the matrix of the campaign in this directory. */
     static Matrix of(Plugins plugins, CampaignDirectory directory) {
         Path copy = directory.path().resolve(COPY);

@@ -7,7 +7,6 @@ import io.schism.nightly.internal.report.CampaignDirectory;
 import io.schism.nightly.internal.report.CampaignReport;
 import io.schism.nightly.internal.report.CampaignRun;
 import io.schism.nightly.internal.report.EarlierCampaigns;
-import io.schism.nightly.internal.report.Scope;
 import io.schism.results.spi.file.DirectoryTree;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -81,9 +80,7 @@ public final class MergedCampaign {
         CampaignReport report = new CampaignReport(
                 campaign,
                 EarlierCampaigns.before(campaign),
-                new Scope(
-                        missing.or(() -> Optional.of(matrix.untested(all, runs)).filter(text -> !text.isEmpty())),
-                        CampaignTarget.describeLeftOut(all)),
+                CampaignTarget.scope(all, missing.orElseGet(() -> matrix.untested(all, runs))),
                 matrix.gate(baseline));
         BaselineFile.store(baseline, campaign);
         campaign.write(report);
@@ -96,13 +93,12 @@ public final class MergedCampaign {
      * @throws IllegalArgumentException if a directory holds no shard
      */
     public static String nameOf(List<Path> shardDirectories) {
-        List<String> names = shardDirectories.stream()
-                .flatMap(part -> StoredPlan.in(part).stream())
-                .map(StoredPlan::name)
+        List<StoredPlan> plans = shardDirectories.stream()
+                .map(part -> StoredPlan.in(part)
+                        .orElseThrow(() -> new IllegalArgumentException(part
+                                + " is not a shard; pass the directory that contains campaign.jsonl and plan.json")))
                 .toList();
-        return names.size() == shardDirectories.size()
-                ? names.get(0)
-                : CampaignDirectory.dayOf(shardDirectories).toString();
+        return plans.get(0).name();
     }
 
     /** Rejects shards of different plans, which would repeat some runs and omit others. */
@@ -192,7 +188,8 @@ public final class MergedCampaign {
                 union(one.faults(), other.faults()),
                 one.weight(),
                 leftOut,
-                one.explores() ? one.exploredAs() : other.exploredAs());
+                one.explores() ? one.exploredAs() : other.exploredAs(),
+                one.builds());
     }
 
     private static List<String> union(Collection<String> some, Collection<String> others) {

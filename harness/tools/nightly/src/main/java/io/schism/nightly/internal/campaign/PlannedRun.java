@@ -3,6 +3,7 @@ package io.schism.nightly.internal.campaign;
 import io.schism.api.bugs.KnownBugs;
 import io.schism.api.system.TestDefaults;
 import io.schism.core.spi.plugin.Plugins;
+import io.schism.core.spi.run.Replayer;
 import io.schism.nemesis.spi.crash.CrashPointSweep;
 import io.schism.nemesis.spi.run.Scenarios;
 import io.schism.nightly.internal.report.CampaignRun;
@@ -12,7 +13,9 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.UUID;
 import java.util.stream.Stream;
 
@@ -28,6 +31,9 @@ import java.util.stream.Stream;
  */
 record PlannedRun(
         String target, String workload, List<String> faults, List<String> command, TestSpec test, boolean extensible) {
+    /** The faults of a run that provokes the installation of a snapshot. */
+    static final List<String> SNAPSHOT_FAULTS = List.of("partition@one");
+
     private static final Duration RANDOM_FAULT_INTERVAL = Duration.ofSeconds(2);
     private static final Duration RANDOM_TIME_LIMIT = Duration.ofSeconds(20);
 
@@ -44,8 +50,8 @@ record PlannedRun(
     private static final Duration EXPLORE_TIME_LIMIT = Duration.ofSeconds(30);
 
     /**
-     * One run in this many enables the system's internal assertions. The other runs match production, where the
-     * assertions are off.
+     * One run in this many enables the system's internal assertions. As many take frequent snapshots, and the
+     * others match production.
      */
     private static final int SELF_CHECK_PERIOD = 3;
 
@@ -71,8 +77,10 @@ record PlannedRun(
     }
 
     static PlannedRun of(Plugins plugins, CampaignTarget target, String workload, List<String> faults, long seed) {
-        TestSpec test =
-                target.options().with(TestKey.WORKLOAD, workload).with(TestKey.FAULTS, String.join(",", faults));
+        TestSpec test = target.options()
+                .without(TestKey.AGAINST)
+                .with(TestKey.WORKLOAD, workload)
+                .with(TestKey.FAULTS, String.join(",", faults));
         boolean targeted = faults.contains(Scenarios.ID);
         boolean sweep = faults.contains(CrashPointSweep.ID);
         if (!targeted && !sweep) {
@@ -86,7 +94,12 @@ record PlannedRun(
         if (targeted && seed % PRODUCTION_TIMEOUTS_PERIOD == 0) {
             test = test.with(TestKey.KEEP_TIMEOUTS, true);
         }
-        if (seed % SELF_CHECK_PERIOD == 0) {
+        if (faults.equals(SNAPSHOT_FAULTS)) {
+            // The majority must keep writing until its log no longer reaches back to the isolated node.
+            test = test.withSettings(target.frequentSnapshots(plugins)).with(TestKey.KEEP_QUORUM, true);
+        } else if (seed % SELF_CHECK_PERIOD == 1 && !targeted && !sweep) {
+            test = test.withSettings(target.frequentSnapshots(plugins));
+        } else if (seed % SELF_CHECK_PERIOD == 0) {
             test = test.withSettings(target.selfChecks(plugins));
         }
         return new PlannedRun(
@@ -124,7 +137,11 @@ record PlannedRun(
 
     /** Returns a run of {@code schism explore} on a target that {@linkplain CampaignTarget#explores is explored}. */
     static PlannedRun exploring(CampaignTarget target, long seed) {
-        TestSpec test = target.optionsWithoutEnvironment().with(TestKey.SEED, seed);
+        TestSpec test = target.optionsWithoutEnvironment()
+                .with(TestKey.SEED, seed)
+                .without(TestKey.AGAINST)
+                .withOptional(
+                        TestKey.AGAINST, Optional.of(target.builds().against()).filter(program -> !program.isEmpty()));
         return new PlannedRun(
                 target.exploredAs(),
                 CampaignRun.EXPLORE,
@@ -135,13 +152,22 @@ record PlannedRun(
     }
 
     /** Returns the replay of a regression file on a target. */
-    static PlannedRun replaying(CampaignTarget target, Path file, boolean lockStep) {
+    static PlannedRun replaying(CampaignTarget target, Path file, Replayer.Recording recording) {
+        boolean lockStep = recording.lockStep();
+        // The bug may depend on the settings of the file, so the target must not override them.
+        Map<String, String> settings = new TreeMap<>(target.options().get(TestKey.SET));
+        settings.entrySet()
+                .removeIf(own -> !recording
+                        .settings()
+                        .getOrDefault(own.getKey(), own.getValue())
+                        .equals(own.getValue()));
+        TestSpec overrides = target.replayOverrides().with(TestKey.SET, settings);
         return new PlannedRun(
                 lockStep && target.explores() ? target.exploredAs() : target.name(),
                 CampaignRun.REPLAY + " " + file.getFileName(),
                 List.of(),
                 List.of(CampaignRun.REPLAY, file.toString()),
-                lockStep ? target.replayOverrides().without(TestKey.ENV) : target.replayOverrides(),
+                lockStep ? overrides.without(TestKey.ENV) : overrides,
                 false);
     }
 

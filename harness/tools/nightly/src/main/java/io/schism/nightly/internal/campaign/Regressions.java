@@ -2,8 +2,11 @@ package io.schism.nightly.internal.campaign;
 
 import io.schism.api.environment.provider.EnvironmentProvider;
 import io.schism.api.environment.provider.Placement;
+import io.schism.api.spi.process.Sha256;
 import io.schism.core.spi.plugin.Plugins;
 import io.schism.core.spi.run.Replayer;
+import io.schism.nightly.internal.report.CampaignRun;
+import io.schism.nightly.internal.report.Gate;
 import io.schism.results.spec.TestKey;
 import io.schism.results.spec.TestSpec;
 import java.io.IOException;
@@ -11,8 +14,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
@@ -25,24 +30,26 @@ public final class Regressions {
     private Regressions() {}
 
     /**
-     * Returns a replay of each file in a directory on each target of its system.
+     * Returns a replay of each file in a directory on each target of its system, by the number of its run.
      *
      * @param progress receives a line for each file that no target can play
      * @throws IllegalArgumentException if the directory is unreadable, or a file is not an intact reproducer
      */
-    static List<PlannedRun> plan(
+    static Map<Integer, PlannedRun> plan(
             Path directory, Plugins plugins, List<CampaignTarget> targets, Consumer<String> progress) {
         // A file is only read here. Each replay checks its settings against those of one target.
         Map<String, String> settings = new HashMap<>();
         targets.forEach(target -> settings.putAll(target.options().get(TestKey.SET)));
         Replayer.Options options =
                 new Replayer.Options(plugins, List.of(), TestSpec.EMPTY.withSettings(settings), directory);
-        List<PlannedRun> runs = new ArrayList<>();
+        Map<Integer, PlannedRun> runs = new LinkedHashMap<>();
         for (Path file : files(directory)) {
             Replayer.Recording recording = Replayer.open(file, options);
-            List<CampaignTarget> able = targets.stream()
+            List<CampaignTarget> ofSystem = targets.stream()
                     .filter(target -> target.usable()
                             && target.options().find(TestKey.SYSTEM).equals(Optional.of(recording.system())))
+                    .toList();
+            List<CampaignTarget> able = ofSystem.stream()
                     .filter(target -> !recording.lockStep()
                             || target.options()
                                     .find(TestKey.ENV)
@@ -50,16 +57,51 @@ public final class Regressions {
                                     .map(EnvironmentProvider::placement)
                                     .equals(Optional.of(Placement.PROCESSES)))
                     .toList();
-            if (able.isEmpty()) {
-                progress.accept("skipped " + file + ": it is for " + (recording.lockStep() ? "local nodes of " : "")
-                        + recording.system() + ", which this campaign does not test");
+            if (ofSystem.isEmpty()) {
+                progress.accept("skipped " + file + ": it is for " + recording.system()
+                        + ", which this campaign does not test");
+            } else if (able.isEmpty()) {
+                throw new IllegalArgumentException(file + " needs local nodes of " + recording.system()
+                        + "; add such a target, or name another directory with --regressions");
             }
-            able.forEach(target -> runs.add(PlannedRun.replaying(target, file, recording.lockStep())));
+            able.forEach(target -> runs.put(number(file, target), PlannedRun.replaying(target, file, recording)));
         }
         return runs;
     }
 
-    private static List<Path> files(Path directory) {
+    /** Returns a negative number that changes with the file, so that a resumed campaign plays an edited one again. */
+    private static int number(Path file, CampaignTarget target) {
+        try {
+            return Objects.hash(
+                            target.name(),
+                            String.valueOf(file.getFileName()),
+                            Files.isRegularFile(file) ? Sha256.of(file) : "")
+                    | Integer.MIN_VALUE;
+        } catch (IOException e) {
+            throw new IllegalArgumentException(file + " cannot be read; check its permissions", e);
+        }
+    }
+
+    /** Names the planned replays that have no conclusive run, none of which a campaign tolerates; empty if all have. */
+    static Optional<String> unproven(Map<Integer, PlannedRun> planned, List<CampaignRun> runs, Gate gate) {
+        List<String> problems = new ArrayList<>();
+        planned.forEach((number, replay) -> {
+            String problem = runs.stream()
+                    .filter(run -> run.number() == number)
+                    .map(run -> gate.assess(run).incomplete())
+                    .reduce((first, last) -> last)
+                    .orElse("not played; increase --budget");
+            if (!problem.isEmpty()) {
+                problems.add(replay.workload() + " on " + replay.target() + " (" + problem + ")");
+            }
+        });
+        return problems.isEmpty()
+                ? Optional.empty()
+                : Optional.of("every regression file must pass, but these did not: " + String.join("; ", problems));
+    }
+
+    /** Returns the regression files in a directory, sorted by name. */
+    public static List<Path> files(Path directory) {
         try (Stream<Path> entries = Files.list(directory)) {
             return entries.filter(file -> String.valueOf(file.getFileName()).matches("(?!\\.|README).*"))
                     .sorted()

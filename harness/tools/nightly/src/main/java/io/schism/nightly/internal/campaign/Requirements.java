@@ -3,6 +3,7 @@ package io.schism.nightly.internal.campaign;
 import io.schism.checkers.spi.Formats;
 import io.schism.nemesis.Coverage;
 import io.schism.nightly.internal.report.CampaignRun;
+import io.schism.results.spec.TestKey;
 import java.util.ArrayList;
 import java.util.DoubleSummaryStatistics;
 import java.util.List;
@@ -35,13 +36,20 @@ record Requirements(List<String> waived) {
         List<String> names = Stream.concat(
                         Stream.of(WORK),
                         Stream.of(Coverage.values())
-                                .filter(condition -> condition.provokedBy().isPresent())
+                                .filter(condition -> provokingFault(condition).isPresent())
                                 .map(Coverage::id))
                 .toList();
         if (!names.contains(name)) {
             throw new IllegalArgumentException("waive (" + name + ") must be one of " + String.join(", ", names));
         }
         return name;
+    }
+
+    /** Returns the fault that provokes a condition in a campaign, which can also choose the settings for it. */
+    private static Optional<String> provokingFault(Coverage condition) {
+        return condition == Coverage.SNAPSHOT_INSTALLED
+                ? PlannedRun.SNAPSHOT_FAULTS.stream().findFirst()
+                : condition.provokedBy();
     }
 
     Requirements waiving(Coverage condition) {
@@ -64,7 +72,7 @@ record Requirements(List<String> waived) {
     /** Returns the conditions that a fault provokes, that are not waived, and that none of these runs has met. */
     List<Coverage> unmetConditions(List<CampaignRun> runs) {
         return CampaignRun.thoroughness(runs).conditions().stream()
-                .filter(condition -> condition.provokedBy().isPresent() && !waived.contains(condition.id()))
+                .filter(condition -> provokingFault(condition).isPresent() && !waived.contains(condition.id()))
                 .toList();
     }
 
@@ -74,7 +82,10 @@ record Requirements(List<String> waived) {
                 .toList();
         List<String> unmet = new ArrayList<>();
         for (Coverage condition : unmetConditions(runs)) {
-            String fault = condition.provokedBy().orElseThrow();
+            if (condition == Coverage.SNAPSHOT_INSTALLED && target.options().has(TestKey.COMPOSE)) {
+                continue; // the Compose file decides how often the nodes take snapshots
+            }
+            String fault = provokingFault(condition).orElseThrow();
             if (Matrix.selectsAny(fault, target.faults())) {
                 unmet.add(condition.id());
             } else if (condition == Coverage.DISK_FAULT && !requiredElsewhere(fault, target, targets)) {

@@ -3,20 +3,24 @@ package io.schism.nightly.internal.campaign;
 import io.schism.api.bugs.KnownBugs;
 import io.schism.api.environment.EnvironmentException;
 import io.schism.api.environment.provider.EnvironmentProvider;
+import io.schism.api.environment.provider.OwnEnvironment;
 import io.schism.api.environment.provider.Placement;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Verdict;
 import io.schism.core.spi.verdict.Baseline;
 import io.schism.nightly.internal.campaign.RunProcess.Outcome;
+import io.schism.nightly.internal.report.Attribution;
 import io.schism.nightly.internal.report.CampaignDirectory;
 import io.schism.nightly.internal.report.CampaignRun;
 import io.schism.nightly.internal.report.CampaignRun.Explanation;
 import io.schism.nightly.internal.report.Gate;
 import io.schism.results.Assessment;
+import io.schism.results.Comparison;
 import io.schism.results.Failure;
 import io.schism.results.Incident;
 import io.schism.results.spec.TestKey;
 import io.schism.results.spec.TestSpec;
+import io.schism.results.spi.store.Json;
 import io.schism.results.spi.store.JsonLines;
 import io.schism.results.spi.store.RunDirectory;
 import io.schism.results.spi.store.RunStore;
@@ -47,6 +51,8 @@ final class RunExecutor {
     private static final Duration TARGET_BACKOFF = Duration.ofMinutes(10);
 
     private final Matrix matrix;
+    private final List<CampaignTarget> targets;
+    private final Triage triage;
     private final CampaignDirectory campaignDirectory;
     private final RunProcess process;
     private final TimeBudget time;
@@ -58,12 +64,16 @@ final class RunExecutor {
 
     RunExecutor(
             Matrix matrix,
+            List<CampaignTarget> targets,
+            Triage triage,
             CampaignDirectory campaignDirectory,
             RunProcess process,
             TimeBudget time,
             DiskBudget disk,
             Consumer<String> progress) {
         this.matrix = matrix;
+        this.targets = targets;
+        this.triage = triage;
         this.campaignDirectory = campaignDirectory;
         this.process = process;
         this.time = time;
@@ -103,9 +113,11 @@ final class RunExecutor {
         if (executeAndRecord(number, planned, gate).isEmpty()) {
             return false;
         }
+        triage.comparePending(gate);
         if (time.hasTimeForRun(Duration.ZERO) && !completedNumbers(gate).contains(number)) {
             progress.accept("        retrying once");
             executeAndRecord(number, planned, gate);
+            triage.comparePending(gate);
         }
         return true;
     }
@@ -132,7 +144,7 @@ final class RunExecutor {
                 planned.lengthenedFor(time.perTarget()).withAdaptedRate(matrix.plugins(), campaignDirectory.runs()),
                 started,
                 gate);
-        if (planned.exploration() && process.rejectedArguments()) {
+        if (planned.exploration() && process.rejectedArguments() && !rejectsOnlyReference(planned)) {
             process.recorded();
             // The rest of a usage error is advice for those who typed the command.
             String reason = run.reason().replaceFirst("; .*", "");
@@ -142,7 +154,7 @@ final class RunExecutor {
         }
         if (time.stopped() && run.inconclusive() && run.failures().isEmpty()) {
             // The interruption must not leave an inconclusive run in a campaign that is resumed later.
-            process.recorded();
+            discard(run);
             progress.accept("the interrupted run was inconclusive, and is repeated when the campaign resumes");
             return Optional.empty();
         }
@@ -150,17 +162,19 @@ final class RunExecutor {
                 && !run.canary()
                 && run.inconclusive()
                 && !gate.rejects(run)
+                && run.attributions().stream().noneMatch(Attribution::undecided)
                 && run.trustedDirectory()
                         .map(campaignDirectory.path()::resolve)
                         .filter(RunExecutor::hasUndecidedIncident)
                         .isEmpty()) {
-            process.recorded();
+            discard(run);
             progress.accept("the budget ended during " + run.workload() + " on " + run.target()
                     + ", which had found nothing new and does not count");
             return Optional.empty();
         }
         disk.retryIfFull(time, () -> campaignDirectory.add(run));
         process.recorded();
+        disk.releaseData(gate);
         long left = time.left().toMinutes();
         progress.accept(String.format(
                 "%-8s %4d s  %-22s %-18s %s%s",
@@ -184,6 +198,27 @@ final class RunExecutor {
         return Optional.of(run);
     }
 
+    private void discard(CampaignRun run) {
+        process.recorded();
+        run.trustedDirectory()
+                .ifPresent(path ->
+                        disk.remove(campaignDirectory.path().resolve(path).resolve(CampaignRun.DATA)));
+    }
+
+    /** Returns whether a rejected search works without its reference, which must then keep the campaign from passing. */
+    private boolean rejectsOnlyReference(PlannedRun planned) {
+        if (CampaignTarget.named(planned.target(), targets)
+                .filter(target -> target.builds().hasReference() && !target.unchanged())
+                .isEmpty()) {
+            return false;
+        }
+        process.recorded();
+        var unused = process.run(
+                planned.command(),
+                planned.test().without(TestKey.AGAINST).with(TestKey.TIME_LIMIT, Duration.ofSeconds(1)));
+        return !process.rejectedArguments();
+    }
+
     /** Returns whether a run saw a stall or an exit that it could not rule out as a failure of the system. */
     static boolean hasUndecidedIncident(Path directory) {
         return JsonLines.read(RunStore.open(directory).incidentsFile(), Incident.class).stream()
@@ -195,6 +230,9 @@ final class RunExecutor {
         TestSpec test = number <= 0 || planned.exploration()
                 ? planned.test()
                 : matrix.limits().applyTo(planned.test());
+        Optional<CampaignTarget> target = CampaignTarget.named(planned.target(), targets);
+        Optional<CampaignTarget> inRealTime =
+                target.filter(found -> found.name().equals(planned.target()));
         Outcome outcome;
         try {
             List<String> command = new ArrayList<>(planned.command());
@@ -203,49 +241,121 @@ final class RunExecutor {
             if (number != 0) {
                 // A run ends at its first new failure, so it must reach the same ids and decisions as the campaign.
                 inCampaign = inCampaign.with(TestKey.TARGET_NAME, planned.target());
-                command.addAll(BaselineFile.export(matrix.plugins(), gate.baseline(), campaignDirectory));
+                Baseline tolerated = inRealTime
+                        .map(found -> triage.tolerated(found, gate.baseline()))
+                        .orElse(gate.baseline());
+                command.addAll(BaselineFile.export(matrix.plugins(), tolerated, campaignDirectory));
+            }
+            if (number > 0 && inRealTime.isPresent()) {
+                inCampaign = withFailureHandling(inCampaign, inRealTime.get());
             }
             outcome = process.run(command, inCampaign);
         } catch (EnvironmentException | RunStoreException e) {
             // A full disk or a lack of memory ends this run, but not the campaign.
             outcome = new Outcome(null, String.valueOf(e.getMessage()), null, Duration.between(started, Instant.now()));
         }
+        return recordOf(number, planned.withTest(test), started, outcome, gate);
+    }
+
+    /** A survey continues past every failure. Other local runs keep their data, in case their failure is new. */
+    private TestSpec withFailureHandling(TestSpec test, CampaignTarget target) {
+        if (target.unchanged()) {
+            return test.withDefault(TestKey.FAIL_FAST, false);
+        }
+        boolean hasLocalData =
+                matrix.plugins().environment(test.get(TestKey.ENV)).placement() == Placement.PROCESSES
+                        && !(matrix.plugins().system(test.get(TestKey.SYSTEM)) instanceof OwnEnvironment);
+        return hasLocalData ? test.withDefault(TestKey.KEEP_DATA, true) : test;
+    }
+
+    /** The part of the output of {@code replay --json} that says whether the recorded bug showed. */
+    private record ReplayCounts(long conclusive, long failed) {}
+
+    /** Reads what a run has stored, and verifies that it used the campaign's builds. */
+    private CampaignRun recordOf(int number, PlannedRun planned, Instant started, Outcome outcome, Gate gate) {
+        Optional<CampaignTarget> target = CampaignTarget.named(planned.target(), targets);
+        PinnedBuilds builds = target.map(CampaignTarget::builds).orElse(PinnedBuilds.UNKNOWN);
         Path directory = outcome.directory();
         Optional<RunDirectory> stored = Optional.ofNullable(directory).map(RunStore::open);
+        Optional<Comparison> search =
+                stored.flatMap(run -> Json.readFile(run.path().resolve(Comparison.FILE), Comparison.class));
+        stored.ifPresent(builds.tested()::requireUsedBy);
+        search.ifPresent(
+                found -> builds.reference().requireDigest(found.reference().sha256()));
+
         Optional<CheckResult> result = stored.flatMap(RunDirectory::readVerdict);
-        List<Failure> failures = stored.map(RunDirectory::readFailures).orElse(List.of());
-        // The stored run does not say that a replay has missed the bug's condition, and may have accepted failures.
-        Optional<String> missedCondition =
-                number < 0 && outcome.verdict() == Verdict.UNKNOWN ? Optional.of(outcome.reason()) : Optional.empty();
-        return new CampaignRun(
+        List<Failure> failures = stored.stream()
+                .flatMap(run -> run.readFailures().stream())
+                .filter(failure -> !failure.bug().equals(Comparison.OLD))
+                .toList();
+        Map<String, Double> metrics = new HashMap<>(CampaignRun.metrics(result.orElse(null)));
+        search.ifPresent(found -> metrics.put(CampaignRun.EPISODES, (double) found.episodes()));
+        // A fixed build reacts differently from the recording, which leaves the stored run unknown.
+        Optional<ReplayCounts> replay =
+                number < 0 && stored.isPresent() ? process.printed(ReplayCounts.class) : Optional.empty();
+        boolean passed = replay.filter(counts -> counts.conclusive > 0 && counts.failed == 0)
+                .isPresent();
+        Verdict verdict = passed && outcome.verdict() == Verdict.UNKNOWN ? Verdict.VALID : outcome.verdict();
+        CampaignRun run = new CampaignRun(
                 number,
                 planned.target(),
                 planned.workload(),
                 planned.faults(),
-                process.userArguments(planned.withTest(test).arguments()),
-                test,
+                process.userArguments(planned.arguments()),
+                planned.test(),
                 started,
                 outcome.took().toMillis(),
                 // What is recorded does not depend on the baseline, which a merge may replace.
-                failures.isEmpty() ? outcome.verdict() : Verdict.INVALID,
+                failures.isEmpty() ? verdict : Verdict.INVALID,
                 outcome.reason(),
                 failures,
-                result.map(checked -> Assessment.of(checked).completeness())
-                        .filter(completeness -> completeness.verdict() != Verdict.VALID)
-                        .map(Assessment.Result::reason)
-                        .or(() -> missedCondition)
-                        .orElse(
-                                stored.filter(run -> !Files.exists(run.verdictFile()))
-                                                .isPresent()
-                                        ? "the run stored no verdict"
-                                        : ""),
+                passed
+                        ? ""
+                        : stored.flatMap(found -> incomplete(found, result, outcome, number < 0))
+                                .orElse(""),
                 outcome.failedFast(),
                 directory == null
                         ? ""
                         : campaignDirectory.path().relativize(directory).toString(),
-                CampaignRun.metrics(result.orElse(null)),
+                metrics,
                 Baseline.verifiedLabels(stored.map(RunDirectory::readFaults).orElse(List.of())),
-                stored.filter(run -> number != 0).map(Explanation::of).orElse(Explanation.NONE));
+                stored.filter(found -> number != 0)
+                        .map(found -> builds.tested().sha256().isEmpty()
+                                ? Explanation.of(found)
+                                : Explanation.of(found, builds.tested().description()))
+                        .orElse(Explanation.NONE));
+        if (planned.exploration()) {
+            return run.withAttributions(search.map(Attribution::of).orElse(List.of()));
+        }
+
+        // The canary runs on the first target or on a release, so its crash is old if no target is changed.
+        List<Attribution> presumed = target.or(() -> targets.stream()
+                        .findFirst()
+                        .filter(first -> targets.stream().allMatch(CampaignTarget::unchanged)))
+                .map(found -> triage.presume(run, found, gate))
+                .orElse(List.of());
+        if (replay.filter(counts -> counts.failed > 0).isPresent()) {
+            // The bug of a regression file counts even if the reference has it. It is the unexplained one, if there is
+            // any.
+            List<String> bugs = failures.stream().map(Failure::bug).toList();
+            presumed = presumed.stream()
+                    .filter(found -> bugs.contains("") && bugs.contains(found.id()))
+                    .toList();
+        }
+        return run.withAttributions(presumed);
+    }
+
+    private static Optional<String> incomplete(
+            RunDirectory run, Optional<CheckResult> result, Outcome outcome, boolean replay) {
+        if (!Files.exists(run.verdictFile())) {
+            return Optional.of("the run stored no verdict");
+        }
+        return result.map(checked -> Assessment.of(checked).completeness())
+                .filter(completeness -> completeness.verdict() != Verdict.VALID)
+                .map(Assessment.Result::reason)
+                // The stored run does not say that a replay has missed the bug's condition.
+                .or(() ->
+                        Optional.of(outcome.reason()).filter(reason -> replay && outcome.verdict() == Verdict.UNKNOWN));
     }
 
     boolean isBackingOff(String target) {

@@ -251,7 +251,7 @@ public final class RunProcess {
         boolean inTime =
                 process.map(running -> awaitOrTerminate(running, timeout)).orElse(true);
         Duration took = Duration.between(startedRun.at(), process.isPresent() ? Instant.now() : written(out()));
-        return outcome(out())
+        return printed(Printed.class)
                 .filter(printed -> inTime)
                 .map(printed -> printed.after(took))
                 .or(() -> storedViolation(startedRun, took))
@@ -389,12 +389,9 @@ public final class RunProcess {
         }
     }
 
-    private static Optional<Printed> outcome(Path out) {
-        try {
-            return Json.read(Files.readString(out), Printed.class);
-        } catch (IOException e) {
-            throw new EnvironmentException("cannot read " + out + ": " + e.getMessage(), e);
-        }
+    /** Returns the JSON that the last run has printed; empty if it printed none. */
+    <T> Optional<T> printed(Class<T> type) {
+        return Json.readFile(out(), type);
     }
 
     /** Returns the run's last error message, which may be followed by the tail of a node's log. */

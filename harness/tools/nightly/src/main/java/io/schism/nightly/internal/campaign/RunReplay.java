@@ -60,6 +60,11 @@ final class RunReplay implements Replayer.Recording {
     }
 
     @Override
+    public Map<String, String> settings() {
+        return reproducer.test().get(TestKey.SET);
+    }
+
+    @Override
     public boolean lockStep() {
         return false;
     }

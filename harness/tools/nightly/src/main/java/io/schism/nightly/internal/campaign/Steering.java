@@ -2,6 +2,7 @@ package io.schism.nightly.internal.campaign;
 
 import io.schism.nemesis.Coverage;
 import io.schism.nightly.internal.report.CampaignRun;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
@@ -32,11 +33,7 @@ final class Steering {
 
     /** Returns the run to execute in place of a planned one, which is usually that run itself. */
     PlannedRun adjust(PlannedRun planned, List<CampaignRun> runs) {
-        CampaignTarget target = targets.stream()
-                .filter(candidate ->
-                        planned.target().equals(planned.exploration() ? candidate.exploredAs() : candidate.name()))
-                .findFirst()
-                .orElseThrow();
+        CampaignTarget target = CampaignTarget.named(planned.target(), targets).orElseThrow();
         Random random = new Random(planned.seed());
         if (unexplorableReason.apply(planned.target()).isPresent()) {
             return PlannedRun.of(
@@ -52,13 +49,23 @@ final class Steering {
         if (!randomFaults || own.size() < UNSTEERED_RUNS) {
             return planned;
         }
-        List<String> faults = provokingFaults(target, own, random);
+        List<String> faults =
+                needsSnapshotRun(target, own) ? PlannedRun.SNAPSHOT_FAULTS : provokingFaults(target, own, random);
         if (faults.isEmpty()) {
             return planned;
         }
         List<String> general = RunChooser.general(target);
         String workload = general.isEmpty() ? planned.workload() : draw(general, random);
         return PlannedRun.of(matrix.plugins(), target, workload, faults, planned.seed());
+    }
+
+    /** A snapshot takes a run of its own, since other faults stop the writes. Such runs alternate with others. */
+    private boolean needsSnapshotRun(CampaignTarget target, List<CampaignRun> runs) {
+        List<List<String>> faults = runs.stream().map(CampaignRun::faults).toList();
+        return target.offers(PlannedRun.SNAPSHOT_FAULTS)
+                && matrix.requirements().unmetConditions(runs).contains(Coverage.SNAPSHOT_INSTALLED)
+                && !faults.get(faults.size() - 1).equals(PlannedRun.SNAPSHOT_FAULTS)
+                && Collections.frequency(faults, PlannedRun.SNAPSHOT_FAULTS) < MAX_ATTEMPTS;
     }
 
     /** Returns faults of the target that provoke the most significant conditions that its runs have not met. */

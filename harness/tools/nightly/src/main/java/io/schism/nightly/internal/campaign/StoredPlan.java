@@ -84,6 +84,10 @@ record StoredPlan(
      * @throws IllegalArgumentException if the plan has other options, workloads or faults
      */
     void requireWithin(Matrix matrix, List<CampaignTarget> offered) {
+        otherBuilds(offered).ifPresent(target -> {
+            throw new IllegalArgumentException("the plan was made for other builds than this machine has ("
+                    + target.describeReference() + "); install those, or write a new plan");
+        });
         for (CampaignTarget target : targets) {
             if (target.usable() && offered.stream().noneMatch(current -> current.covers(target, matrix))) {
                 throw new IllegalArgumentException("the plan of campaign " + name + " tests " + target.name()
@@ -91,6 +95,15 @@ record StoredPlan(
                         + " pass the --matrix that it was made with, or start anew with another --name and no --plan");
             }
         }
+    }
+
+    /** Returns a target of this plan whose build or reference is no longer the one on this machine. */
+    Optional<CampaignTarget> otherBuilds(List<CampaignTarget> current) {
+        return targets.stream()
+                .filter(target -> current.stream()
+                        .anyMatch(now -> now.options().equals(target.options())
+                                && now.builds().differFrom(target.builds())))
+                .findFirst();
     }
 
     String json() {
@@ -109,7 +122,8 @@ record StoredPlan(
                         target.faults(),
                         target.weight(),
                         target.allowsTargetedFaults(),
-                        target.exploredAs()))
+                        target.exploredAs(),
+                        target.builds()))
                 .toList();
         byte[] content = Json.line(List.of(name, seed, usable, reruns, history)).getBytes(StandardCharsets.UTF_8);
         try {

@@ -1,6 +1,7 @@
 package io.schism.nightly.internal.command;
 
 import io.schism.cli.spi.console.UsageException;
+import io.schism.nightly.internal.campaign.Regressions;
 import io.schism.nightly.internal.kubernetes.JobOptions;
 import io.schism.nightly.internal.kubernetes.PortableCommand;
 import java.nio.file.Files;
@@ -90,6 +91,8 @@ final class KubernetesOptions {
             description = "Schedule of the CronJob that --dry-run prints (default: \"0 20 * * *\").")
     private String schedule = "0 20 * * *";
 
+    private Optional<Path> regressions = Optional.empty();
+
     @SuppressWarnings("NullAway.Init") // selected sets it
     private CommandSpec nightly;
 
@@ -117,6 +120,11 @@ final class KubernetesOptions {
             throw new UsageException("--shards (" + shards + ") must be from 1 to " + MAX_SHARDS);
         }
         return true;
+    }
+
+    /** Sends the files in a directory with the commands for pods. */
+    void sendRegressions(Path directory) {
+        regressions = Optional.of(directory);
     }
 
     int shards() {
@@ -160,11 +168,14 @@ final class KubernetesOptions {
         }
         OptionSpec baseline = nightly.findOption("--baseline");
         for (OptionSpec option : given()) {
-            if (included.test(option.longestName()) && !option.equals(baseline)) {
+            if (included.test(option.longestName())
+                    && !option.equals(baseline)
+                    && !option.longestName().equals("--regressions")) {
                 add(command, option, option.stringValues());
             }
         }
         add(command, baseline, baselines);
+        regressions.ifPresent(directory -> command.addDirectory("--regressions", Regressions.files(directory)));
         return command;
     }
 

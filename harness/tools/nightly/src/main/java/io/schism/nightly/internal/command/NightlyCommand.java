@@ -45,9 +45,7 @@ import picocli.CommandLine.ParentCommand;
         },
         footer = {
             "",
-            "Exit codes: 0 valid, 1 invalid (a violation or an exceeded limit that is not in the baseline), 2 unknown "
-                    + "(too many runs were inconclusive, the canary bug was not detected, or part of the matrix was not "
-                    + "tested)."
+            "Exit codes: 0 nothing new failed, 1 invalid (a new violation, a failing regression file or an exceeded limit), 2 unknown (an undecided failure, a missing reference, or too little was tested)."
         })
 @HelpPosition(group = HelpPosition.Group.START, value = 20)
 public final class NightlyCommand extends Subcommand {
@@ -73,6 +71,13 @@ public final class NightlyCommand extends Subcommand {
             paramLabel = "PATH",
             description = "Test only this build of the system: a path, or a version (3.7).")
     private Optional<String> binary = Optional.empty();
+
+    @Option(
+            names = "--against",
+            paramLabel = "BUILD",
+            description =
+                    "Reference build, whose own failures do not fail the campaign; none to count every failure (default: the release that the build derives from).")
+    private Optional<String> against = Optional.empty();
 
     @Option(
             names = "--target-name",
@@ -169,11 +174,8 @@ public final class NightlyCommand extends Subcommand {
         MatrixOptions matrix = new MatrixOptions(matrixFile, system, binary, targetName);
         Optional<Path> reproducers = regressions.or(
                 () -> Optional.of(Path.of(Regressions.DEFAULT_DIRECTORY)).filter(Files::isDirectory));
-        if (onKubernetes && reproducers.isPresent()) {
-            throw new UsageException("pods cannot replay the files in " + reproducers.get()
-                    + "; run them with a local campaign, and this one from another directory");
-        }
         if (onKubernetes) {
+            reproducers.ifPresent(kubernetes::sendRegressions);
             return UsageException.ifInvalid(() -> runOnKubernetes(directory, matrix, planOptions, accepted, limit));
         }
         if (list) {

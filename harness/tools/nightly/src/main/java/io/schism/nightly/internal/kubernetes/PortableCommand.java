@@ -47,6 +47,19 @@ public final class PortableCommand {
         add(option + "=" + name);
     }
 
+    /** Adds an option whose value is a directory with these files, unless there are none. */
+    public void addDirectory(String option, List<Path> content) {
+        String directory = DIRECTORY + "/" + files.size();
+        for (Path file : content) {
+            String name = directory + "/" + file.getFileName();
+            files.put(name, read(file));
+            originals.put(name, file.toString());
+        }
+        if (!content.isEmpty()) {
+            add(option + "=" + directory);
+        }
+    }
+
     /**
      * Adds {@code --plugin}. Class directories travel as jars, and libraries in a {@code lib} directory beside them.
      */

@@ -41,7 +41,10 @@ final class ShardFiles {
         for (CampaignRun run : shard.runs()) {
             Path directory = shard.path().resolve(run.directory()).normalize();
             if (selected.test(run) && directory.startsWith(shard.path()) && !directory.equals(shard.path())) {
-                names.addAll(list(shard.path(), directory));
+                // The nodes' data is too large to travel through the API server.
+                list(shard.path(), directory).stream()
+                        .filter(name -> !shard.path().resolve(name).startsWith(directory.resolve(CampaignRun.DATA)))
+                        .forEach(names::add);
             }
         }
         return names;

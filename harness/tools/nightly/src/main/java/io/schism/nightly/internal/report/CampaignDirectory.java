@@ -2,6 +2,7 @@ package io.schism.nightly.internal.report;
 
 import io.schism.results.spi.file.DirectoryTree;
 import io.schism.results.spi.store.AtomicFile;
+import io.schism.results.spi.store.Json;
 import io.schism.results.spi.store.JsonLines;
 import io.schism.results.spi.store.RunStoreException;
 import java.io.IOException;
@@ -16,9 +17,7 @@ import java.time.LocalDate;
 import java.time.LocalDateTime;
 import java.time.ZoneId;
 import java.util.Comparator;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.regex.Matcher;
@@ -79,30 +78,6 @@ public final class CampaignDirectory {
         return LocalDateTime.ofInstant(moment, ZoneId.systemDefault())
                 .minusHours(NOON)
                 .toLocalDate();
-    }
-
-    /**
-     * Returns the day of a campaign that was split into parts, given the directory of each part.
-     *
-     * @throws IllegalArgumentException if a part has no runs, or the parts belong to different campaigns
-     */
-    public static LocalDate dayOf(List<Path> parts) {
-        Map<LocalDate, Path> days = new LinkedHashMap<>();
-        for (Path part : parts) {
-            Instant began = at(part).runs().stream()
-                    .map(CampaignRun::started)
-                    .min(Comparator.naturalOrder())
-                    .orElseThrow(() -> new IllegalArgumentException(
-                            part + " contains no campaign runs; pass the directory that contains campaign.jsonl"));
-            days.putIfAbsent(dayOf(began), part);
-        }
-        if (days.size() > 1) {
-            throw new IllegalArgumentException("cannot merge parts of different campaigns: "
-                    + days.entrySet().stream()
-                            .map(campaign -> campaign.getValue() + " of " + campaign.getKey())
-                            .collect(Collectors.joining(", ")));
-        }
-        return days.keySet().iterator().next();
     }
 
     /** Returns all campaigns before this one, newest first. */
@@ -225,7 +200,20 @@ public final class CampaignDirectory {
 
     /** Returns the runs so far, oldest first. Skips lines that a crash has truncated. */
     public List<CampaignRun> runs() {
-        return JsonLines.read(runsFile(), CampaignRun.class);
+        return Attribution.share(JsonLines.read(runsFile(), CampaignRun.class));
+    }
+
+    /** Records what the reference build has shown about a failure of one of the {@link #runs}. */
+    public void attribute(CampaignRun run, Attribution attribution) {
+        write(
+                RUNS_FILE,
+                JsonLines.read(runsFile(), CampaignRun.class).stream()
+                        .map(each ->
+                                each.number() == run.number() && each.started().equals(run.started())
+                                        ? each.attributing(attribution)
+                                        : each)
+                        .map(each -> Json.line(each) + "\n")
+                        .collect(Collectors.joining()));
     }
 
     /** Appends a run to {@code campaign.jsonl}. */

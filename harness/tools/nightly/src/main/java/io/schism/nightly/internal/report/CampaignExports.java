@@ -12,6 +12,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Exports a campaign as console text, a Markdown build summary, JSON and Prometheus metrics. */
 final class CampaignExports {
@@ -22,9 +23,8 @@ final class CampaignExports {
 
     /** Returns a summary in GitHub-flavoured Markdown. */
     static String markdown(CampaignReport campaign) {
-        StringBuilder text =
-                new StringBuilder("## " + Page.glyph(campaign.verdict()) + " Nightly campaign " + campaign.name() + ": "
-                        + campaign.verdict().id() + "\n\n" + escapeMarkdown(campaign.reason()) + ".\n");
+        StringBuilder text = new StringBuilder("## " + Page.glyph(campaign.verdict()) + " Nightly campaign "
+                + campaign.name() + ": " + campaign.status() + "\n\n" + escapeMarkdown(campaign.reason()) + ".\n");
         if (!campaign.results().isEmpty()) {
             text.append("\n| result | verdict | reason |\n| --- | --- | --- |\n");
         }
@@ -32,6 +32,8 @@ final class CampaignExports {
                 .forEach(row -> text.append(
                         "| %s | %s | %s |\n".formatted(row.name(), row.verdict(), escapeMarkdown(row.reason()))));
         campaign.rejected().forEach(kind -> text.append(markdownCard(kind)));
+        text.append(markdownTable("Undecided in lock-step", campaign.unclassified()));
+        text.append(markdownTable("Upstream bugs", campaign.upstream()));
         campaign.fixed().forEach(fixed -> text.append("\nFixed: " + escapeMarkdown(fixed.describe()) + ".\n"));
         campaign.accepted()
                 .forEach(kind -> text.append("\nAccepted: "
@@ -48,8 +50,32 @@ final class CampaignExports {
                     .forEach(line -> text.append("| %s on %s | %s |\n"
                             .formatted(line.workload(), escapeMarkdown(line.target()), line.passed())));
         }
-        campaign.missed().forEach(line -> text.append("\n" + escapeMarkdown(line) + ".\n"));
+        Stream.concat(campaign.scope().references().stream(), campaign.missed().stream())
+                .forEach(line -> text.append("\n" + escapeMarkdown(line) + ".\n"));
         return text.toString();
+    }
+
+    private static String markdownTable(String heading, List<ComparedFailure> failures) {
+        StringBuilder text = new StringBuilder("\n### " + heading
+                + "\n\n| status | failure | rate | harm | reproducer or report |\n| --- | --- | --- | --- | --- |\n");
+        for (ComparedFailure failure : failures) {
+            text.append(Stream.of(
+                            failure.status(),
+                            failure.id() + " on " + failure.target(),
+                            failure.rate(),
+                            failure.describeHarm(),
+                            failure.link())
+                    .map(CampaignExports::escapeMarkdown)
+                    .collect(Collectors.joining(" | ", "| ", " |\n")));
+        }
+        return failures.isEmpty() ? "" : text.toString();
+    }
+
+    private static void list(String label, List<ComparedFailure> failures, List<String> lines) {
+        for (ComparedFailure failure : failures) {
+            lines.add(label + "  " + failure.describe());
+            lines.add("        " + (failure.command().isEmpty() ? failure.evidence() : failure.command()));
+        }
     }
 
     private static String markdownCard(FailureKind kind) {
@@ -62,6 +88,9 @@ final class CampaignExports {
         }
         if (!card.build().isEmpty()) {
             text.append("- Build: " + escapeMarkdown(card.build()) + "\n");
+        }
+        if (!kind.comparison().isEmpty()) {
+            text.append("- Trials: " + escapeMarkdown(kind.comparison()) + "\n");
         }
         text.append("- " + escapeMarkdown(kind.frequency()) + "\n");
         if (card.report().matches("[\\w./-]+")) {
@@ -76,6 +105,9 @@ final class CampaignExports {
         for (FailureKind kind : campaign.rejected()) {
             lines.add(kind.title());
             lines.addAll(campaign.consoleCard(kind).lines());
+            if (!kind.comparison().isEmpty()) {
+                lines.add("trials  " + kind.comparison());
+            }
             lines.add("seen    " + kind.frequency());
             if (kind.entry() != null) {
                 lines.add("        " + kind.decision().reason());
@@ -85,20 +117,26 @@ final class CampaignExports {
             lines.add("");
         }
         int notesFrom = lines.size();
+        list("UNDECIDED", campaign.unclassified(), lines);
+        list("upstream", campaign.upstream(), lines);
         campaign.fixed().forEach(fixed -> lines.add("FIXED  " + fixed.describe()));
         campaign.accepted()
                 .forEach(kind -> lines.add("accepted  " + kind.id() + "  " + kind.heading() + ", "
                         + Formats.count(kind.violations(), "violation") + " in " + Formats.count(kind.times(), "run")));
         campaign.staleEntries().forEach(entry -> lines.add("baseline  " + entry.id() + " " + entry.note()));
-        lines.addAll(campaign.missed());
+        if (campaign.verdict() != Verdict.INVALID) {
+            lines.addAll(campaign.missed());
+        }
         campaign.completeness().groups().forEach(group -> lines.add("inconclusive  " + group.describe()));
         if (lines.size() > notesFrom) {
             lines.add("");
         }
-        lines.add(campaign.verdict().id().toUpperCase(Locale.ROOT) + "  " + campaign.reason());
+        lines.add(campaign.status().toUpperCase(Locale.ROOT) + "  " + campaign.reason());
         campaign.results()
                 .forEach(row -> lines.add("        %-6s  %-7s  %s".formatted(row.name(), row.verdict(), row.reason())));
-        return lines;
+        return lines.stream()
+                .map(line -> line.replaceAll("[\\p{Cc}\\p{Cf}]", " "))
+                .toList();
     }
 
     /** Returns {@code summary.json}. */
@@ -116,14 +154,18 @@ final class CampaignExports {
                         kind.reason(),
                         kind.report(),
                         kind.card().command(),
+                        kind.comparison(),
                         kind.card()))
                 .toList();
         return Json.indented(new Summary(
-                        campaign.verdict(),
+                        campaign.status(),
                         campaign.reason(),
                         campaign.name(),
                         campaign.assessment(),
+                        campaign.scope().references(),
                         failures,
+                        campaign.upstream(),
+                        campaign.unclassified(),
                         campaign.fixed(),
                         campaign.completeness().groups(),
                         campaign.staleEntries(),
@@ -132,11 +174,14 @@ final class CampaignExports {
     }
 
     private record Summary(
-            Verdict verdict,
+            String verdict,
             String reason,
             String name,
             Assessment results,
+            List<String> references,
             List<FailureSummary> failures,
+            List<ComparedFailure> upstream,
+            List<ComparedFailure> undecided,
             List<EarlierCampaigns.Fixed> fixed,
             List<Completeness.Group> inconclusive,
             List<CampaignReport.StaleEntry> staleEntries,
@@ -154,6 +199,7 @@ final class CampaignExports {
             String message,
             String report,
             String repeat,
+            String comparison,
             Failure.Card card) {}
 
     /**
@@ -177,12 +223,14 @@ final class CampaignExports {
                 .forEach(row -> text.append("schism_campaign_result{result=\"%s\"} %d\n"
                         .formatted(row.name(), VERDICT_VALUES.indexOf(row.verdict()))));
         metric(text, "failure_kinds", "Kinds of failure by status; all but the accepted ones fail the campaign.");
-        for (String status : List.of("new", "ongoing", "expired", "accepted")) {
+        for (String status : List.of("new", "ongoing", "expired", "undecided", "accepted")) {
             long kinds = campaign.kinds().stream()
                     .filter(kind -> kind.status().equals(status))
                     .count();
             text.append("schism_campaign_failure_kinds{status=\"%s\"} %d\n".formatted(status, kinds));
         }
+        metric(text, "upstream_bugs", "Kinds of failure that the reference build has too.");
+        text.append("schism_campaign_upstream_bugs %d\n".formatted(campaign.oldFailures()));
         metric(text, "retries", "Attempts that repeated an inconclusive one.");
         text.append(
                 "schism_campaign_retries %d\n".formatted(campaign.completeness().retries()));

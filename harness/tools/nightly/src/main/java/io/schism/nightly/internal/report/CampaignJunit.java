@@ -85,7 +85,10 @@ final class CampaignJunit {
             StringBuilder lines = new StringBuilder();
             for (Baseline.Decision decision : failures) {
                 String line = decision.id() + ": " + decision.failure().message();
-                if (!decision.accepted()) {
+                if (!decision.accepted()
+                        && run.attribution(decision.id())
+                                .filter(Attribution::undecided)
+                                .isEmpty()) {
                     rejected.add(line);
                 }
                 lines.append(decision.accepted() ? "accepted " : "")
@@ -102,6 +105,9 @@ final class CampaignJunit {
         if (!rejected.isEmpty()) {
             outcome = Outcome.FAILURE;
             reason = rejected.get(0);
+        } else if (runs.stream().flatMap(run -> run.attributions().stream()).anyMatch(Attribution::undecided)) {
+            outcome = Outcome.SKIPPED;
+            reason = "a failure may be either old or new";
         } else if (runs.stream().allMatch(CampaignRun::inconclusive)) {
             outcome = Outcome.SKIPPED;
             reason = "no run was conclusive";

@@ -40,6 +40,8 @@ public final class CampaignReport {
     private final Map<String, List<String>> sightings;
     private final List<FailureKind> kinds;
     private final List<EarlierCampaigns.Fixed> fixed;
+    private final List<ComparedFailure> upstream;
+    private final List<ComparedFailure> unclassified;
     private final Scope scope;
     private final Completeness completeness;
 
@@ -52,9 +54,44 @@ public final class CampaignReport {
         this.gate = gate;
         this.sightings = earlier.sightings();
         this.scope = scope;
-        this.completeness = new Completeness(all, scope.missing(), gate.maxUnknown());
+
         this.kinds = FailureKind.of(campaign.path(), all, earlier, gate);
         this.fixed = earlier.fixedBy(runs, gate);
+        this.upstream = ComparedFailure.upstream(directory, all, earlier);
+        this.unclassified = ComparedFailure.undecided(directory, runs);
+        Optional<String> undecided = Stream.concat(
+                        kinds.stream().filter(FailureKind::undecided).map(FailureKind::heading),
+                        unclassified.stream().map(failure -> failure.id() + " on " + failure.target()))
+                .findFirst()
+                .map(first -> "undecided whether this failure is old or new: " + first);
+        this.completeness = new Completeness(all, undecided.or(scope::missing), gate.maxUnknown());
+    }
+
+    /** Returns the failures that the reference build has too, or had in the previous campaign. */
+    List<ComparedFailure> upstream() {
+        return upstream;
+    }
+
+    /** Returns the failures that searches in lock-step could not classify. */
+    List<ComparedFailure> unclassified() {
+        return unclassified;
+    }
+
+    /** Returns the number of upstream bugs that occurred in this campaign. */
+    long oldFailures() {
+        return upstream.stream().filter(bug -> bug.occurrences() > 0).count();
+    }
+
+    /** Returns the id of the verdict, but {@code accepted} if the campaign passes although it found upstream bugs. */
+    public String status() {
+        return verdict() == Verdict.VALID && oldFailures() > 0
+                ? "accepted"
+                : verdict().id();
+    }
+
+    /** Returns the failures that make the campaign invalid, most urgent first. */
+    List<FailureKind> regressions() {
+        return rejected().stream().filter(kind -> !kind.undecided()).toList();
     }
 
     /**
@@ -63,7 +100,7 @@ public final class CampaignReport {
      */
     public Map<String, CampaignRun> toShrink() {
         Map<String, CampaignRun> selected = new LinkedHashMap<>();
-        for (FailureKind kind : rejected()) {
+        for (FailureKind kind : regressions()) {
             if (kind.isNew()
                     && kind.bug().isEmpty()
                     && kind.reproducer().isEmpty()
@@ -91,7 +128,9 @@ public final class CampaignReport {
      */
     static String command(Path directory, CampaignRun run, Optional<Path> reproducer) {
         List<String> arguments = run.arguments();
-        if (!run.hasFailure() || run.regression() || run.directory().isEmpty()) {
+        if ((!run.hasFailure() && reproducer.isEmpty())
+                || run.regression()
+                || run.directory().isEmpty()) {
             return CommandLine.schism(arguments);
         }
         Path path = directory.resolve(reproducer.orElse(Path.of(run.directory())));
@@ -113,7 +152,7 @@ public final class CampaignReport {
         return card.report().isEmpty() ? card : card.withReport(fromWorkingDirectory(directory.resolve(card.report())));
     }
 
-    private static String fromWorkingDirectory(Path path) {
+    static String fromWorkingDirectory(Path path) {
         Path here = Path.of("").toAbsolutePath();
         return (path.startsWith(here) ? here.relativize(path) : path).toString();
     }
@@ -128,12 +167,18 @@ public final class CampaignReport {
 
     /** Returns the three separate results. */
     public Assessment assessment() {
-        List<FailureKind> violations =
-                kinds.stream().filter(kind -> !kind.failure().exceedsLimit()).toList();
+        List<FailureKind> violations = kinds.stream()
+                .filter(kind -> !kind.failure().exceedsLimit() && !kind.undecided())
+                .toList();
         List<FailureKind> exceeded =
                 kinds.stream().filter(kind -> kind.failure().exceedsLimit()).toList();
         Result complete = completeness.result();
-        Result safety = result(violations, "violation", "no violations");
+        Result safety = result(
+                violations,
+                "violation",
+                kinds.size() == exceeded.size() && oldFailures() == 0 && unclassified.isEmpty()
+                        ? "no violations"
+                        : "no violation known to be new");
         if (safety.verdict() == Verdict.VALID && complete.verdict() != Verdict.VALID) {
             safety = new Result(Verdict.UNKNOWN, safety.reason() + " in what was tested");
         }
@@ -174,7 +219,7 @@ public final class CampaignReport {
     }
 
     List<FailureKind> accepted() {
-        return kinds.stream().filter(FailureKind::accepted).toList();
+        return kinds.stream().filter(kind -> kind.accepted() && !kind.old()).toList();
     }
 
     /**
@@ -240,19 +285,24 @@ public final class CampaignReport {
 
     /** Returns the reason for the verdict, in one line. */
     public String reason() {
-        List<String> clauses = new ArrayList<>();
-        List<FailureKind> rejected = rejected();
-        String all = Formats.count(runs.size(), "run");
-        if (!rejected.isEmpty()) {
-            clauses.add(Formats.count(rejected.size(), "kind") + " of failure in " + all
-                    + (rejected.size() == 1 ? " is" : " are") + " not in the baseline");
+        List<FailureKind> regressions = regressions();
+        String all =
+                Formats.count(runs.stream().map(CampaignRun::number).distinct().count(), "run");
+        if (!regressions.isEmpty()) {
+            return Formats.count(regressions.size(), "kind") + " of failure in " + all
+                    + (regressions.size() == 1 ? ": " : ", above all: ")
+                    + regressions.get(0).reason();
         }
+        List<String> clauses = new ArrayList<>();
         Result complete = completeness.result();
         if (complete.verdict() != Verdict.VALID) {
             clauses.add(complete.reason());
         }
-        if (rejected.isEmpty() && !runs.isEmpty()) {
-            clauses.add((kinds.isEmpty() ? "no failures in " : "only accepted failures in ") + all);
+        if (rejected().isEmpty() && unclassified.isEmpty() && !runs.isEmpty()) {
+            clauses.add(
+                    oldFailures() > 0
+                            ? Formats.count(oldFailures(), "upstream bug") + " and no new failure in " + all
+                            : (kinds.isEmpty() ? "no failures in " : "only accepted failures in ") + all);
         }
         if (complete.verdict() == Verdict.VALID && !completeness.groups().isEmpty()) {
             clauses.add(complete.reason());
@@ -271,7 +321,8 @@ public final class CampaignReport {
                 .collect(Collectors.groupingBy(
                         run -> run.target() + "\n" + run.workload(), LinkedHashMap::new, Collectors.toList()));
         return groups.values().stream()
-                .filter(group -> group.stream().noneMatch(CampaignRun::hasFailure))
+                .filter(group -> group.stream()
+                        .allMatch(run -> !run.hasFailure() && run.attributions().isEmpty()))
                 .map(group -> new PassingGroup(
                         group.get(0).target(),
                         group.get(0).workload(),
@@ -354,7 +405,13 @@ public final class CampaignReport {
 
     /** Returns {@code campaign.html}, a self-contained page. */
     public String html() {
-        return Page.plain("Nightly campaign " + name + ": " + verdict().id(), "campaign", this);
+        return Page.plain("Nightly campaign " + name + ": " + status(), "campaign", this);
+    }
+
+    /** Returns what an invalid campaign also left undone, which its reason omits. */
+    String alsoIncomplete() {
+        Result complete = completeness.result();
+        return verdict() == Verdict.INVALID && complete.verdict() != Verdict.VALID ? complete.reason() : "";
     }
 
     String verdictId() {

@@ -91,6 +91,7 @@ public record CampaignRun(
      * @param workaround the workaround for the bug
      * @param build the build that was tested; empty if unknown
      * @param cards the card of each failure
+     * @param attributions what the reference build says about the failures that were compared with it
      */
     public record Explanation(
             String cause,
@@ -98,13 +99,29 @@ public record CampaignRun(
             @JsonProperty("reason") String reason,
             @JsonProperty("workaround") String workaround,
             @JsonInclude(JsonInclude.Include.NON_EMPTY) String build,
-            @JsonInclude(JsonInclude.Include.NON_EMPTY) List<Failure.Card> cards) {
+            @JsonInclude(JsonInclude.Include.NON_EMPTY) List<Failure.Card> cards,
+            @JsonInclude(JsonInclude.Include.NON_EMPTY) List<Attribution> attributions) {
         public static final Explanation NONE = new Explanation("", "", "", "", "", List.of());
+
+        /** Creates the explanation of a run that was not compared with a reference. */
+        public Explanation(
+                String cause, String bug, String reason, String workaround, String build, List<Failure.Card> cards) {
+            this(cause, bug, reason, workaround, build, cards, List.of());
+        }
+
+        private Explanation with(List<Attribution> others) {
+            return new Explanation(cause, bug, reason, workaround, build, cards, others);
+        }
 
         /** Returns what a run has stored about its failure. Only a confirmed label names a bug. */
         public static Explanation of(RunDirectory run) {
+            return of(run, run.readInfo().map(RunInfo::build).orElse(""));
+        }
+
+        /** Like {@link #of(RunDirectory)}, with a fuller description of the build. */
+        public static Explanation of(RunDirectory run, String build) {
             String cause = run.readCause();
-            String build = run.readInfo().map(RunInfo::build).orElse("");
+
             List<Failure.Card> cards = run.readCards();
             return run.readBugLabel()
                     .map(label -> label.confirmed()
@@ -117,6 +134,9 @@ public record CampaignRun(
     /** The value stored in {@code campaign.jsonl} in place of the verdict if the run ended without one. */
     private static final String FAILED = "failed";
 
+    /** The directory in which a run keeps the data of its nodes. */
+    public static final String DATA = "data";
+
     /** The command that runs a test in real time. */
     public static final String TEST = "test";
 
@@ -125,6 +145,9 @@ public record CampaignRun(
 
     /** The command that plays a regression file. With the name of the file, it stands for the workload of such a run. */
     public static final String REPLAY = "replay";
+
+    /** The number of episodes of a search that had a reference. */
+    public static final String EPISODES = "episodes";
 
     /** The number of successful operations. */
     public static final String OK = "ok";
@@ -172,15 +195,40 @@ public record CampaignRun(
 
     /** Returns a copy with another target and directory, for merging campaigns. */
     public CampaignRun at(String otherTarget, String otherDirectory) {
-        return copy(otherTarget, otherDirectory, incomplete);
+        return copy(otherTarget, otherDirectory, incomplete, explanation);
     }
 
     /** Returns a copy that is inconclusive for the given reason. */
     CampaignRun inconclusiveBecause(String why) {
-        return copy(target, directory, why);
+        return copy(target, directory, why, explanation);
     }
 
-    private CampaignRun copy(String otherTarget, String otherDirectory, String otherIncomplete) {
+    /** Returns what the reference build says about the failures that were compared with it. */
+    public List<Attribution> attributions() {
+        return explanation.attributions();
+    }
+
+    /** Returns the attribution of one of the {@link #failures}; empty if it counts whatever the reference does. */
+    public Optional<Attribution> attribution(String id) {
+        return attributions().stream()
+                .filter(found -> found.id().equals(id) && found.finding() == null)
+                .findFirst();
+    }
+
+    /** Returns a copy with other attributions. */
+    public CampaignRun withAttributions(List<Attribution> others) {
+        return others.equals(attributions()) ? this : copy(target, directory, incomplete, explanation.with(others));
+    }
+
+    /** Returns a copy in which an attribution replaces the one with its id. */
+    CampaignRun attributing(Attribution later) {
+        return withAttributions(attributions().stream()
+                .map(own -> own.id().equals(later.id()) ? later : own)
+                .toList());
+    }
+
+    private CampaignRun copy(
+            String otherTarget, String otherDirectory, String otherIncomplete, Explanation otherExplanation) {
         return new CampaignRun(
                 number,
                 otherTarget,
@@ -198,7 +246,7 @@ public record CampaignRun(
                 otherDirectory,
                 metrics,
                 verifiedFaults,
-                explanation);
+                otherExplanation);
     }
 
     /**
@@ -315,7 +363,8 @@ public record CampaignRun(
                 .forEach((item, times) ->
                         put(metrics, COVERAGE + item.id(), times == null ? null : (Double) times.doubleValue()));
         if (result != null) {
-            result.allGuarantees()
+            result.allGuarantees().stream()
+                    .filter(guarantee -> !guarantee.skippedThroughout())
                     .forEach(guarantee -> metrics.put(CHECKED + guarantee.id(), (double) guarantee.checked()));
             result.find("search")
                     .flatMap(search -> search.details(SearchDetails.class))

@@ -136,8 +136,7 @@ public record EarlierCampaigns(List<Campaign> campaigns) {
         }
         return firstBad.isEmpty()
                 ? ""
-                : "first bad " + firstBad
-                        + (lastGood.isEmpty() ? "; no good build is known" : "; last good " + lastGood);
+                : "first bad " + firstBad + (lastGood.isEmpty() ? "" : "; last good " + lastGood);
     }
 
     /** A run that another violation has ended says nothing about the failures that it lacks. */

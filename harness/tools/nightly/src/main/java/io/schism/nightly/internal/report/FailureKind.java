@@ -57,6 +57,7 @@ record FailureKind(
 
     /** Puts violations before exceeded limits, unexplained before known bugs, new before old, earlier before later in a run, and accepted last. */
     private static final Comparator<FailureKind> URGENCY = Comparator.comparing(FailureKind::accepted)
+            .thenComparing(FailureKind::undecided)
             .thenComparing(kind -> kind.failure.exceedsLimit())
             .thenComparing(kind -> !kind.bug().isEmpty())
             .thenComparing(kind -> !kind.isNew())
@@ -79,9 +80,13 @@ record FailureKind(
         groups.forEach((key, group) -> {
             String id = key.id();
             CampaignRun representative = group.stream()
-                    .min(Comparator.comparing((CampaignRun run) ->
-                                    reproducer(directory, run, id).isEmpty())
+                    .min(Comparator.comparing((CampaignRun run) -> run.attribution(id)
+                                    .filter(Attribution::undecided)
+                                    .isPresent())
+                            .thenComparing(run -> reproducer(directory, run, id).isEmpty())
                             .thenComparing(run -> !leads(run, id))
+                            .thenComparing(run -> !Files.isDirectory(
+                                    directory.resolve(run.directory()).resolve(CampaignRun.DATA)))
                             .thenComparing(run -> run.explanation().cause().isEmpty())
                             .thenComparing(run -> run.faults().size())
                             .thenComparing(CampaignRun::duration))
@@ -111,6 +116,7 @@ record FailureKind(
                     totalRuns,
                     sightings.getOrDefault(id, List.of("")).get(0),
                     card(
+                            directory,
                             representative,
                             decision,
                             earlier.describeBuilds(id, runs),
@@ -126,14 +132,20 @@ record FailureKind(
     }
 
     /** Returns the card that the run has stored, with what only the campaign knows. */
-    private static Failure.Card card(CampaignRun run, Baseline.Decision decision, String builds, String command) {
+    private static Failure.Card card(
+            Path directory, CampaignRun run, Baseline.Decision decision, String builds, String command) {
         Optional<Failure.Card> stored = run.explanation().cards().stream()
                 .filter(card -> card.id().equals(decision.id()))
                 .findFirst();
+        List<String> events = new ArrayList<>(stored.map(Failure.Card::events).orElse(List.of()));
+        Path data = directory.resolve(run.directory()).resolve(CampaignRun.DATA);
+        if (Files.isDirectory(data)) {
+            events.add("The nodes' data is in " + CampaignReport.fromWorkingDirectory(data) + ".");
+        }
         return new Failure.Card(
                 decision.id(),
                 stored.map(Failure.Card::violation).orElse(decision.failure().message()),
-                stored.map(Failure.Card::events).orElse(List.of()),
+                events,
                 stored.map(Failure.Card::consequences).orElse(""),
                 builds.isEmpty()
                         ? ""
@@ -161,6 +173,22 @@ record FailureKind(
                 .filter(decision -> decision.id().equals(id))
                 .findFirst()
                 .orElseThrow();
+    }
+
+    /** Returns whether the reference build has it too. */
+    boolean old() {
+        return representative.attribution(id).filter(Attribution::old).isPresent();
+    }
+
+    /** Returns whether it may be either old or new, so that it makes the campaign unknown. */
+    boolean undecided() {
+        return !accepted()
+                && representative.attribution(id).filter(Attribution::undecided).isPresent();
+    }
+
+    /** Describes the comparison with the reference build; empty if there was none. */
+    String comparison() {
+        return representative.attribution(id).map(Attribution::evidence).orElse("");
     }
 
     boolean accepted() {
@@ -198,8 +226,11 @@ record FailureKind(
                 + ". See docs/reference/bugs.md#" + bug() + ".";
     }
 
-    /** Returns {@code accepted}, {@code expired}, {@code new} or {@code ongoing}. */
+    /** Returns {@code old}, {@code undecided}, {@code accepted}, {@code expired}, {@code new} or {@code ongoing}. */
     String status() {
+        if (old() || undecided()) {
+            return old() ? "old" : "undecided";
+        }
         if (accepted() || expired) {
             return accepted() ? "accepted" : "expired";
         }

@@ -1,5 +1,6 @@
 package io.schism.nightly.internal.report;
 
+import io.schism.checkers.Verdict;
 import io.schism.core.spi.verdict.Baseline;
 import io.schism.core.spi.verdict.Baseline.Decision;
 import io.schism.core.spi.verdict.RunVerdict;
@@ -27,13 +28,25 @@ public record Gate(Baseline baseline, LocalDate today, double maxUnknown) {
         return new RunVerdict(
                 run.result(),
                 Classification.of(failures),
-                baseline.decide(run.target(), run.verifiedFaults(), failures, today),
+                baseline.decide(run.target(), run.verifiedFaults(), failures, today).stream()
+                        .map(decision -> acceptIfOld(decision, run))
+                        .toList(),
                 run.failedFast());
+    }
+
+    private static Decision acceptIfOld(Decision decision, CampaignRun run) {
+        return run.attribution(decision.id())
+                .filter(found -> found.old() && !decision.accepted())
+                .map(found -> new Decision(decision.id(), decision.failure(), true, found.evidence()))
+                .orElse(decision);
     }
 
     /** Returns the {@linkplain CampaignRun#status status} of a run, but not {@code invalid} if all is accepted. */
     public String status(CampaignRun run) {
-        return run.hasFailure() ? verdict(run).status() : run.status();
+        if (run.hasFailure()) {
+            return verdict(run).status();
+        }
+        return run.verdict() == Verdict.VALID && !run.attributions().isEmpty() ? "accepted" : run.status();
     }
 
     /**
@@ -57,6 +70,7 @@ public record Gate(Baseline baseline, LocalDate today, double maxUnknown) {
      */
     public boolean retries(CampaignRun run) {
         return assess(run).inconclusive()
+                && run.attributions().stream().noneMatch(Attribution::undecided)
                 && !rejects(run)
                 && (!run.inconclusive()
                         || run.failures().stream()

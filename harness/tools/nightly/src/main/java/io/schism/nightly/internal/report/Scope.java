@@ -8,10 +8,12 @@ import java.util.Optional;
  *
  * @param missing a description of the requested work that was not done, which prevents a valid verdict
  * @param leftOut the faults that no run could use
+ * @param references a line per target that says what it is compared with
  */
-public record Scope(Optional<String> missing, List<LeftOut> leftOut) {
+public record Scope(Optional<String> missing, List<LeftOut> leftOut, List<String> references) {
     public Scope {
         leftOut = List.copyOf(leftOut);
+        references = List.copyOf(references);
     }
 
     /** Faults that were left out on a target for the same reason. */

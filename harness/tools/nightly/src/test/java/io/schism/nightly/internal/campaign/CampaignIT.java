@@ -74,7 +74,8 @@ class CampaignIT {
 
     @BeforeEach
     void writeRatisMatrix() throws IOException {
-        matrix = Files.writeString(runs.resolve("nightly.yaml"), "targets: [{system: ratis}]\nfaults: [kill, pause]\n");
+        matrix = Files.writeString(
+                runs.resolve("nightly.yaml"), "targets: [{system: ratis, against: none}]\nfaults: [kill, pause]\n");
     }
 
     @Test
@@ -119,7 +120,8 @@ class CampaignIT {
         CampaignReport report = campaign(FAKE_SCHISM.formatted("invalid", "invalid"), 3, 1, 1);
 
         assertThat(report.verdict()).isEqualTo(Verdict.INVALID);
-        assertThat(report.reason()).contains("1 kind of failure in 2 runs", "the campaign was stopped");
+        assertThat(report.reason()).isEqualTo("1 kind of failure in 2 runs: scripted verdict");
+        assertThat(report.html()).contains("the campaign was stopped");
     }
 
     @Test
@@ -160,7 +162,7 @@ class CampaignIT {
     void followsGivenPlanAndRejectsAnotherOnResume() throws IOException {
         CampaignTarget target = new CampaignTarget(
                 "elsewhere",
-                TestSpec.parse("--system ratis --env local"),
+                TestSpec.parse("--system ratis --env local --against none"),
                 List.of("register"),
                 List.of("kill@one"),
                 1,
@@ -230,7 +232,7 @@ class CampaignIT {
                         PlanOptions.shard(1, 1),
                         Baseline.EMPTY,
                         lines::add))
-                .contains("ratis 3.3.0, local: --system ratis --env local")
+                .anyMatch(line -> line.startsWith("ratis 3.3.0, local: --system ratis"))
                 .anyMatch(line -> line.startsWith("  faults     kill (all"));
         assertThat(directory().path()).doesNotExist();
     }
@@ -320,7 +322,7 @@ class CampaignIT {
     private CampaignReport campaignWhoseExplorationsExitWith(int exitCode) throws IOException {
         Path etcd = Files.writeString(runs.resolve("etcd"), "#!/bin/sh\necho etcd Version: 3.5.1\n");
         assertThat(etcd.toFile().setExecutable(true)).isTrue();
-        Files.writeString(matrix, "targets: [{system: etcd, version: " + etcd + "}]\n");
+        Files.writeString(matrix, "targets: [{system: etcd, version: " + etcd + ", against: none}]\n");
         planOptions = new PlanOptions(Optional.empty(), Optional.empty(), 8, 1, 1);
         String rejection =
                 "[ $1 != explore ] || { echo 'schism: no lock-step here; use test' >&2; exit " + exitCode + "; }\n";
@@ -330,6 +332,95 @@ class CampaignIT {
                                 .replace("read: stale", "read: serializable")
                                 .formatted("valid", "invalid"),
                 Duration.ofDays(1));
+    }
+
+    @Test
+    void referenceDefaultsToTheReleaseAndSettingsAreAChange() throws IOException {
+        Files.writeString(matrix, "targets: [{system: ratis}]\nfaults: [kill, pause]");
+        assertThat(fullCampaign(FAKE_SCHISM.formatted("invalid", "invalid"), BUDGET)
+                        .status())
+                .isEqualTo("accepted");
+        assertThat(lines).anyMatch(line -> line.contains("survey of Apache Ratis 3.3.0 (sha256 "));
+
+        Files.writeString(matrix, "targets: [{system: ratis, set: {read: logged}}]\nfaults: [kill, pause]");
+        assertThat(fullCampaign(FAKE_SCHISM.formatted("invalid", "invalid"), BUDGET)
+                        .reason())
+                .startsWith("undecided");
+        assertThat(lines).anyMatch(line -> line.endsWith("the release that it derives from, without your settings"));
+    }
+
+    @Test
+    void referenceThatIsMissingOrIncompatibleIsNeverGreen() throws IOException {
+        assertThat(onFork("a", "", "").reason())
+                .startsWith("the default of --against is missing: there is no etcd 3.5.1");
+        assertThatThrownBy(() -> onFork("a", ", against: /absent", ""))
+                .hasMessageStartingWith("--against (/absent) cannot be used");
+
+        CampaignReport report = onFork(
+                "a",
+                ", against: " + etcd("old", "b"),
+                "! grep -q against $2 || { echo 'schism: too old' >&2; exit 64; }\n");
+        assertThat(report.verdict()).isEqualTo(Verdict.UNKNOWN);
+        assertThat(report.consoleLines()).anyMatch(line -> line.endsWith(": too old"));
+    }
+
+    @Test
+    void referenceOrBuildThatChangesStartsAnotherCampaign() throws IOException {
+        String against = ", against: " + etcd("old", "a");
+        assertThat(onFork("b", against, "").verdict()).isEqualTo(Verdict.VALID);
+        assertThat(onFork("c", against, "").verdict()).isEqualTo(Verdict.VALID);
+        etcd("old", "d");
+        assertThat(onFork("c", against, "").html()).contains("commit 000000c", "commit 000000d");
+
+        assertThat(directory().another(3).runs()).hasSameSizeAs(directory().runs());
+    }
+
+    @Test
+    void referenceDigestsAlsoCatchABuildThatIsReplacedMidway() throws IOException {
+        String replaced = FAKE_SCHISM.replace("'{}'", "'{\"versions\": {\"sha256\": \"other\"}}'");
+
+        CampaignReport report = fullCampaign(replaced.formatted("valid", "invalid"), BUDGET);
+
+        assertThat(report.verdict()).isEqualTo(Verdict.UNKNOWN);
+        assertThat(report.reason()).contains("was replaced during the campaign");
+    }
+
+    @Test
+    void regressionFilesMustAllPassWithTheirOwnSettings() throws IOException {
+        Files.writeString(
+                matrix, "targets: [{system: ratis, set: {read: logged}}]\nfaults: [kill, pause]\nmax-unknown: 100%");
+        regressions = Optional.of(Files.createDirectories(runs.resolve("regressions")));
+        Path file = Files.writeString(regressions.get().resolve("a.yaml"), "system: ratis\nset: {read: default}\n");
+        String diverges = FAKE_SCHISM.formatted("$([ $1 = replay ] && echo unknown || echo valid)", "invalid");
+
+        CampaignReport report = fullCampaign(diverges, BUDGET.multipliedBy(2));
+        assertThat(report.verdict()).isEqualTo(Verdict.UNKNOWN);
+        assertThat(report.reason()).startsWith("every regression file must pass, but these did not: replay a.yaml");
+        assertThat(directory().runs().get(1).arguments()).doesNotContain("read=logged");
+
+        Files.writeString(file, "seed: 2\n", StandardOpenOption.APPEND);
+        String tookEveryStep = diverges.replace("directory", "conclusive\\\": 1, \\\"directory");
+        assertThat(fullCampaign(tookEveryStep, BUDGET.multipliedBy(3)).verdict())
+                .isEqualTo(Verdict.VALID);
+    }
+
+    /** Runs two tests and a search on a script that passes for a fork of etcd. */
+    private CampaignReport onFork(String commit, String keys, String prologue) throws IOException {
+        Files.writeString(matrix, "targets: [{system: etcd, binary: " + etcd("fork", commit) + keys + "}]\n");
+        planOptions = new PlanOptions(Optional.of(1L), Optional.empty(), 3, 1, 1);
+        return fullCampaign(
+                prologue
+                        + FAKE_SCHISM
+                                .replace("read: stale", "read: serializable")
+                                .formatted("valid", "invalid"),
+                Duration.ofDays(1));
+    }
+
+    private Path etcd(String name, String commit) throws IOException {
+        Path etcd = Files.writeString(
+                runs.resolve(name), "#!/bin/sh\necho etcd Version: 3.5.1-acme; echo Git SHA: 000000" + commit + "\n");
+        assertThat(etcd.toFile().setExecutable(true)).isTrue();
+        return etcd;
     }
 
     @Test
@@ -452,7 +543,9 @@ class CampaignIT {
 
         CampaignReport report = fullCampaign(failsReplays, BUDGET.multipliedBy(2));
 
-        assertThat(directory().runs()).extracting(CampaignRun::number).startsWith(0, -1, 1);
+        assertThat(directory().runs())
+                .extracting(run -> Integer.signum(run.number()))
+                .startsWith(0, -1, 1);
         assertThat(report.verdict()).isEqualTo(Verdict.INVALID);
         assertThat(report.consoleLines()).anyMatch(line -> line.matches("NEW  \\w+  replay a.yaml on ratis.*"));
         assertThat(lines).anyMatch(line -> line.endsWith("b.yaml: it is for etcd, which this campaign does not test"));
@@ -534,7 +627,7 @@ class CampaignIT {
         TestSpec test = third.test()
                 .with(TestKey.TARGET_NAME, third.target())
                 .with(TestKey.FAIL_FAST, true)
-                .with(TestKey.KEEP_DATA, false);
+                .with(TestKey.KEEP_DATA, true);
         command.addAll(
                 List.of("--json", "--runs", directory().path().resolve("runs").toString()));
         Files.writeString(

@@ -8,11 +8,13 @@ import io.schism.core.spi.plugin.Plugins;
 import io.schism.nemesis.Coverage;
 import io.schism.nemesis.plan.FaultLabel;
 import io.schism.nightly.internal.report.CampaignRun;
+import io.schism.results.spec.TestKey;
 import io.schism.results.spec.TestSpec;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -109,6 +111,27 @@ class RequirementsTest {
 
         assertThat(steered("", "kill@one", tried, tried, tried)).isEqualTo("store pause@leader");
         assertThat(steered("", "kill@one", tried, tried, tried, tried)).isEqualTo("set kill@one");
+    }
+
+    @Test
+    void requiresASnapshotInstallationAndProvokesItWithFrequentSnapshots() {
+        Plugins plugins = Plugins.installed();
+        CampaignTarget target = new CampaignTarget(
+                TARGET,
+                TestSpec.parse("--system ratis"),
+                List.of("set", "store"),
+                List.of("kill@one", "partition@one"),
+                1,
+                Map.of(),
+                "");
+        List<CampaignRun> runs = Collections.nCopies(3, run(Map.of("ok", 2e4, "coverage.snapshot-installed", 0.0)));
+
+        PlannedRun steered = new Steering(Matrix.all(plugins), List.of(target), name -> Optional.empty())
+                .adjust(PlannedRun.of(plugins, target, "set", List.of("kill@one"), 3), runs);
+
+        assertThat(Matrix.all(plugins).untested(List.of(target), runs)).contains("not exercised: snapshot-installed");
+        assertThat(steered.faults()).containsExactly("partition@one");
+        assertThat(steered.test().get(TestKey.SET)).isNotEmpty().isEqualTo(target.frequentSnapshots(plugins));
     }
 
     @Test

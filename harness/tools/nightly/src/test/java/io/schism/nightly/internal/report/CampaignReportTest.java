@@ -46,7 +46,7 @@ class CampaignReportTest {
         CampaignReport report = report();
 
         assertThat(report.verdict()).isEqualTo(Verdict.INVALID);
-        assertThat(report.reason()).startsWith("2 kinds of failure in 4 runs are not in the baseline");
+        assertThat(report.reason()).startsWith("2 kinds of failure in 4 runs, above all: because");
         assertThat(report.html())
                 .containsOnlyOnce("store on etcd, local: stale-read")
                 .contains("2 of 4 runs")
@@ -138,7 +138,7 @@ class CampaignReportTest {
         campaign.add(explained(other, new CampaignRun.Explanation("", "", "", "", "B", List.of()), true));
 
         assertThat(report().fixed()).isEmpty();
-        assertThat(night(21, "C", true).kinds().get(0).card().build()).endsWith("first bad A; no good build is known");
+        assertThat(night(21, "C", true).kinds().get(0).card().build()).endsWith("first bad A");
     }
 
     /** Runs a campaign of one run on a day of December. */
@@ -249,7 +249,7 @@ class CampaignReportTest {
         Files.writeString(picture, "<svg xmlns=\"http://www.w3.org/2000/svg\"/>");
 
         assertThat(report().verdict()).isEqualTo(Verdict.INVALID);
-        assertThat(report().reason()).isEqualTo("1 kind of failure in 2 runs is not in the baseline");
+        assertThat(report().reason()).isEqualTo("1 kind of failure in 2 runs: 7 was overwritten");
         assertThat(report().toShrink()).isEmpty();
         assertThat(report().html())
                 .contains("Recognized as stale-reads: the symptoms match. To avoid it, disable the option.")
@@ -273,7 +273,7 @@ class CampaignReportTest {
         CampaignReport accepting = report(Optional.empty(), "stale-reads");
 
         assertThat(accepting.verdict()).isEqualTo(Verdict.INVALID);
-        assertThat(accepting.reason()).startsWith("1 kind of failure in 2 runs is not in the baseline");
+        assertThat(accepting.reason()).startsWith("1 kind of failure in ");
         assertThat(CampaignJunit.of(accepting)).contains("failures=\"1\"");
     }
 
@@ -378,7 +378,7 @@ class CampaignReportTest {
         return new CampaignReport(
                 campaign,
                 EarlierCampaigns.before(campaign),
-                new Scope(missing, List.of()),
+                new Scope(missing, List.of(), List.of()),
                 new Gate(
                         new Baseline(Arrays.stream(accepted)
                                 .map(id -> new Baseline.Entry(id, "known", "", "", false))

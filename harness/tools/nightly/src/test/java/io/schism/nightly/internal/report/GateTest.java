@@ -7,7 +7,9 @@ import io.schism.checkers.CheckResult;
 import io.schism.checkers.Verdict;
 import io.schism.core.spi.verdict.Baseline;
 import io.schism.core.spi.verdict.Fingerprint;
+import io.schism.nightly.internal.report.Attribution.Origin;
 import io.schism.results.Assessment;
+import io.schism.results.Comparison;
 import io.schism.results.Failure;
 import io.schism.results.spec.TestSpec;
 import java.nio.file.Path;
@@ -237,6 +239,110 @@ class GateTest {
         assertThat(report().html()).contains("disk, power", "FUSE is missing");
     }
 
+    @Test
+    void failureIsUnknownUntilTheReferenceHasDecided() {
+        CampaignRun run = compared(1, Origin.PENDING, LOST);
+        assertResults(2, "unknown", "valid", "unknown");
+        assertThat(report().consoleLines().get(0)).startsWith("UNDECIDED  " + LOST_ID);
+
+        campaign.attribute(run, new Attribution(LOST_ID, Origin.NEW, "3 of 3"));
+        compared(2, Origin.PENDING, LOST);
+
+        assertResults(1, "invalid", "valid", "valid");
+        assertThat(report().consoleLines()).containsOnlyOnce("trials  3 of 3");
+    }
+
+    @Test
+    void failureThatAnyShardSawOnTheReferenceIsOldButHidesNoOther() {
+        compared(1, Origin.NEW, LOST);
+        compared(2, Origin.OLD, LOST);
+        assertThat(report().verdict()).isEqualTo(Verdict.VALID);
+        assertThat(report().consoleLines()).last().isEqualTo("ACCEPTED  1 upstream bug and no new failure in 2 runs");
+        assertThat(CampaignExports.json(report())).startsWith("{\n  \"verdict\" : \"accepted\"");
+
+        compared(3, Origin.OLD, LOST, LEASE);
+        assertResults(1, "invalid", "valid", "valid");
+    }
+
+    @Test
+    void regressionFileFailsEvenWithAnOldBug() {
+        compared(1, Origin.OLD, LOST);
+        add(-1, "", LOST);
+
+        assertResults(1, "invalid", "valid", "valid");
+    }
+
+    @Test
+    void surveyFollowsAnUpstreamBugFromFirstSeenToGone() {
+        search(1, List.of(finding(2, 9)), List.of());
+        search(2, List.of(finding(3, 4)), List.of());
+        assertThat(report().status()).isEqualTo("accepted");
+        assertThat(List.of(
+                        report().html(),
+                        CampaignExports.markdown(report()),
+                        String.join("\n", report().consoleLines())))
+                .allSatisfy(text -> assertThat(text)
+                        .contains("first seen", "5 of 100 episodes", "stale-read", "runs/explore/2/old.schedule"));
+
+        start(TODAY.plusDays(1));
+        search(1, List.of(finding(1, 4)), List.of());
+        assertThat(report().upstream()).extracting(ComparedFailure::status).containsExactly("ongoing");
+
+        start(TODAY.plusDays(2));
+        add(1, "");
+        assertThat(report().upstream()).as("nothing has looked for it").isEmpty();
+        search(2, List.of(), List.of());
+        assertThat(report().upstream())
+                .extracting(bug -> bug.status() + " " + bug.rate())
+                .containsExactly("gone 0 of 50 episodes");
+
+        start(TODAY.plusDays(3));
+        search(1, List.of(), List.of());
+        assertThat(report().upstream()).isEmpty();
+    }
+
+    @Test
+    void undecidedEpisodeIsNotTolerated() {
+        search(1, List.of(finding(9, 4)), List.of(finding(1, 4)));
+
+        assertResults(2, "unknown", "valid", "unknown");
+    }
+
+    private CampaignRun compared(int number, Origin origin, Failure... failures) {
+        CampaignRun run = SampleRuns.run(number, "", failures)
+                .withAttributions(List.of(new Attribution(LOST_ID, origin, "scripted")));
+        campaign.add(run);
+        return run;
+    }
+
+    private static Comparison.Finding finding(long episodes, int steps) {
+        return new Comparison.Finding(
+                Anomaly.of("read-index"), episodes, "Early read.", "old.schedule", steps, List.of(Anomaly.STALE_READ));
+    }
+
+    private void search(int number, List<Comparison.Finding> old, List<Comparison.Finding> undecided) {
+        Comparison comparison = new Comparison(new Comparison.Build("etcd", "", true), 50, 0, 0, 0, old, undecided);
+        campaign.add(new CampaignRun(
+                        number,
+                        "etcd 3.7.5, lock-step",
+                        CampaignRun.EXPLORE,
+                        List.of(),
+                        List.of(),
+                        TestSpec.EMPTY,
+                        Instant.EPOCH,
+                        1,
+                        Verdict.VALID,
+                        "",
+                        List.of(),
+                        "",
+                        false,
+                        "runs/explore/" + number,
+                        Map.of(CampaignRun.EPISODES, 50.0),
+                        List.of(),
+                        CampaignRun.Explanation.NONE)
+                .withAttributions(Attribution.of(comparison)));
+    }
+
     private static List<String> names(String xml) {
         return Pattern.compile("classname=\"([^\"]*)\" name=\"([^\"]*)\"")
                 .matcher(xml)
@@ -264,7 +370,7 @@ class GateTest {
         return new CampaignReport(
                 campaign,
                 EarlierCampaigns.before(campaign),
-                new Scope(Optional.empty(), leftOut),
+                new Scope(Optional.empty(), leftOut, List.of()),
                 new Gate(new Baseline(entries), TODAY, 5));
     }
 

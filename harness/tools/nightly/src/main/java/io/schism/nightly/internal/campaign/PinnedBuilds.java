@@ -1,0 +1,141 @@
+package io.schism.nightly.internal.campaign;
+
+import io.schism.api.environment.EnvironmentException;
+import io.schism.api.spi.process.Sha256;
+import io.schism.api.system.Binaries;
+import io.schism.api.system.DatabaseProvider;
+import io.schism.api.system.SystemOptions;
+import io.schism.core.spi.plugin.Plugins;
+import io.schism.results.spec.TestKey;
+import io.schism.results.spec.TestSpec;
+import io.schism.results.spi.store.RunDirectory;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * The build that a target tests and the reference that it is compared with, as they were when the campaign was planned.
+ * Immutable.
+ *
+ * @param against the value of {@code --binary} that selects the reference; empty if there is none
+ * @param released whether the reference is the release from which the tested build derives
+ * @param problem why the default reference is unavailable, which keeps the campaign from passing; otherwise empty
+ */
+record PinnedBuilds(Build tested, Build reference, String against, boolean released, String problem) {
+    /** The builds of a target that is not probed, or whose programs are in the user's images. */
+    static final PinnedBuilds UNKNOWN = new PinnedBuilds(Build.UNKNOWN, Build.UNKNOWN, "", false, "");
+
+    /** The value of {@code --against} with which every failure counts. */
+    static final String NO_REFERENCE = "none";
+
+    /**
+     * One build.
+     *
+     * @param description its software, version, commit and abbreviated digest
+     * @param sha256 its digest; empty if the system has none
+     */
+    record Build(String description, String sha256) {
+        static final Build UNKNOWN = new Build("", "");
+
+        private static Build of(DatabaseProvider system, Optional<String> program, Map<String, String> settings) {
+            Binaries binaries = Binaries.of(system);
+            program.flatMap(binaries::unsupportedReason).ifPresent(reason -> {
+                throw new IllegalArgumentException(reason);
+            });
+            Map<String, String> facts =
+                    system.create(SystemOptions.local(settings, program)).description();
+            String digest = Optional.ofNullable(facts.get("sha256"))
+                    .or(() -> Optional.ofNullable(facts.get("binary"))
+                            .or(() -> program)
+                            .flatMap(Sha256::ofProgram))
+                    .orElse("");
+            String software =
+                    (facts.getOrDefault("software", system.name()) + " " + facts.getOrDefault("version", "")).strip();
+            String commit =
+                    binaries.commitOf(program).map(id -> "commit " + id + ", ").orElse("");
+            return new Build(
+                    digest.isEmpty() ? software : "%s (%ssha256 %.12s)".formatted(software, commit, digest), digest);
+        }
+
+        /** Returns whether both builds are known to be the same. */
+        boolean isSame(Build other) {
+            return !sha256.isEmpty() && sha256.equals(other.sha256);
+        }
+
+        /** Throws a {@link ReplacedException} if a run has used another build in place of this one. */
+        void requireUsedBy(RunDirectory run) {
+            run.readInfo().map(info -> info.versions().get("sha256")).ifPresent(this::requireDigest);
+        }
+
+        /** Throws a {@link ReplacedException} if a digest is that of another build. */
+        void requireDigest(String digest) {
+            if (!sha256.isEmpty() && !digest.isEmpty() && !digest.equals(sha256)) {
+                throw new ReplacedException(
+                        description + " was replaced during the campaign; run it again to test the new build");
+            }
+        }
+    }
+
+    /** Ends a campaign whose further runs would test another build. */
+    static final class ReplacedException extends RuntimeException {
+        private static final long serialVersionUID = 1;
+
+        ReplacedException(String message) {
+            super(message);
+        }
+    }
+
+    /**
+     * Identifies the builds of a target. This executes the programs that it names.
+     *
+     * @throws IllegalArgumentException if the user has named a reference that cannot be used
+     */
+    static PinnedBuilds of(Plugins plugins, TestSpec target) {
+        Optional<String> named = target.find(TestKey.AGAINST);
+        boolean declined = named.equals(Optional.of(NO_REFERENCE));
+        if (target.has(TestKey.COMPOSE) || target.has(TestKey.IMAGE)) {
+            if (named.isPresent() && !declined) {
+                throw new IllegalArgumentException(
+                        "--against compares binaries, but this target runs images; remove it");
+            }
+            return UNKNOWN;
+        }
+        DatabaseProvider system = plugins.system(target.get(TestKey.SYSTEM));
+        Optional<String> program = target.find(TestKey.BINARY);
+        Build tested = Build.of(system, program, target.get(TestKey.SET));
+        Optional<String> release = Binaries.of(system).releaseOf(program);
+        // The user's hosts are under test too, and a reference on them would share their faults.
+        Optional<String> against = target.has(TestKey.HOSTS) ? named : named.or(() -> release);
+        if (declined || against.isEmpty()) {
+            return new PinnedBuilds(tested, Build.UNKNOWN, "", false, "");
+        }
+        try {
+            Build reference = Build.of(system, against, Map.of());
+            return new PinnedBuilds(
+                    tested, reference, against.get(), release.isPresent() && selects(system, release, reference), "");
+        } catch (IllegalArgumentException | EnvironmentException e) {
+            if (named.isPresent()) {
+                throw new IllegalArgumentException(
+                        "--against (" + named.get() + ") cannot be used: " + e.getMessage(), e);
+            }
+            return new PinnedBuilds(
+                    tested, Build.UNKNOWN, "", false, "the default of --against is missing: " + e.getMessage());
+        }
+    }
+
+    private static boolean selects(DatabaseProvider system, Optional<String> program, Build build) {
+        try {
+            return Build.of(system, program, Map.of()).isSame(build);
+        } catch (IllegalArgumentException | EnvironmentException missing) {
+            return false;
+        }
+    }
+
+    boolean hasReference() {
+        return !against.isEmpty();
+    }
+
+    /** Returns whether the builds are known, and are not the same as the others. */
+    boolean differFrom(PinnedBuilds others) {
+        return !equals(UNKNOWN) && !others.equals(UNKNOWN) && !equals(others);
+    }
+}
