@@ -16,6 +16,9 @@ inputs:
   binary:
     description: The path of your build of that system, as for --binary.
     default: ""
+  against:
+    description: The reference build, as for --against. By default, the release that your build derives from; for etcd, install it with the input etcd.
+    default: ""
   matrix:
     description: The path of a nightly.yaml. By default, everything that is installed is tested.
     default: ""
@@ -36,11 +39,11 @@ inputs:
     default: schism
 outputs:
   verdict:
-    description: valid, invalid or unknown; error if Schism could not run the campaign.
+    description: valid, accepted (only upstream bugs), invalid or unknown; error if Schism could not run the campaign.
     value: ${{ steps.campaign.outputs.verdict }}
   directory:
     description: The campaign's directory, with campaign.html, junit.xml and summary.json.
-    value: ${{ steps.campaign.outputs.directory }}
+    value: ${{ steps.results.outputs.directory }}
 
 # Inputs reach the scripts only through the environment, so that they are never interpreted as code.
 runs:
@@ -95,6 +98,7 @@ runs:
         ID: ${{ inputs.id }}
         SYSTEM: ${{ inputs.system }}
         BINARY: ${{ inputs.binary }}
+        AGAINST: ${{ inputs.against }}
         MATRIX: ${{ inputs.matrix }}
         BASELINE: ${{ inputs.baseline }}
         PLUGIN: ${{ inputs.plugin }}
@@ -112,31 +116,46 @@ runs:
         name=$(date -u +%F).$GITHUB_RUN_NUMBER.$GITHUB_RUN_ATTEMPT
         command=(schism ${PLUGIN:+--plugin "$PLUGIN"} nightly --name "$name" --runs "$runs" --budget "$BUDGET")
         command+=(${SYSTEM:+--system "$SYSTEM"} ${BINARY:+--binary "$BINARY"} ${MATRIX:+--matrix "$MATRIX"})
+        command+=(${AGAINST:+--against "$AGAINST"})
         while read -r baseline; do
           command+=(${baseline:+--baseline "$baseline"})
         done <<<"$BASELINE"
         read -r -d '' -a extra <<<"$ARGS" || true
         [[ $ARGS == *--keep* ]] || command+=(--keep 2GB)
 
-        # The last step reports the result, after the history is saved and the report is uploaded.
+        # Later steps write the job summary and report the result, even if this one is cancelled.
+        echo "directory=$runs/campaigns/$name" >>"$GITHUB_OUTPUT"
         status=0
-        "${command[@]}" "${extra[@]}" || status=$?
+        GITHUB_STEP_SUMMARY='' "${command[@]}" "${extra[@]}" || status=$?
         case $status in
-          0) verdict=valid ;;
+          0) grep -qs '^  "verdict" : "accepted"' "$runs/campaigns/$name/summary.json" && verdict=accepted || verdict=valid ;;
           1) verdict=invalid ;;
           2) verdict=unknown ;;
           *) verdict=error ;;
         esac
-        {
-          echo "status=$status"
-          echo "verdict=$verdict"
-          if [ -d "$runs/campaigns/$name" ]; then
-            echo "directory=$runs/campaigns/$name"
-          fi
-        } >>"$GITHUB_OUTPUT"
+        printf 'status=%s\nverdict=%s\n' "$status" "$verdict" >>"$GITHUB_OUTPUT"
+
+    - name: Collect the results
+      id: results
+      if: always() && steps.campaign.outputs.directory != ''
+      shell: bash
+      env:
+        DIRECTORY: ${{ steps.campaign.outputs.directory }}
+        STATUS: ${{ steps.campaign.outputs.status }}
+        BINARY: ${{ inputs.binary }}
+      run: |
+        [ -d "$DIRECTORY" ] || exit 0
+        echo "directory=$DIRECTORY" >>"$GITHUB_OUTPUT"
+        # Proving a fix takes the failing build. An artifact keeps no permissions, but an archive does.
+        if [ "$STATUS" != 0 ] && [ -e "$BINARY" ]; then
+          cd "$(dirname -- "$BINARY")"
+          build=./$(basename -- "$BINARY")
+          find -H "$build" -type f \( -path "$build" -o -name '*.jar' \) -print0 |
+            tar --null --dereference -czf "$DIRECTORY/build.tar.gz" -T -
+        fi
 
     - name: Save the history
-      if: steps.campaign.outputs.directory != ''
+      if: always() && steps.results.outputs.directory != ''
       uses: actions/cache/save@v4
       with:
         path: |
@@ -145,13 +164,34 @@ runs:
         key: ${{ inputs.id }}-history-${{ github.run_id }}-${{ github.run_attempt }}
 
     - name: Upload the report
-      if: steps.campaign.outputs.directory != ''
+      id: upload
+      if: always() && steps.results.outputs.directory != ''
       uses: actions/upload-artifact@v4
       with:
         name: ${{ inputs.id }}-report-${{ github.run_attempt }}
         path: |
-          ${{ steps.campaign.outputs.directory }}
-          !${{ steps.campaign.outputs.directory }}/runs/*/latest
+          ${{ steps.results.outputs.directory }}
+          !${{ steps.results.outputs.directory }}/runs/*/latest
+
+    - name: Write the job summary
+      if: always() && steps.results.outputs.directory != ''
+      shell: bash
+      env:
+        DIRECTORY: ${{ steps.results.outputs.directory }}
+        ARTIFACT: ${{ inputs.id }}-report-${{ github.run_attempt }}
+        URL: ${{ steps.upload.outputs.artifact-url }}
+      run: |
+        [ -f "$DIRECTORY/summary.md" ] || exit 0
+        # Point the links at the artifact, and the paths at a download of it. Markdown escapes underscores.
+        summary=$(sed -E "s|^(- Report: .*\])\(\./[^)]*\)|\1($URL)|" "$DIRECTORY/summary.md")
+        summary=${summary//"${DIRECTORY//_/\\_}"/schism-report}
+        cat >>"$GITHUB_STEP_SUMMARY" <<END
+        ${summary//"$DIRECTORY"/schism-report}
+
+        Tested at commit $GITHUB_SHA. The commands above need [the artifact]($URL), which has the reports and, after a failure, your build as build.tar.gz:
+
+            gh run download $GITHUB_RUN_ID --repo $GITHUB_REPOSITORY --name $ARTIFACT --dir schism-report
+        END
 
     - name: Report the verdict
       shell: bash
@@ -161,7 +201,7 @@ runs:
       run: |
         if [ "$VERDICT" = error ]; then
           echo "::error::Schism could not run the campaign (exit code $STATUS); see the log above"
-        elif [ "$VERDICT" != valid ]; then
+        elif [ "$STATUS" != 0 ]; then
           echo "::error::The campaign is $VERDICT; see the job summary, or campaign.html in the artifact"
         fi
         exit "$STATUS"

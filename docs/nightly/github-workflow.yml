@@ -1,5 +1,5 @@
 # Copy to .github/workflows/nightly.yml in your fork of etcd, and replace OWNER with the owner of Schism's repository.
-# The job fails unless the campaign is valid. See docs/how-to/test-your-build.md.
+# The job fails for a new failure, or if too little was tested. See docs/how-to/test-your-build.md.
 name: nightly
 on:
   schedule: [{cron: "0 20 * * *"}]
@@ -23,5 +23,5 @@ jobs:
         with:
           system: etcd
           binary: bin/etcd
-          baseline: builtin:known-bugs
+          etcd: 3.7.5 # the release that your fork derives from
           budget: 5h

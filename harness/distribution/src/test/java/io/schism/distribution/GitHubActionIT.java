@@ -34,7 +34,9 @@ class GitHubActionIT {
             [ "$1" = fetch ] && exit
             while [ $# -gt 0 ]; do case $1 in --name) name=$2;; --runs) runs=$2;; esac; shift; done
             status=$(cat status)
-            [ "$status" -gt 2 ] || mkdir -p "$runs/campaigns/$name"
+            [ "$status" -gt 2 ] && exit "$status"
+            mkdir -p "$runs/campaigns/$name"
+            printf '%s\\n' "- Report: [r](./r.html)" "replay $runs/campaigns/$name/r" >"$runs/campaigns/$name/summary.md"
             exit "$status"
             """;
 
@@ -54,6 +56,8 @@ class GitHubActionIT {
                         "inputs." + input.getKey(),
                         input.getValue().path("default").asText()));
         context.put("github.action_repository", "unused/unused");
+        context.put("github.run_attempt", "1");
+        context.put("steps.upload.outputs.artifact-url", "https://example.com/7");
         context.put("inputs.releases-url", "file://" + workspace.resolve("releases"));
         String version = context.get("inputs.version");
         release = Files.createDirectories(workspace.resolve("releases/v" + version));
@@ -104,6 +108,27 @@ class GitHubActionIT {
     }
 
     @Test
+    void leadsFromTheJobSummaryToTheReportAndTheFailingBuild() throws Exception {
+        Files.writeString(workspace.resolve("status"), "1");
+        context.put(
+                "inputs.binary",
+                Files.writeString(workspace.resolve("fork"), "").toString());
+        context.put("inputs.against", "3.7.5");
+
+        assertThat(runSteps()).as(log()).isOne();
+
+        assertThat(Files.readString(workspace.resolve("calls"))).contains("[--against][3.7.5]");
+        assertThat(Files.readString(workspace.resolve("summary")))
+                .contains(
+                        "[r](https://example.com/7)",
+                        "replay schism-report/r",
+                        "commit 4be91c2",
+                        "--name schism-report-1");
+        assertThat(bash("tar -tzf schism-runs/campaigns/*/build.tar.gz ./fork", Map.of()))
+                .isZero();
+    }
+
+    @Test
     void keepsTheNewestHistory() throws Exception {
         Path campaigns = workspace.resolve("schism-runs/campaigns");
         for (int year = 1900; year <= 1960; year++) {
@@ -133,11 +158,16 @@ class GitHubActionIT {
         Path path = Files.createFile(workspace.resolve("github-path"));
         Path output = workspace.resolve("github-output");
         for (JsonNode step : action.at("/runs/steps")) {
-            if (step.path("uses").asText().startsWith("actions/upload-artifact")) {
-                assertThat(step.path("if").asText()).isEqualTo("steps.campaign.outputs.directory != ''");
-                if (context.containsKey("steps.campaign.outputs.directory")) {
-                    context.put("uploaded", step.at("/with/path").asText());
+            if (step.has("if")) {
+                assertThat(step.path("if").asText())
+                        .as("a cancelled job keeps its results")
+                        .matches("always\\(\\) && \\S+ != ''");
+                if (!context.containsKey(step.path("if").asText().split(" ", -1)[2])) {
+                    continue;
                 }
+            }
+            if (step.path("uses").asText().startsWith("actions/upload-artifact")) {
+                context.put("uploaded", step.at("/with/path").asText());
             }
             if (!step.has("run")) {
                 continue;
@@ -154,6 +184,10 @@ class GitHubActionIT {
                     Files.writeString(output, "").toString(),
                     "GITHUB_RUN_NUMBER",
                     "12",
+                    "GITHUB_SHA",
+                    "4be91c2",
+                    "GITHUB_STEP_SUMMARY",
+                    workspace.resolve("summary").toString(),
                     "GITHUB_RUN_ATTEMPT",
                     "1"));
             step.path("env")
