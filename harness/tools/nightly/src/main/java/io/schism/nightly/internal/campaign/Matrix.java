@@ -146,12 +146,14 @@ record Matrix(
                 @JsonProperty("client") @Nullable String client,
                 @JsonProperty("image") @Nullable String image,
                 @JsonProperty("nodes") @Nullable Integer nodes,
-                @JsonProperty("time-limit") @Nullable String timeLimit) {
+                @JsonProperty("time-limit") @Nullable String timeLimit,
+                @JsonProperty("against") @Nullable String against) {
             TargetOptions options = new TargetOptions(
                     Optional.ofNullable(compose),
                     Optional.ofNullable(image),
                     Optional.ofNullable(nodes),
-                    Optional.ofNullable(timeLimit));
+                    Optional.ofNullable(timeLimit),
+                    Optional.ofNullable(against));
             EnvironmentProvider provider = requireEnvironment(
                     plugins,
                     environment == null && options.usesImages()

@@ -13,10 +13,14 @@ import java.util.Optional;
  * @param file the {@code nightly.yaml}
  */
 public record MatrixOptions(
-        Optional<Path> file, Optional<String> system, Optional<String> binary, Optional<String> targetName) {
+        Optional<Path> file,
+        Optional<String> system,
+        Optional<String> binary,
+        Optional<String> targetName,
+        Optional<String> against) {
     /** Returns the options that select a file as it is, or else everything. */
     public static MatrixOptions of(Optional<Path> file) {
-        return new MatrixOptions(file, Optional.empty(), Optional.empty(), Optional.empty());
+        return new MatrixOptions(file, Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty());
     }
 
     /**
@@ -30,12 +34,14 @@ public record MatrixOptions(
         targetName.ifPresent(name -> keys.put("name", name));
         system.ifPresent(name -> keys.put("system", name));
         binary.ifPresent(program -> keys.put("version", program));
+        against.ifPresent(program -> keys.put("against", program));
         if (keys.isEmpty()) {
             return matrix;
         }
         if (system.isEmpty() && matrix.targets().isEmpty()) {
-            throw new IllegalArgumentException("--binary and --target-name need a system; add --system with one of "
-                    + String.join(", ", plugins.systemNames()));
+            throw new IllegalArgumentException(
+                    "--binary, --against and --target-name need a system; add --system with one of "
+                            + String.join(", ", plugins.systemNames()));
         }
         return MatrixFile.withTarget(matrix, keys);
     }

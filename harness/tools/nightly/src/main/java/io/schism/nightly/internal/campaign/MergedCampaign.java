@@ -93,12 +93,17 @@ public final class MergedCampaign {
      * @throws IllegalArgumentException if a directory holds no shard
      */
     public static String nameOf(List<Path> shardDirectories) {
-        List<StoredPlan> plans = shardDirectories.stream()
-                .map(part -> StoredPlan.in(part)
-                        .orElseThrow(() -> new IllegalArgumentException(part
-                                + " is not a shard; pass the directory that contains campaign.jsonl and plan.json")))
-                .toList();
-        return plans.get(0).name();
+        for (Path part : shardDirectories) {
+            if (StoredPlan.in(part).isEmpty()
+                    && CampaignDirectory.at(part).runs().isEmpty()) {
+                throw new IllegalArgumentException(
+                        part + " contains no campaign runs; pass the directory that contains campaign.jsonl");
+            }
+        }
+        Path first = shardDirectories.get(0);
+        return StoredPlan.in(first)
+                .map(StoredPlan::name)
+                .orElse(CampaignDirectory.at(first).name());
     }
 
     /** Rejects shards of different plans, which would repeat some runs and omit others. */

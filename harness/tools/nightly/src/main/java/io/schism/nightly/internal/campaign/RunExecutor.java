@@ -15,9 +15,9 @@ import io.schism.nightly.internal.report.CampaignRun;
 import io.schism.nightly.internal.report.CampaignRun.Explanation;
 import io.schism.nightly.internal.report.Gate;
 import io.schism.results.Assessment;
-import io.schism.results.Comparison;
 import io.schism.results.Failure;
 import io.schism.results.Incident;
+import io.schism.results.ReferenceComparison;
 import io.schism.results.spec.TestKey;
 import io.schism.results.spec.TestSpec;
 import io.schism.results.spi.store.Json;
@@ -277,8 +277,8 @@ final class RunExecutor {
         PinnedBuilds builds = target.map(CampaignTarget::builds).orElse(PinnedBuilds.UNKNOWN);
         Path directory = outcome.directory();
         Optional<RunDirectory> stored = Optional.ofNullable(directory).map(RunStore::open);
-        Optional<Comparison> search =
-                stored.flatMap(run -> Json.readFile(run.path().resolve(Comparison.FILE), Comparison.class));
+        Optional<ReferenceComparison> search = stored.flatMap(
+                run -> Json.readFile(run.path().resolve(ReferenceComparison.FILE), ReferenceComparison.class));
         stored.ifPresent(builds.tested()::requireUsedBy);
         search.ifPresent(
                 found -> builds.reference().requireDigest(found.reference().sha256()));
@@ -286,7 +286,7 @@ final class RunExecutor {
         Optional<CheckResult> result = stored.flatMap(RunDirectory::readVerdict);
         List<Failure> failures = stored.stream()
                 .flatMap(run -> run.readFailures().stream())
-                .filter(failure -> !failure.bug().equals(Comparison.OLD))
+                .filter(failure -> !failure.bug().equals(ReferenceComparison.OLD))
                 .toList();
         Map<String, Double> metrics = new HashMap<>(CampaignRun.metrics(result.orElse(null)));
         search.ifPresent(found -> metrics.put(CampaignRun.EPISODES, (double) found.episodes()));

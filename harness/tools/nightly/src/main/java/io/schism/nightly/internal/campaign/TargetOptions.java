@@ -9,9 +9,13 @@ import java.util.Optional;
 
 /** The options of {@code schism test} that a target in {@code nightly.yaml} sets under the same names. */
 record TargetOptions(
-        Optional<String> compose, Optional<String> image, Optional<Integer> nodes, Optional<String> timeLimit) {
+        Optional<String> compose,
+        Optional<String> image,
+        Optional<Integer> nodes,
+        Optional<String> timeLimit,
+        Optional<String> against) {
     static final TargetOptions NONE =
-            new TargetOptions(Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty());
+            new TargetOptions(Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty());
 
     TargetOptions {
         if (compose.isPresent() && (image.isPresent() || nodes.isPresent())) {
@@ -42,6 +46,7 @@ record TargetOptions(
                 .withOptional(TestKey.COMPOSE, compose)
                 .withOptional(TestKey.IMAGE, image)
                 .withOptional(TestKey.NODES, nodes)
+                .withOptional(TestKey.AGAINST, against)
                 .withOptional(TestKey.TIME_LIMIT, timeLimit.flatMap(Durations::parse));
     }
 }

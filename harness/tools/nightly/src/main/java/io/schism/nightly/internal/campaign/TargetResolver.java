@@ -195,7 +195,7 @@ final class TargetResolver {
     private CampaignTarget probed(Entry entry) {
         Doctor doctor = new Doctor(matrix.plugins(), entry.version(), entry.hosts());
         RunOptions run = doctor.options(entry.environment(), entry.system())
-                .with(entry.options().test());
+                .with(entry.options().test().without(TestKey.AGAINST));
         Database system = entry.options().usesImages()
                 ? run.settings(entry.set()).build().createSystem(false, progress)
                 : matrix.plugins().system(entry.system()).create(SystemOptions.local(entry.set(), entry.version()));

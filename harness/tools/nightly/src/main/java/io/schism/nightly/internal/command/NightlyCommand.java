@@ -171,7 +171,7 @@ public final class NightlyCommand extends Subcommand {
         long limit = UsageException.ifInvalid(() -> Formats.parseBytes("--keep", keep));
         Baseline accepted = baseline.load(plugins(), noSummary || kubernetes.dryRun() ? line -> {} : out::println)
                 .orElse(Baseline.EMPTY);
-        MatrixOptions matrix = new MatrixOptions(matrixFile, system, binary, targetName);
+        MatrixOptions matrix = new MatrixOptions(matrixFile, system, binary, targetName, against);
         Optional<Path> reproducers = regressions.or(
                 () -> Optional.of(Path.of(Regressions.DEFAULT_DIRECTORY)).filter(Files::isDirectory));
         if (onKubernetes) {

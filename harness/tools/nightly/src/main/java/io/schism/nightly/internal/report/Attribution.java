@@ -1,7 +1,7 @@
 package io.schism.nightly.internal.report;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
-import io.schism.results.Comparison;
+import io.schism.results.ReferenceComparison;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -20,7 +20,7 @@ public record Attribution(
         String id,
         Origin origin,
         String evidence,
-        @JsonInclude(JsonInclude.Include.NON_NULL) Comparison.@Nullable Finding finding) {
+        @JsonInclude(JsonInclude.Include.NON_NULL) ReferenceComparison.@Nullable Finding finding) {
     /** The results of a comparison. Each overrules those before it. */
     public enum Origin {
         /** The failure has not been tried on the reference yet. It counts as undecided. */
@@ -43,7 +43,7 @@ public record Attribution(
     }
 
     /** Returns the attributions of the failures that a search has continued past. */
-    public static List<Attribution> of(Comparison search) {
+    public static List<Attribution> of(ReferenceComparison search) {
         return Stream.concat(
                         search.old().stream()
                                 .map(found -> new Attribution(

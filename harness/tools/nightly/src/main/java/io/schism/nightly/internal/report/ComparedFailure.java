@@ -4,8 +4,8 @@ import io.schism.checkers.Anomaly;
 import io.schism.checkers.spi.Formats;
 import io.schism.checkers.spi.raft.ProtocolReport;
 import io.schism.core.spi.verdict.Fingerprint;
-import io.schism.results.Comparison;
 import io.schism.results.Failure;
+import io.schism.results.ReferenceComparison;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -48,7 +48,7 @@ record ComparedFailure(
             return List.of(Fingerprint.series(run.target()), attribution.id());
         }
 
-        Optional<Comparison.Finding> finding() {
+        Optional<ReferenceComparison.Finding> finding() {
             return Optional.ofNullable(attribution.finding());
         }
 
@@ -120,11 +120,11 @@ record ComparedFailure(
     private static ComparedFailure of(String status, List<Sighting> group, List<CampaignRun> runs, Path directory) {
         Sighting shortest = Collections.min(
                 group,
-                Comparator.comparing(
-                        each -> each.finding().map(Comparison.Finding::steps).orElse(0)));
+                Comparator.comparing(each ->
+                        each.finding().map(ReferenceComparison.Finding::steps).orElse(0)));
         CampaignRun run = shortest.run;
         Optional<Path> schedule = shortest.finding()
-                .map(Comparison.Finding::reproducer)
+                .map(ReferenceComparison.Finding::reproducer)
                 .filter(name -> name.matches("\\w[\\w./-]*"))
                 .map(name -> Path.of(run.directory(), name));
         return new ComparedFailure(
@@ -132,13 +132,14 @@ record ComparedFailure(
                 shortest.attribution.id(),
                 run.target(),
                 group.stream()
-                        .mapToLong(each ->
-                                each.finding().map(Comparison.Finding::episodes).orElse(1L))
+                        .mapToLong(each -> each.finding()
+                                .map(ReferenceComparison.Finding::episodes)
+                                .orElse(1L))
                         .sum(),
                 opportunities(run.target(), runs),
                 run.exploration() ? "episode" : "run",
                 shortest.finding()
-                        .map(Comparison.Finding::message)
+                        .map(ReferenceComparison.Finding::message)
                         .or(() -> shortest.failures().stream()
                                 .map(Failure::message)
                                 .findFirst())

@@ -406,7 +406,7 @@ class CampaignIT {
 
     /** Runs two tests and a search on a script that passes for a fork of etcd. */
     private CampaignReport onFork(String commit, String keys, String prologue) throws IOException {
-        Files.writeString(matrix, "targets: [{system: etcd, binary: " + etcd("fork", commit) + keys + "}]\n");
+        Files.writeString(matrix, "targets: [{system: etcd, version: " + etcd("fork", commit) + keys + "}]\n");
         planOptions = new PlanOptions(Optional.of(1L), Optional.empty(), 3, 1, 1);
         return fullCampaign(
                 prologue
@@ -570,9 +570,13 @@ class CampaignIT {
     @Test
     void namesABuildWithoutItsPath() throws IOException {
         MatrixOptions unnamed = new MatrixOptions(
-                Optional.empty(), Optional.of("etcd"), Optional.of("/builds/7/etcd"), Optional.empty());
-        MatrixOptions named =
-                new MatrixOptions(Optional.of(matrix), unnamed.system(), unnamed.binary(), Optional.of("our-fork"));
+                Optional.empty(),
+                Optional.of("etcd"),
+                Optional.of("/builds/7/etcd"),
+                Optional.empty(),
+                Optional.empty());
+        MatrixOptions named = new MatrixOptions(
+                Optional.of(matrix), unnamed.system(), unnamed.binary(), Optional.of("our-fork"), Optional.empty());
 
         assertThat(TargetResolver.preview(unnamed.read(Plugins.installed()), lines::add))
                 .extracting(

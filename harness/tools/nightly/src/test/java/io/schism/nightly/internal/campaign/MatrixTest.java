@@ -69,7 +69,7 @@ class MatrixTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
-            targets:\\n  - system: ratis\\n    sett: {a: b} | 3: 'sett' is not a known key; expected one of client, compose, environment, hosts, image, name, nodes, set, system, time-limit, version, weight
+            targets:\\n  - system: ratis\\n    sett: {a: b} | 3: 'sett' is not a known key; expected one of against, client, compose, environment, hosts, image, name, nodes, set, system, time-limit, version, weight
             targets: [{system: etcd, compose: a.yaml, nodes: 3}] | 1: compose defines the nodes
             targets: [{system: etcd, image: a, environment: local}] | 1: compose and image need containers
             targets: [{system: etcd, time-limit: soon}] | 1: time-limit (soon) is not a duration

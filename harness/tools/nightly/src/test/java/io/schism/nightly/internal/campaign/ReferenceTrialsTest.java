@@ -60,8 +60,8 @@ class ReferenceTrialsTest {
         assertThat(trials(STALE, ":").decide(() -> false, () -> true).origin()).isEqualTo(Origin.NEW);
 
         assertThat(runs.calls()).hasSize(2);
-        assertThat(runs.calls().get(0)).contains("/old/etcd").doesNotContain("serializable");
-        assertThat(runs.calls().get(1)).contains("/new/etcd", "serializable");
+        assertThat(runs.calls().get(0)).contains("/old/etcd").doesNotContain("read: serializable");
+        assertThat(runs.calls().get(1)).contains("/new/etcd", "read: serializable");
     }
 
     private ReferenceTrials trials(String tested, String reference) throws IOException {

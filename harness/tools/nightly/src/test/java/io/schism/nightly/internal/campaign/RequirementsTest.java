@@ -118,7 +118,7 @@ class RequirementsTest {
         Plugins plugins = Plugins.installed();
         CampaignTarget target = new CampaignTarget(
                 TARGET,
-                TestSpec.parse("--system ratis"),
+                TestSpec.parse("--system etcd"),
                 List.of("set", "store"),
                 List.of("kill@one", "partition@one"),
                 1,

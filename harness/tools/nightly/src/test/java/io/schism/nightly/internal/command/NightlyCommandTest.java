@@ -28,7 +28,7 @@ class NightlyCommandTest {
             --system=etdc                            | schism: system (etdc) is unknown
             --system=etcd --target-name=a,b          | schism: name (a,b) must be
             --shards=2                               | --shards needs --on kubernetes
-            --on=kubernetes --image=a --regressions=b | pods cannot replay
+            --on=kubernetes --image=a --regressions=b | is not a readable directory
             """)
     void rejectsOptionsInOneLine(String options, String message) {
         CommandRun run = CommandRun.of(("nightly " + options).split(" "));

@@ -9,8 +9,8 @@ import io.schism.core.spi.verdict.Baseline;
 import io.schism.core.spi.verdict.Fingerprint;
 import io.schism.nightly.internal.report.Attribution.Origin;
 import io.schism.results.Assessment;
-import io.schism.results.Comparison;
 import io.schism.results.Failure;
+import io.schism.results.ReferenceComparison;
 import io.schism.results.spec.TestSpec;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -315,13 +315,15 @@ class GateTest {
         return run;
     }
 
-    private static Comparison.Finding finding(long episodes, int steps) {
-        return new Comparison.Finding(
+    private static ReferenceComparison.Finding finding(long episodes, int steps) {
+        return new ReferenceComparison.Finding(
                 Anomaly.of("read-index"), episodes, "Early read.", "old.schedule", steps, List.of(Anomaly.STALE_READ));
     }
 
-    private void search(int number, List<Comparison.Finding> old, List<Comparison.Finding> undecided) {
-        Comparison comparison = new Comparison(new Comparison.Build("etcd", "", true), 50, 0, 0, 0, old, undecided);
+    private void search(
+            int number, List<ReferenceComparison.Finding> old, List<ReferenceComparison.Finding> undecided) {
+        ReferenceComparison comparison =
+                new ReferenceComparison(new ReferenceComparison.Build("etcd", "", true), 50, 0, 0, 0, old, undecided);
         campaign.add(new CampaignRun(
                         number,
                         "etcd 3.7.5, lock-step",
