@@ -44,6 +44,7 @@ import org.jspecify.annotations.Nullable;
 /** Renders {@code report.html}, a self-contained page about one run. */
 public final class Report {
     private static final int MAX_SURROUNDING_CALLS = 80;
+    private static final int MAX_OPEN_STEPS = 30;
     private static final long MAX_BYTES = 4_900_000;
     private static final int MAX_LOG_BYTES = 2_000_000;
     private static final int LOG_MARKUP_BYTES = 100_000;
@@ -64,7 +65,7 @@ public final class Report {
     public static String html(RunRecord run, RunDirectory directory, LogFormat logFormat) {
         String path = directory.path().toString();
         Stored stored = new Stored(
-                directory.readBugLabel(), directory.readCards().stream().findFirst());
+                directory.readBugLabel(), directory.readCards().stream().findFirst(), directory.readSteps());
         MergedLog logs = logs(run, directory, logFormat, MAX_LOG_BYTES);
         long violation =
                 run.result() == null ? -1 : run.result().firstViolationTime().orElse(-1);
@@ -87,7 +88,7 @@ public final class Report {
     }
 
     /** What a run has stored about its failures. */
-    private record Stored(Optional<BugLabel> bug, Optional<Failure.Card> card) {}
+    private record Stored(Optional<BugLabel> bug, Optional<Failure.Card> card, List<String> steps) {}
 
     /** A page, and the maximum number of evidence sections with which it was rendered. */
     private record Fitted(String html, int sections) {}
@@ -112,7 +113,7 @@ public final class Report {
         return withoutLogs(
                         run,
                         directory,
-                        new Stored(Optional.empty(), Optional.empty()),
+                        new Stored(Optional.empty(), Optional.empty(), List.of()),
                         CrashPointTable.EMPTY,
                         TraceExcerpt.of(run, Optional.empty()))
                 .html();
@@ -187,6 +188,7 @@ public final class Report {
                 leaseIds,
                 info.origin() == null,
                 lockStep,
+                stored.steps(),
                 RunDescription.of(run, metrics),
                 evidence,
                 !charts.empty(),
@@ -327,6 +329,7 @@ public final class Report {
             LeaseIds leaseIds,
             boolean lacksOrigin,
             boolean lockStep,
+            List<String> steps,
             List<String> summary,
             EvidenceSections evidence,
             boolean charts,
@@ -351,6 +354,11 @@ public final class Report {
             String repeat,
             @Nullable String replayCommand,
             String checkAgain) {
+        /** A long schedule would push the evidence off the page. */
+        boolean fewSteps() {
+            return steps.size() <= MAX_OPEN_STEPS;
+        }
+
         @Nullable String notTested() {
             return guarantees.notTested().orElse(null);
         }

@@ -27,6 +27,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -43,6 +44,7 @@ public final class RunDirectory {
 
     private static final int MAX_NAME_LENGTH = 80;
     private static final String CARDS = "cards.json";
+    private static final String STEPS = "steps.json";
 
     private final Path path;
 
@@ -252,6 +254,18 @@ public final class RunDirectory {
     public List<Failure.Card> readCards() {
         return Json.readFile(path.resolve(CARDS), CardsFile.class)
                 .map(CardsFile::cards)
+                .orElse(List.of());
+    }
+
+    /** Writes the steps of a lock-step episode, each as a line of a schedule. */
+    public void writeSteps(List<String> steps) {
+        AtomicFile.write(path.resolve(STEPS), Json.indented(steps) + "\n");
+    }
+
+    /** Returns the steps of the stored episode; none for a real-time run. */
+    public List<String> readSteps() {
+        return Json.readFile(path.resolve(STEPS), String[].class)
+                .map(Arrays::asList)
                 .orElse(List.of());
     }
 

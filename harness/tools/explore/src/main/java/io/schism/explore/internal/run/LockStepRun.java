@@ -200,6 +200,7 @@ final class LockStepRun {
         }
         Files.write(
                 directory.rolesFile(), episode.roles().stream().map(Json::line).toList());
+        directory.writeSteps(episode.lines().stream().map(String::valueOf).toList());
         Path trace = directory.path().resolve(RaftTraceReader.COMPRESSED_FILE);
         try (RaftTraceWriter writer = new RaftTraceWriter(new GZIPOutputStream(Files.newOutputStream(trace)))) {
             for (RaftEvent event : episode.trace()) {
