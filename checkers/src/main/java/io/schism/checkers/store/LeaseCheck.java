@@ -86,6 +86,9 @@ final class LeaseCheck {
 
         @Nullable StoreCall revocation;
 
+        /** A keep-alive that did not find the lease, at a node that already knew the leader that had granted it. */
+        @Nullable StoreCall miss;
+
         /** The history index at which a request or a change last named this lease. */
         long lastUse;
     }
@@ -100,6 +103,9 @@ final class LeaseCheck {
 
         /** When the last acknowledged grant was sent. A grant needs a quorum, so the leader still had one then. */
         long quorumUntil = -1;
+
+        /** Maps each node to the history index at which it first acknowledged a grant, and so knew the leader. */
+        final Map<@Nullable String, Long> followedSince = new HashMap<>();
     }
 
     /** An acknowledged grant or keep-alive. The lease must live for one TTL from the time the request was sent. */
@@ -181,6 +187,7 @@ final class LeaseCheck {
         if (call.request() instanceof KeepAlive keepAlive) {
             Lease lease = use(keepAlive.lease(), completion.index());
             lease.keepAlivesInFlight--;
+            checkFound(lease, call, response != null);
             if (!call.failed()) {
                 lease.lastActivity = Math.max(lease.lastActivity, completion.time());
             }
@@ -190,6 +197,37 @@ final class LeaseCheck {
         }
         if (response instanceof LeaseResponse leased) {
             extended(call, leased);
+        }
+    }
+
+    /** Checks that a leader finds a lease that it has just granted. A later keep-alive shows that it still existed. */
+    private void checkFound(Lease lease, StoreCall keepAlive, boolean succeeded) {
+        if (lease.grant == null) {
+            return;
+        }
+        LeaseResponse granted = lease.grant.response;
+        Operation completion = keepAlive.completion();
+        long sent = keepAlive.invocation().index();
+        StoreCall miss = lease.miss;
+        if (miss == null
+                && completion.errorKind() == ErrorKind.NOT_FOUND
+                && lease.revokes.isEmpty()
+                && covers(lease.grant, completion.time())) {
+            long following = terms.getOrDefault(granted.leader(), new Term())
+                    .followedSince
+                    .getOrDefault(completion.node(), Long.MAX_VALUE);
+            lease.miss = Math.max(following, lease.grant.call.completion().index()) < sent ? keepAlive : null;
+        } else if (miss != null
+                && succeeded
+                && miss.completion().index() < sent
+                && hadQuorumAfter(granted.leader(), miss.completion().time())) {
+            lease.miss = null;
+            String message = "Live lease not found: " + miss + " failed as not found"
+                    + Witnesses.time(miss.completion())
+                    + ", after its grant had returned and before a keep-alive succeeded" + Witnesses.time(completion);
+            violations.add(
+                    PendingViolation.of(Anomaly.of("live-lease-not-found"), miss, message, null, keepAlive.known())
+                            .withLease(granted.lease(), List.of(lease.grant.call, keepAlive)));
         }
     }
 
@@ -215,6 +253,7 @@ final class LeaseCheck {
         if (grant) {
             term.highestRevision = Math.max(term.highestRevision, response.revision());
             term.quorumUntil = Math.max(term.quorumUntil, sent);
+            term.followedSince.putIfAbsent(completion.node(), completion.index());
             timing.observeCommit(sent, completion.time());
         }
         if (termStarts.isEmpty() || response.term() > termStarts.lastKey()) {

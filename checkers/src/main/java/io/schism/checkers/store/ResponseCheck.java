@@ -149,7 +149,11 @@ final class ResponseCheck {
                 && completion.value() instanceof Map<?, ?> value
                 && value.get(StoreChecker.MALFORMED) instanceof String problem) {
             String message = "Wrong response: " + call + " " + problem + Witnesses.time(completion);
-            violations.add(PendingViolation.of(Anomaly.WRONG_RESPONSE, call, message, null, call.known()));
+            PendingViolation violation = PendingViolation.of(Anomaly.WRONG_RESPONSE, call, message, null, call.known());
+            violations.add(
+                    value.get(StoreChecker.DEFECT) instanceof String defect
+                            ? violation.withDetail(StoreChecker.DEFECT, defect)
+                            : violation);
         }
     }
 
@@ -172,7 +176,7 @@ final class ResponseCheck {
         if (call.revision() > before || (call.revision() == before && !changed)) {
             return;
         }
-        violations.add(PendingViolation.of(
+        PendingViolation violation = PendingViolation.of(
                         changed ? Anomaly.WRITE_OUT_OF_ORDER : Anomaly.STALE_READ,
                         call,
                         (changed ? "Write out of order: " : "Stale read: ") + returned(call) + ", but "
@@ -183,7 +187,13 @@ final class ResponseCheck {
                         call.revision())
                 .withKeyOnlyIfChanged()
                 .withResponse(call.knownFrom(), before)
-                .secondary());
+                .secondary();
+        violations.add(
+                request instanceof Txn txn
+                        ? violation.withDetail(
+                                "steps",
+                                (long) txn.then().size() + txn.otherwise().size())
+                        : violation);
     }
 
     /** Checks a response against the log, which must have reached {@link #lastRevisionNeeded}. */

@@ -17,7 +17,7 @@ import java.time.Duration;
  *   <li>The log: members agree, events are ordered, and versions are consecutive ({@code watches-diverged},
  *       {@code events-out-of-order}, {@code missing-event}, {@code missed-events}).
  *   <li>Watches that wait for a revision: events and progress reach it while the node serves reads
- *       ({@code no-progress}, {@code progress-stuck}, {@code watch-cancelled-wrongly}).
+ *       ({@code no-progress}, {@code progress-stuck}, {@code progress-unanswered}, {@code watch-cancelled-wrongly}).
  *   <li>Watches of some keys: their events and prev_kv match the log ({@code wrong-event}).
  *   <li>Responses: each matches the state at its revision ({@code wrong-list} for a range read, otherwise
  *       {@code wrong-response} or {@code impossible-response}).
@@ -31,7 +31,7 @@ import java.time.Duration;
  *       {@code compacted-revision-served}, {@code watch-cancelled-wrongly}, {@code latest-revision-rejected}).
  *   <li>Leases: keys live exactly as long as their lease ({@code lease-expired-early}, {@code lease-never-expired},
  *       {@code key-survived-revocation}, {@code revoked-lease-accepted}, {@code renewed-after-revocation},
- *       {@code lease-granted-twice}).
+ *       {@code lease-granted-twice}, {@code live-lease-not-found}).
  *   <li>Locks: a lock is not granted while an older waiter's key exists ({@code lock-held-twice}), and a release
  *       deletes the key ({@code lock-not-released}).
  * </ul>
@@ -82,6 +82,9 @@ public final class StoreChecker implements IncrementalChecker {
      */
     public static final String MALFORMED = "misshapen";
 
+    /** The name of an optional field beside {@link #MALFORMED}, and of the violation's detail: an id of the defect. */
+    public static final String DEFECT = "defect";
+
     /**
      * The name of an optional field in the value of a watch poll that failed as compacted: the compaction revision that
      * the store reported.
@@ -91,7 +94,7 @@ public final class StoreChecker implements IncrementalChecker {
     /** How long progress notifications may stay below a revision that their node returns to reads. */
     public static final Duration PROGRESS_TIMEOUT = Duration.ofSeconds(2);
 
-    /** How long a watch of all keys may stay silent below a revision that its node returns to reads. */
+    /** How long a watch may stay silent below a revision that its node returns to reads. */
     public static final Duration EVENT_TIMEOUT = Duration.ofSeconds(10);
 
     static final String NAME = "replay";

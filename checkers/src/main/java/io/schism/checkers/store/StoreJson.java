@@ -125,7 +125,8 @@ final class StoreJson {
                 fields.number("idle", 0),
                 fields.choice("only", EventFilter.ALL),
                 fields.flag("leader"),
-                fields.number("pause", 0));
+                fields.number("pause", 0),
+                map(fields.list("script"), StreamStep::of));
     }
 
     private static StoreRequest step(Object json) {
@@ -232,7 +233,8 @@ final class StoreJson {
                 .putUnlessDefault(0L, "idle", watched.idleWatches())
                 .putUnlessDefault("all", "only", watched.events().id())
                 .putUnlessDefault(false, "leader", watched.requireLeader())
-                .putUnlessDefault(0L, "pause", watched.pauseMillis());
+                .putUnlessDefault(0L, "pause", watched.pauseMillis())
+                .putUnlessDefault(List.of(), "script", map(watched.script(), StreamStep::id));
     }
 
     // ---- responses

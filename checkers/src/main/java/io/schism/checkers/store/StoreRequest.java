@@ -259,9 +259,9 @@ public sealed interface StoreRequest {
                     && otherwise.stream().allMatch(StoreRequest::readOnly);
         }
 
-        /** Returns whether the node may serve this transaction from its local state: all its steps are serializable. */
+        /** Returns whether the node may serve this transaction locally: it has steps, and all are serializable. */
         public boolean serializable() {
-            return !then.isEmpty()
+            return !(then.isEmpty() && otherwise.isEmpty())
                     && Stream.concat(then.stream(), otherwise.stream())
                             .allMatch(step -> step instanceof Get get && get.serializable());
         }

@@ -144,7 +144,22 @@ final class StuckWatches {
                     SystemFailure.NO_PROGRESS.anomaly(),
                     SystemFailure.NO_PROGRESS.label() + ": a watch " + completion.origin()
                             + " delivered no event after revision " + (wait.watch.from() - 1) + period);
+        } else if (wait.notifications == 0
+                && scripted(wait.watch)
+                && completion.type() == Operation.Type.OK
+                && wait.lasted(StoreChecker.EVENT_TIMEOUT, poll)) {
+            report(
+                    wait,
+                    poll,
+                    read,
+                    Anomaly.of("progress-unanswered"),
+                    "Progress requests unanswered: a watch of " + keys + " " + completion.origin()
+                            + " got neither events nor a progress notification" + period);
         }
+    }
+
+    private static boolean scripted(Changes watch) {
+        return watch.watched() != null && !watch.watched().script().isEmpty();
     }
 
     /** Counts a case, and returns whether no fault excuses what happened between two polls. */

@@ -1,5 +1,7 @@
 package io.schism.checkers.store;
 
+import java.util.List;
+
 /**
  * The options of a watch on a key or a range.
  *
@@ -8,6 +10,7 @@ package io.schism.checkers.store;
  *     event that they deliver is a violation.
  * @param requireLeader whether the node cancels the watch when it has no leader
  * @param pauseMillis for how long the client does not read the stream, which other watches of the keys fill; or 0
+ * @param script how the client opens the watch among other requests on its stream; empty to just open it
  */
 public record WatchOptions(
         KeyRange keys,
@@ -15,7 +18,29 @@ public record WatchOptions(
         long idleWatches,
         EventFilter events,
         boolean requireLeader,
-        long pauseMillis) {
+        long pauseMillis,
+        List<StreamStep> script) {
+
+    public WatchOptions {
+        script = List.copyOf(script);
+    }
+
+    /** Creates the options of a watch that a script opens. */
+    public WatchOptions(KeyRange keys, List<StreamStep> script) {
+        this(keys, false, 0, EventFilter.ALL, false, 0, script);
+    }
+
+    /** Creates the options of a watch without a script. */
+    public WatchOptions(
+            KeyRange keys,
+            boolean previous,
+            long idleWatches,
+            EventFilter events,
+            boolean requireLeader,
+            long pauseMillis) {
+        this(keys, previous, idleWatches, events, requireLeader, pauseMillis, List.of());
+    }
+
     /** Creates the options of a watch whose client keeps up. */
     public WatchOptions(KeyRange keys, boolean previous, long idleWatches, EventFilter events, boolean requireLeader) {
         this(keys, previous, idleWatches, events, requireLeader, 0);

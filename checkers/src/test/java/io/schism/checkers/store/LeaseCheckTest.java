@@ -4,9 +4,12 @@ import static io.schism.checkers.Lines.call;
 import static io.schism.checkers.Lines.fault;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.schism.checkers.Budget;
+import io.schism.checkers.CheckResult;
 import io.schism.checkers.LaterFaults;
 import io.schism.checkers.Lines;
 import io.schism.checkers.Outcomes;
+import io.schism.checkers.Verdict;
 import io.schism.checkers.history.ErrorKind;
 import io.schism.checkers.history.History;
 import java.time.Duration;
@@ -255,5 +258,27 @@ class LeaseCheckTest {
                         "{'at':5,'changes':[['l/7',2,'',1,2,7],['l/7',3],['l/7',4,'',1,4,7],['l/7',5]]}");
 
         assertThat(outcome(lines)).isEqualTo(expected);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1, ok, INVALID", "2, ok, VALID", "1, fail, VALID"})
+    void leaderMustFindTheLeaseThatItHasGranted(long laterTerm, String laterKeepAlive, Verdict expected) {
+        String lines = """
+        0 invoke grant {"seconds":60} @1
+        0 ok grant {"at":1,"lease":7,"seconds":60,"leader":1} @2
+        0 invoke renew {"lease":7} @3
+        0 fail renew {"lease":7} @4
+        0 invoke grant {"seconds":60} @5
+        0 ok grant {"at":1,"lease":8,"seconds":60,"leader":%d} @6
+        0 invoke renew {"lease":7} @7
+        0 %s renew {"at":1,"lease":7,"seconds":60} @8
+        """.formatted(laterTerm, laterKeepAlive);
+
+        CheckResult result = new StoreChecker()
+                .check(
+                        Lines.onNode("n1", ErrorKind.NOT_FOUND, lines + call(9, "changes", "{'from':1}", "{'at':1}")),
+                        Budget.ofDefaults());
+
+        assertThat(result.verdict()).as(result.reason()).isEqualTo(expected);
     }
 }

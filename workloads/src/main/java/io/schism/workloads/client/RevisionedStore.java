@@ -78,7 +78,19 @@ public interface RevisionedStore {
          * and an ascending stream without a limit. Without this feature, clients send only a few of them, from the
          * second to the fifth minute of a run.
          */
-        BOUNDARY_READS
+        BOUNDARY_READS,
+        /**
+         * Transactions without any step, which only compare. Without this feature but with {@link #COMBINED_OPTIONS},
+         * clients send only a few of them, from 40 s to 3 minutes into a run.
+         */
+        EMPTY_TRANSACTIONS,
+        /** Watches with a {@linkplain WatchOptions#script script}. They also need {@link #PROGRESS}. */
+        STREAM_SCRIPTS,
+        /**
+         * Scripts that request progress before their watch is confirmed. Without this feature, only the final phase of a
+         * run of more than 40 s has them.
+         */
+        EARLY_PROGRESS
     }
 
     /** Executes any supported request except {@link StoreRequest.Changes}, without retries. */

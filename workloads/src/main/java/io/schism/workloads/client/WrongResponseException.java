@@ -5,8 +5,22 @@ package io.schism.workloads.client;
  * cannot express. The {@code store} workload reports it as a violation.
  */
 public final class WrongResponseException extends RuntimeException {
+
+    private final String defect;
+
     /** Creates an exception whose message completes a sentence about the watch, such as "delivered an event twice". */
     public WrongResponseException(String problem) {
+        this(problem, "");
+    }
+
+    /** Creates the exception for a kind of defect that has an id, by which a known bug can match it. */
+    public WrongResponseException(String problem, String defect) {
         super(problem);
+        this.defect = defect;
+    }
+
+    /** Returns the id of the kind of defect, or an empty string. */
+    public String defect() {
+        return defect;
     }
 }

@@ -67,6 +67,9 @@ final class KnownState {
     /** The features that the current phase leaves out. */
     Swarm swarm = Swarm.ALL;
 
+    /** The request to send before any other, or null. */
+    @Nullable FollowUp followUp;
+
     QuietPhase quiet = QuietPhase.NONE;
     LargeValues large = LargeValues.NONE;
     SharedLeases sharedLeases;
@@ -197,6 +200,7 @@ final class KnownState {
         burstLeft = other.burstLeft;
         unreachable = other.unreachable;
         swarm = other.swarm;
+        followUp = other.followUp;
         quiet = other.quiet;
         large = other.large;
         sharedLeases = other.sharedLeases;

@@ -24,6 +24,8 @@ import io.schism.workloads.internal.store.Swarm.Trait;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.IntFunction;
+import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -97,8 +99,21 @@ final class RandomRequests {
 
     /** Returns a transaction that may write. */
     Txn txn() {
-        return txn(
-                0, new ArrayList<>(IntStream.range(0, KnownState.KEYS).boxed().toList()));
+        return allowed(() -> anyTxn(
+                key(),
+                0,
+                new ArrayList<>(IntStream.range(0, KnownState.KEYS).boxed().toList()),
+                false));
+    }
+
+    /** Draws until a transaction has a shape that the store is to be tested with. */
+    private Txn allowed(Supplier<Txn> grammar) {
+        return Stream.generate(grammar)
+                .filter(txn -> has(Feature.EMPTY_TRANSACTIONS)
+                        || !txn.then().isEmpty()
+                        || !txn.otherwise().isEmpty())
+                .findFirst()
+                .orElseThrow();
     }
 
     /** Returns a request that changes many keys in one revision, so that a range read could see half of it. */
@@ -166,18 +181,14 @@ final class RandomRequests {
         if (!known.store.transactions() || random.nextInt(4) > 0) {
             return get(key);
         }
-        if (has(Feature.COMBINED_OPTIONS) && random.nextInt(10) == 0) {
-            List<StoreRequest> local = List.of(serializableGet(smallRange(key)), serializableGet(ALL));
-            return new Txn(List.of(comparison(key)), local, local);
+        if (has(Feature.COMBINED_OPTIONS) && random.nextBoolean()) {
+            return allowed(() -> anyTxn(key, 0, new ArrayList<>(), random.nextInt(4) == 0));
         }
         List<StoreRequest> reads = new ArrayList<>(List.of(new Get(KnownState.key(key))));
         for (int i = random.nextInt(random.nextInt(20) == 0 ? sizes.steps() : 4); i > 0; i--) {
             reads.add(plainGet(key()));
         }
-        if (has(Feature.COMBINED_OPTIONS) && random.nextInt(3) == 0) {
-            // One linearizable read makes the whole transaction linearizable.
-            reads.add(random.nextInt(reads.size() + 1), serializableGet(smallRange(key)));
-        }
+
         return new Txn(
                 random.nextInt(3) == 0 ? List.of(comparison(key)) : List.of(),
                 reads,
@@ -200,6 +211,9 @@ final class RandomRequests {
 
     /** Each node has two such watches, so each gets half of the node's idle watches. */
     private WatchOptions watchOfFewKeys() {
+        if (StreamScripts.supported(options) && random.nextInt(4) == 0) {
+            return new WatchOptions(smallRange(key()), StreamScripts.draw(random, has(Feature.EARLY_PROGRESS)));
+        }
         return new WatchOptions(
                 random.nextBoolean() ? KeyRange.one(KnownState.key(key())) : smallRange(key()),
                 random.nextBoolean(),
@@ -377,7 +391,7 @@ final class RandomRequests {
                 new Get(ALL, 0, limit, random.nextInt(3) == 0 ? order() : null, Part.ENTRIES, false, filter(), false);
             case 0, 1, 2 -> new Get(KnownState.key(key));
             case 3, 4 -> new Get(ALL, 0, limit, null, Part.ENTRIES, false);
-            case 5 -> new Get(smallRange(key));
+            case 5 -> new Get(anyRange(key));
             case 6 -> new Get(ALL, 0, 1 + random.nextInt(KnownState.KEYS), order(), Part.ENTRIES, false);
             default -> new Get(ALL, 0, limit, null, random.nextBoolean() ? Part.COUNT : Part.KEYS, false);
         };
@@ -399,26 +413,35 @@ final class RandomRequests {
     }
 
     /**
-     * Returns a transaction, which may be nested.
+     * Draws a transaction from the grammar of the API: each of its three lists may be empty, and each step may be a
+     * transaction again.
      *
-     * @param unwrittenKeys the keys that the outermost transaction has not written yet; stores reject duplicate writes
-     *     to a key
+     * @param key the key of the first element of each list
+     * @param unwrittenKeys the keys that the outermost transaction may still write; stores reject duplicate writes
+     * @param local whether all steps are serializable reads
      */
-    private Txn txn(int depth, List<Integer> unwrittenKeys) {
-        List<Comparison> comparisons = new ArrayList<>();
-        int first = key();
-        for (int i = depth == 0 && random.nextInt(5) == 0 ? 0 : 1 + random.nextInt(3); i > 0; i--) {
-            comparisons.add(comparison(comparisons.isEmpty() ? first : key()));
-        }
-        List<StoreRequest> then = new ArrayList<>();
-        for (int i = 1 + random.nextInt(4); i > 0; i--) {
-            then.add(step(then.isEmpty() ? first : key(), depth, unwrittenKeys));
-        }
-        List<StoreRequest> otherwise = new ArrayList<>();
-        for (int i = random.nextInt(3); i > 0; i--) {
-            otherwise.add(random.nextInt(4) > 0 ? get(key(), depth) : step(key(), depth, unwrittenKeys));
-        }
-        return new Txn(comparisons, then, otherwise);
+    private Txn anyTxn(int key, int depth, List<Integer> unwrittenKeys, boolean local) {
+        IntFunction<StoreRequest> step =
+                each -> local ? serializableGet(anyRange(each)) : step(each, depth, unwrittenKeys);
+        return new Txn(upTo(3, key, this::comparison), upTo(4, key, step), upTo(2, key, step));
+    }
+
+    private <T> List<T> upTo(int size, int firstKey, IntFunction<T> element) {
+        return IntStream.range(0, random.nextInt(size + 1))
+                .mapToObj(i -> element.apply(i == 0 ? firstKey : key()))
+                .toList();
+    }
+
+    /** Returns a range to read, which may be empty or have bounds that are not keys. */
+    private KeyRange anyRange(int key) {
+        String name = KnownState.key(key);
+        return switch (has(Feature.COMBINED_OPTIONS) ? random.nextInt(8) : -1) {
+            case 0 -> new KeyRange(name, name);
+            case 1 -> new KeyRange(name, name + "\0");
+            case 2 -> new KeyRange(name + "\0", ALL.end());
+            case 3 -> ALL;
+            default -> smallRange(key);
+        };
     }
 
     private StoreRequest step(int key, int depth, List<Integer> unwrittenKeys) {
@@ -434,7 +457,10 @@ final class RandomRequests {
             }
             return draw < 5 ? put(key) : new Delete(KeyRange.one(KnownState.key(key)), random.nextBoolean());
         }
-        return draw == 6 && depth < 2 ? txn(depth + 1, unwrittenKeys) : get(key, depth);
+        if (draw == 7 && has(Feature.COMBINED_OPTIONS)) {
+            return serializableGet(anyRange(key)); // any other step makes the whole transaction linearizable
+        }
+        return draw == 6 && depth < 2 ? anyTxn(key(), depth + 1, unwrittenKeys, false) : get(key, depth);
     }
 
     /** Returns a delete of the key and of up to three following ones that the transaction does not write. */
@@ -458,7 +484,7 @@ final class RandomRequests {
                         one.column(),
                         Operator.values()[random.nextInt(4)],
                         one.operand(),
-                        smallRange(key).end())
+                        anyRange(key).end())
                 : one;
     }
 

@@ -188,7 +188,11 @@ final class StoreClient implements Client {
             }
         } catch (WrongResponseException e) {
             closeStream();
-            return wrongResponse(String.valueOf(e.getMessage()));
+            String problem = String.valueOf(e.getMessage());
+            return e.defect().isEmpty()
+                    ? wrongResponse(problem)
+                    : wrongResponse(problem)
+                            .withValue(Map.of(StoreChecker.MALFORMED, problem, StoreChecker.DEFECT, e.defect()));
         } catch (StoreException e) {
             closeStream();
             if (changes.isEmpty() && e.compactRevision() > 0) {

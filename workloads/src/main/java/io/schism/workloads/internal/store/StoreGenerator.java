@@ -46,7 +46,7 @@ import java.util.random.RandomGenerator;
  *
  * <p>Many incorrect responses arrive late, after a fault is healed. A client that is blocked for one second therefore
  * leaves its request in flight and continues on a spare thread. Three threads in four are spares. They also send a
- * burst of transactions every few seconds.
+ * burst of transactions every few seconds, and each {@link FollowUp}.
  */
 final class StoreGenerator implements Generator {
     private static final long POLL_INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
@@ -114,8 +114,12 @@ final class StoreGenerator implements Generator {
             after.quiet = quiet;
             return new StoreGenerator(options, sizes, after).next(context);
         }
+        if (known.followUp != null) {
+            return followUp(context, known.followUp);
+        }
         if (known.store.transactions()
                 && !quiet.active()
+                && swarm.has(Swarm.Trait.BURSTS)
                 && (known.burstLeft > 0 || context.time() - known.burstStart > BURST_INTERVAL_NANOS)) {
             return burst(context);
         }
@@ -166,6 +170,18 @@ final class StoreGenerator implements Generator {
         Txn txn = new RandomRequests(after, context.random(), options, sizes).txn();
         return new Emit(
                 context.invocation(thread, Task.of(txn.f(), txn.json())), new StoreGenerator(options, sizes, after));
+    }
+
+    /** Sends a follow-up from a spare thread. Drops it if there is none, or if its node does not keep up. */
+    private Next followUp(Context context, FollowUp followUp) {
+        KnownState after = known.copy();
+        after.followUp = null;
+        StoreGenerator rest = new StoreGenerator(options, sizes, after);
+        int thread = spareThread(context, followUp.node());
+        StoreRequest request = followUp.request();
+        return thread < 0 || known.lastWriteTime[followUp.node()] + 3 * POLL_INTERVAL_NANOS < context.time()
+                ? rest.next(context)
+                : new Emit(context.invocation(thread, Task.of(request.f(), request.json())), rest);
     }
 
     private boolean due(int client, long time) {
@@ -250,7 +266,9 @@ final class StoreGenerator implements Generator {
                     case FILTERED_WATCHER -> watches.filtered(client);
                     case FUTURE_WATCHER -> watches.future(node);
                     case PAST_WATCHER ->
-                        after.quiet.allowsCompaction(context.time(), options) && random.nextInt(6) == 0
+                        after.quiet.allowsCompaction(context.time(), options)
+                                        && after.swarm.has(Swarm.Trait.COMPACTIONS)
+                                        && random.nextInt(6) == 0
                                 ? compact(after, random)
                                 : watches.past();
                     case SLOW_WATCHER -> watches.slow(client, context.time());
@@ -395,7 +413,7 @@ final class StoreGenerator implements Generator {
             after.sharedLeases = known.sharedLeases.completed(request, event, known.clients[client].sent());
         }
         if (event.type() == Operation.Type.OK) {
-            onSuccess(after, client, request, event, context.time());
+            onSuccess(after, client, request, event, context);
         } else {
             onFailure(after, client, request, event.type(), Outcome.failedWith(StoreException.Kind.NOT_FOUND, event));
             if (Outcome.failedWith(StoreException.Kind.NOT_SENT, event)) {
@@ -409,10 +427,17 @@ final class StoreGenerator implements Generator {
         return new StoreGenerator(options, sizes, after);
     }
 
-    private void onSuccess(KnownState after, int client, StoreRequest request, Operation completion, long time) {
+    private void onSuccess(KnownState after, int client, StoreRequest request, Operation completion, Context context) {
+        long time = context.time();
         StoreResponse response = StoreResponse.of(request, completion.value());
         after.learn(response);
         after.quiet = after.quiet.succeeded(request, response, time);
+        if (after.followUp == null
+                && nodes > 1
+                && known.store.mix() == RequestMix.EVERYTHING
+                && !known.quiet.active()) {
+            after.followUp = FollowUp.of(client % nodes, request, response, after, context, options);
+        }
         ClientState state = after.clients[client];
         after.clients[client] = state.completed();
         if (role(client) == ClientRole.FULL_WATCHER) {

@@ -37,7 +37,10 @@ record WatchRequests(KnownState known, RandomGenerator random, WorkloadOptions o
         }
         long from = behind(client, random.nextInt(50));
         WatchOptions watched = new RandomRequests(known, random, options, sizes).watched();
-        boolean current = !longLived && options.extras().contains(Feature.CURRENT_WATCHES) && random.nextInt(3) == 0;
+        boolean current = !longLived
+                && watched.script().isEmpty()
+                && options.extras().contains(Feature.CURRENT_WATCHES)
+                && random.nextInt(3) == 0;
         return new Changes(current ? 0 : from, watched);
     }
 

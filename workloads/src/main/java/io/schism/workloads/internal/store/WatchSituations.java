@@ -26,6 +26,7 @@ import java.util.function.Function;
 import java.util.function.LongFunction;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
+import java.util.random.RandomGenerator;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -37,6 +38,7 @@ import org.jspecify.annotations.Nullable;
  *   <li>After each of many bursts of writes, the progress of a watch on a quiet prefix must reach the newest revision.
  *   <li>A watch starts thousands of revisions behind, beside a current one on the same keys, and both must deliver
  *       every event. Further bursts create the backlog if the main phase has left too little of it.
+ *   <li>Many watches are opened by {@link StreamScripts}, and progress requests must bring each to the newest revision.
  * </ol>
  *
  * <p>The bursts get a time budget that grows with the run, so they add almost nothing to a short one. The script ends
@@ -60,6 +62,16 @@ final class WatchSituations {
 
     /** The least number of idle polls, and of reads between them, with which a checker can call a watch stuck. */
     private static final int STUCK_POLLS = 15;
+
+    private static final int SCRIPTS_PER_ROUND = 12;
+
+    /** The keys that scripted watches choose from: many, few and none of them have a backlog. */
+    private static final List<KeyRange> SCRIPTED_KEYS = List.of(
+            new KeyRange("burst", "l"),
+            new KeyRange("burst", "l"),
+            KeyRange.prefix("k0"),
+            KeyRange.prefix("quiet"),
+            KeyRange.prefix("quiet"));
 
     private static final String BURST_PREFIX = "burst";
 
@@ -213,7 +225,8 @@ final class WatchSituations {
     /** Starts a watch far behind, writes when it has gone idle, and lets both watches deliver that write. */
     private Generator lag(State state, long current, int times) {
         if (times == 0) {
-            return Generators.nothing();
+            return scripts(
+                    state, (int) Math.min(6, Duration.ofNanos(budgetNanos).toSeconds() / 2));
         }
         long from = Math.max(compacted + 1, state.written - MAX_BACKLOG);
         return drain(
@@ -234,6 +247,47 @@ final class WatchSituations {
                                         delivered -> lagging.arrived
                                                 ? lag(next, delivered, times - 1)
                                                 : Generators.nothing()))));
+    }
+
+    /** Opens a round of scripted watches at once. Each replaces the watch of the previous round on its thread. */
+    private Generator scripts(State state, int rounds) {
+        if (rounds == 0 || compacted >= state.written || !StreamScripts.supported(options)) {
+            return Generators.nothing();
+        }
+        RandomGenerator random = new SplittableRandom(options.seed() + rounds);
+        boolean early = options.extras().contains(Feature.EARLY_PROGRESS)
+                || options.timeLimit().compareTo(FollowUp.KNOWN_BUGS_FROM) > 0;
+        List<Request> polls = new ArrayList<>();
+        for (int i = 1; i < Math.min(writers(), 1 + SCRIPTS_PER_ROUND); i++) {
+            long from = Math.max(compacted + 1, state.written - random.nextInt(BACKLOG / 2));
+            WatchOptions watched = new WatchOptions(
+                    SCRIPTED_KEYS.get(random.nextInt(SCRIPTED_KEYS.size())), StreamScripts.draw(random, early));
+            polls.add(new Request(thread(2 + i), new Changes(from, false, state.written, node, watched)));
+        }
+        return pollAll(polls, Idle.NONE, () -> scripts(state, rounds - 1));
+    }
+
+    /** Polls watches until each has arrived or failed. Ends the script if some have been idle long enough to be stuck. */
+    private Generator pollAll(List<Request> polls, Idle before, Supplier<Generator> then) {
+        if (polls.isEmpty()) {
+            return then.get();
+        }
+        return Step.sendAll(polls, results -> {
+            List<Request> open = new ArrayList<>();
+            for (Result poll : results) {
+                Changes watch = (Changes) poll.request();
+                if (poll.ok() && poll.revision() < watch.until()) {
+                    open.add(new Request(
+                            poll.completion().process() % options.concurrency(),
+                            new Changes(poll.revision() + 1, false, watch.until(), node, watch.watched())));
+                }
+            }
+            Result last = results.get(results.size() - 1);
+            Idle idle = polls.containsAll(open) ? before.after(last) : Idle.NONE;
+            return idle.exceeds(StoreChecker.EVENT_TIMEOUT, last)
+                    ? Generators.nothing()
+                    : read(served -> pollAll(open, idle, then));
+        });
     }
 
     /** Polls the lagging watch until it arrives or goes idle, and passes on the last revision that it delivered. */
@@ -291,6 +345,11 @@ final class WatchSituations {
     private record Idle(int polls, int failures, long since) {
         static final Idle NONE = new Idle(0, 0, 0);
 
+        boolean exceeds(Duration timeout, Result poll) {
+            return polls >= STUCK_POLLS
+                    && poll.time() - since > timeout.plusSeconds(1).toNanos();
+        }
+
         Idle after(Result poll) {
             return poll.ok()
                     ? new Idle(polls + 1, failures, polls == 0 ? poll.time() : since)
@@ -307,9 +366,8 @@ final class WatchSituations {
                 return follow(watcher, poll.revision() + 1, watch.until(), watch.watched(), then);
             }
             Idle idle = before.after(poll);
-            Duration timeout = (watch.watched() == null ? StoreChecker.EVENT_TIMEOUT : StoreChecker.PROGRESS_TIMEOUT)
-                    .plusSeconds(1);
-            if (idle.failures > 1 || (idle.polls >= STUCK_POLLS && poll.time() - idle.since > timeout.toNanos())) {
+            Duration timeout = watch.watched() == null ? StoreChecker.EVENT_TIMEOUT : StoreChecker.PROGRESS_TIMEOUT;
+            if (idle.failures > 1 || idle.exceeds(timeout, poll)) {
                 return then.apply(new Position(watch.from() - 1, false));
             }
             // A read between the polls shows that the node is responsive and has the revision.

@@ -42,6 +42,8 @@ class FinalSituationsTest {
         SKIPS_BACKLOG,
         /** Progress never gets beyond revision 100. */
         STUCK_PROGRESS,
+        /** A watch without periodic notifications gets none on request. */
+        IGNORES_PROGRESS_REQUESTS,
         /** Watches deliver nothing. */
         SILENT
     }
@@ -54,7 +56,11 @@ class FinalSituationsTest {
     private final Map<Integer, Long> jumps = new HashMap<>();
 
     @ParameterizedTest
-    @CsvSource({"SKIPS_BACKLOG, missed-events", "STUCK_PROGRESS, progress-stuck"})
+    @CsvSource({
+        "SKIPS_BACKLOG, missed-events",
+        "STUCK_PROGRESS, progress-stuck",
+        "IGNORES_PROGRESS_REQUESTS, progress-unanswered"
+    })
     void detectsTheBug(Bug bug, String anomaly) {
         assertThat(run(bug, 60).evidence())
                 .extracting(found -> found.anomaly().id())
@@ -91,7 +97,7 @@ class FinalSituationsTest {
                 .concurrency(32)
                 .rate(0)
                 .capabilities(Set.of(FilteredWatchStore.class))
-                .extras(Set.of(Feature.PROGRESS))
+                .extras(Set.of(Feature.PROGRESS, Feature.STREAM_SCRIPTS))
                 .timeLimit(Duration.ofSeconds(seconds))
                 .build();
         return run(bug, WatchSituations.phase(options, () -> 0).generator(), options.concurrency());
@@ -130,6 +136,16 @@ class FinalSituationsTest {
         }
         if (bug == Bug.SILENT) {
             return new WatchResponse(watch.from() - 1, List.of()).json();
+        }
+        if (watch.watched() != null && !watch.watched().script().isEmpty()) {
+            List<Entry> backlog = log.stream()
+                    .filter(event -> event.modRevision() >= watch.from()
+                            && watch.watched().keys().contains(event.key()))
+                    .toList();
+            return new WatchResponse(
+                            bug == Bug.IGNORES_PROGRESS_REQUESTS && backlog.isEmpty() ? watch.from() - 1 : revision,
+                            backlog)
+                    .json();
         }
         if (watch.watched() != null) {
             return bug == Bug.STUCK_PROGRESS && revision > 100

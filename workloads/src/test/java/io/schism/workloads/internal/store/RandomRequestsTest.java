@@ -3,7 +3,9 @@ package io.schism.workloads.internal.store;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.schism.workloads.WorkloadOptions;
+import io.schism.workloads.client.RevisionedStore.Feature;
 import io.schism.workloads.client.RevisionedStore.MultiVersionStore;
+import java.util.List;
 import java.util.Random;
 import java.util.Set;
 import java.util.stream.Stream;
@@ -27,5 +29,23 @@ class RandomRequestsTest {
                         .limit(500)
                         .anyMatch(request -> request.json().toString().contains("at=")))
                 .isEqualTo(expected);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"EMPTY_TRANSACTIONS, 8", "COMBINED_OPTIONS, 6"})
+    void leavesEveryListOfATransactionEmptyUnlessTheStoreExcludesThat(Feature feature, int shapes) {
+        WorkloadOptions options =
+                WorkloadOptions.builder().extras(Set.of(feature)).build();
+        RandomRequests requests = new RandomRequests(
+                new KnownState(8, options, RequestMix.EVERYTHING), new Random(1), options, ScaleParameters.of(1));
+
+        assertThat(Stream.generate(requests::txn)
+                        .limit(1_000)
+                        .map(txn -> List.of(
+                                txn.comparisons().isEmpty(),
+                                txn.then().isEmpty(),
+                                txn.otherwise().isEmpty()))
+                        .distinct())
+                .hasSize(shapes);
     }
 }

@@ -8,6 +8,7 @@ import io.schism.checkers.IncrementalCheck;
 import io.schism.checkers.Verdict;
 import io.schism.checkers.history.History;
 import io.schism.checkers.history.Operation;
+import io.schism.checkers.history.OperationKind;
 import io.schism.checkers.store.StoreChecker;
 import io.schism.workloads.FinalPhase;
 import io.schism.workloads.WorkloadOptions;
@@ -151,7 +152,7 @@ class StoreWorkloadTest {
     }
 
     @Test
-    void spareThreadsSendBurstsOfTransactions() {
+    void spareThreadsSendBurstsOfTransactionsAndFollowUps() {
         History history = run(Set.of());
         int clients = 33;
 
@@ -160,10 +161,12 @@ class StoreWorkloadTest {
                 .filter(operation -> operation.process() % 132 >= clients)
                 .toList();
 
+        assertThat(bySpare).extracting(Operation::f).contains("renew", "put");
         assertThat(bySpare)
-                .extracting(Operation::f)
-                .containsOnly("txn")
-                .hasSize(Math.min(ScaleParameters.of(0).burst(), 49));
+                .filteredOn(
+                        operation -> operation.f().equals("txn") && OperationKind.of(operation) == OperationKind.WRITE)
+                .isNotEmpty()
+                .hasSizeLessThanOrEqualTo(Math.min(ScaleParameters.of(0).burst(), 49));
     }
 
     @Test

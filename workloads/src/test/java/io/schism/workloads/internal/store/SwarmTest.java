@@ -75,13 +75,15 @@ class SwarmTest {
 
     @ParameterizedTest
     @EnumSource
-    void everyFeatureIsLeftOutOfOnePhaseInFour(Trait trait) {
-        for (long seed : new long[] {0, 1, 2}) {
+    void everyFeatureIsLeftOutOfOnePhaseInFourAndOfSomeRuns(Trait trait) {
+        Set<Long> omittedPhases = new HashSet<>();
+        for (long seed : LongStream.range(0, 64).toArray()) {
             assertThat(Swarm.ALL.at(seed, PHASE).has(trait)).isTrue();
-            assertThat(LongStream.range(2, 42)
-                            .filter(phase -> !Swarm.ALL.at(seed, phase * PHASE).has(trait)))
-                    .hasSize(10);
+            omittedPhases.add(LongStream.range(2, 42)
+                    .filter(phase -> !Swarm.ALL.at(seed, phase * PHASE).has(trait))
+                    .count());
         }
+        assertThat(omittedPhases).containsOnly(10L, 40L);
     }
 
     @Test

@@ -71,7 +71,10 @@ public final class EtcdStore implements MultiVersionStore, FilteredWatchStore, L
             Feature.LEASE_LISTS,
             Feature.OBSERVED_LEADERS,
             Feature.INVALID_REQUESTS,
-            Feature.BOUNDARY_READS);
+            Feature.BOUNDARY_READS,
+            Feature.EMPTY_TRANSACTIONS,
+            Feature.STREAM_SCRIPTS,
+            Feature.EARLY_PROGRESS);
 
     /** Interval between a watch's progress requests. */
     private static final long PROGRESS_INTERVAL_NANOS = 20_000_000;
@@ -137,6 +140,9 @@ public final class EtcdStore implements MultiVersionStore, FilteredWatchStore, L
                 StoreRpcs.watch(watched.keys(), Math.max(1, from), watched.previous()), watched.events());
         if (from == 0) {
             return toWatchStream(new CurrentWatch(channel, real));
+        }
+        if (!watched.script().isEmpty()) {
+            return toWatchStream(new ScriptedStream(channel, real, watched.script()));
         }
         if (watched.pauseMillis() > 0) {
             return toWatchStream(new SlowWatch(channel, real, Duration.ofMillis(watched.pauseMillis())));

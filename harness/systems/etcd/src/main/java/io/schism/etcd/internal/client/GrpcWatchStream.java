@@ -25,6 +25,7 @@ import java.util.Set;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
 /** A gRPC watch stream to one member that returns etcd's raw responses. Not thread-safe, except for {@link #close}. */
@@ -52,6 +53,12 @@ final class GrpcWatchStream implements WatchSource {
     private long createdAt;
 
     private volatile boolean confirmed;
+
+    /** The number of requested watches that the member has yet to reject. */
+    private final AtomicInteger invalidWatches = new AtomicInteger();
+
+    /** The revision of the last progress notification before the confirmation. Used only by the I/O thread. */
+    private long earlyProgress;
 
     /** The watch_id of each watch whose cancellation the member has confirmed. Used only by the I/O thread. */
     private final Set<Long> cancelled = new HashSet<>();
@@ -93,6 +100,17 @@ final class GrpcWatchStream implements WatchSource {
             }
         } else if (message.getCreated() && !message.getCanceled()) {
             confirmed = !reused || cancelled.contains(id);
+        } else if (message.getCreated() && invalidWatches.get() > 0) {
+            invalidWatches.decrementAndGet();
+        } else if (id == ALL_WATCHES && !message.getCanceled() && !confirmed) {
+            earlyProgress = message.getHeader().getRevision();
+        } else if (earlyProgress > 0
+                && message.getEventsCount() > 0
+                && message.getEvents(0).getKv().getModRevision() <= earlyProgress) {
+            String problem = "reported progress to revision " + earlyProgress
+                    + " before it confirmed the watch, and then delivered revision "
+                    + message.getEvents(0).getKv().getModRevision();
+            signals.add(new Signal(null, new WrongResponseException(problem, "progress-before-confirmation")));
         } else if (!(reused && firstCancellation)) {
             arrived(message);
         }
@@ -107,6 +125,27 @@ final class GrpcWatchStream implements WatchSource {
         requests.onNext(WatchRequest.newBuilder()
                 .setCreateRequest(watch.toBuilder().mergeUnknownFields(UnknownFields.of(WATCH_ID_FIELD, id)))
                 .build());
+    }
+
+    /** Requests a watch that the member must reject, without any effect on the others. */
+    void createInvalid(WatchCreateRequest watch, long id) {
+        invalidWatches.incrementAndGet();
+        create(watch, id);
+    }
+
+    /** Blocks until the member has confirmed the reported watch. */
+    void awaitConfirmation(Duration timeout) {
+        long end = System.nanoTime() + timeout.toNanos();
+        while (!confirmed) {
+            if (System.nanoTime() > end || Thread.currentThread().isInterrupted()) {
+                throw notCreated(timeout);
+            }
+            receive(Duration.ofMillis(5)).ifPresent(buffered::add);
+        }
+    }
+
+    private static StoreException notCreated(Duration timeout) {
+        return new StoreException(Kind.TIMEOUT, "watch was not created within " + timeout.toMillis() + " ms", null);
     }
 
     void cancel(long id) {
@@ -189,9 +228,8 @@ final class GrpcWatchStream implements WatchSource {
     private void awaitCreated(int watches, Duration timeout) {
         long end = System.nanoTime() + timeout.toNanos();
         for (int created = 0; created < watches; ) {
-            WatchResponse message = receive(Duration.ofNanos(end - System.nanoTime()))
-                    .orElseThrow(() -> new StoreException(
-                            Kind.TIMEOUT, "watch was not created within " + timeout.toMillis() + " ms", null));
+            WatchResponse message =
+                    receive(Duration.ofNanos(end - System.nanoTime())).orElseThrow(() -> notCreated(timeout));
             if (message.getCreated()) {
                 created++;
                 createdAt = message.getHeader().getRevision();
@@ -238,12 +276,15 @@ final class GrpcWatchStream implements WatchSource {
         return Optional.ofNullable(message);
     }
 
-    /** Does nothing until the watch is confirmed, because the notification might not cover it. */
+    /** Does nothing until the watch is confirmed, which avoids the known bug etcd-early-progress. */
     @Override
     public void requestProgress() {
-        if (!confirmed) {
-            return;
+        if (confirmed) {
+            sendProgressRequest();
         }
+    }
+
+    void sendProgressRequest() {
         requests.onNext(WatchRequest.newBuilder()
                 .setProgressRequest(WatchProgressRequest.getDefaultInstance())
                 .build());

@@ -37,7 +37,11 @@ public enum EtcdIssue {
     /** A {@code keys_only} range omits the leases of the keys. */
     LEASES_OF_KEYS("22209", 7, ""),
     /** Transactions and streams mishandle a negative revision, and streams a sort target without a sort order. */
-    RANGE_OPTIONS("range-options", "", Feature.BOUNDARY_READS);
+    RANGE_OPTIONS("range-options", "", Feature.BOUNDARY_READS),
+    /** A transaction without steps is answered from the member's local state. */
+    EMPTY_TRANSACTIONS("empty-txn", "", Feature.EMPTY_TRANSACTIONS),
+    /** On a busy stream, a requested progress notification overtakes the confirmation and the backlog of a new watch. */
+    EARLY_PROGRESS("early-progress", "", Feature.EARLY_PROGRESS);
 
     private static final ExemptionRule AVOIDED = new ExemptionRule(
             "avoided-bug", "clients avoid what triggers this known bug of etcd; see --set known-bugs");

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.etcd.jetcd.api.Event;
+import io.etcd.jetcd.api.ResponseHeader;
 import io.etcd.jetcd.api.WatchGrpc;
 import io.etcd.jetcd.api.WatchRequest;
 import io.etcd.jetcd.api.WatchResponse;
@@ -37,6 +38,23 @@ class GrpcWatchStreamTest {
         assertThatThrownBy(() -> firstResponse(true, cancelled(1), cancelled(1)))
                 .isInstanceOf(StoreException.class);
         assertThatThrownBy(() -> firstResponse(false, cancelled(1))).isInstanceOf(StoreException.class);
+    }
+
+    @Test
+    void rejectsAnEventThatProgressBeforeTheConfirmationHasCovered() throws IOException {
+        WatchResponse progress = WatchResponse.newBuilder()
+                .setWatchId(-1)
+                .setHeader(ResponseHeader.newBuilder().setRevision(5))
+                .build();
+        WatchResponse created =
+                WatchResponse.newBuilder().setWatchId(1).setCreated(true).build();
+        WatchResponse.Builder later = event(1).toBuilder();
+        later.getEventsBuilder(0).getKvBuilder().setModRevision(6);
+
+        assertThat(firstResponse(false, progress, created, later.build())).isEqualTo(later.build());
+        assertThatThrownBy(() -> firstResponse(false, progress, created, event(1)))
+                .isInstanceOf(WrongResponseException.class)
+                .hasMessageContaining("before it confirmed the watch");
     }
 
     private static WatchResponse event(long id) {

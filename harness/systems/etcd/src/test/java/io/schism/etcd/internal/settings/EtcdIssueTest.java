@@ -41,7 +41,9 @@ class EtcdIssueTest {
                 .map(Guarantee::describe)
                 .containsExactly(
                         "etcd-22209: 0 checked, 1 excused by avoided-bug",
-                        "etcd-range-options: 0 checked, 1 excused by avoided-bug");
+                        "etcd-range-options: 0 checked, 1 excused by avoided-bug",
+                        "etcd-empty-txn: 0 checked, 1 excused by avoided-bug",
+                        "etcd-early-progress: 0 checked, 1 excused by avoided-bug");
         assertThat(EtcdIssue.avoided("register", checked)).isEmpty();
     }
 
