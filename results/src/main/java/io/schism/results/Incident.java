@@ -153,6 +153,8 @@ public sealed interface Incident {
         UNANSWERED_WRITE("unanswered write"),
         /** An administrative request gets no response under a stable leader. */
         UNANSWERED_ADMINISTRATION("unanswered administration"),
+        /** The nodes exchange messages without end, and without progress. */
+        MESSAGE_LOOP("message loop"),
         /** A graceful shutdown does not end. */
         SHUTDOWN("shutdown"),
         /** A member does not apply an acknowledged write. */

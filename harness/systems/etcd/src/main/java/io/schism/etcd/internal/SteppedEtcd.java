@@ -107,4 +107,9 @@ final class SteppedEtcd implements LockStep.Servers {
         boolean serializable = settings.get(EtcdSettings.READ) == EtcdSettings.Read.SERIALIZABLE;
         return new EtcdDriver(command, release.version().text(), serializable, voters, host);
     }
+
+    @Override
+    public Set<LockStep.Guarantee> guarantees() {
+        return Set.of(LockStep.Guarantee.AWAITS_TRANSFERS);
+    }
 }

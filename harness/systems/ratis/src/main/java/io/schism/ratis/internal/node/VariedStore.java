@@ -142,20 +142,22 @@ final class VariedStore extends ReplicatedStore {
     }
 
     /** Lets a stalled thread go on while Ratis is in the middle of the change that it announces. */
-    private void overlap(String event) {
-        if (!stall.isDone() && oneIn(2, event, System.currentTimeMillis() / 100) && stall.complete(true)) {
+    private void overlap() {
+        if (stall.complete(true)) {
             LockSupport.parkNanos(1);
         }
     }
 
     @Override
     public void notifyLeaderChanged(RaftGroupMemberId member, @Nullable RaftPeerId leader) {
-        overlap("leader " + leader);
+        if (leader != null) {
+            overlap();
+        }
     }
 
     @Override
     public void notifyNotLeader(Collection<TransactionContext> pending) {
-        overlap("not leader");
+        overlap();
     }
 
     /** The data is a checksum of the command, so it needs no storage of its own. */

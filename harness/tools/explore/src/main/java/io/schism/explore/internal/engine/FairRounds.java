@@ -155,7 +155,7 @@ final class FairRounds {
         cluster.failures.add(new Incident.Failed(
                 cluster.log.now(),
                 SystemFailure.NO_PROGRESS,
-                kind.signature(),
+                (count() < MAX_ROUNDS ? StallKind.MESSAGE_LOOP : kind).signature(),
                 nodes.stream().map(Node::name).toList(),
                 clause + " in " + Formats.count(count(), "heartbeat interval")
                         + ", although every message was delivered",

@@ -5,6 +5,7 @@ import io.schism.api.system.LockStep.Request;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Evidence;
 import io.schism.checkers.history.History;
+import io.schism.checkers.raft.RaftMessage;
 import io.schism.checkers.spi.Formats;
 import io.schism.checkers.spi.raft.ProtocolMode;
 import io.schism.checkers.spi.raft.ProtocolReport;
@@ -152,7 +153,14 @@ public final class Stepper {
         Map<List<Node>, Integer> heartbeats = new HashMap<>();
         for (int i = 0; i < MAX_DRAINED && !messages.all().isEmpty() && !ended(); i++) {
             ScheduleStep next = messages.stepFor(messages.all().get(0));
-            if (next.argument().equals("heartbeat") && heartbeats.merge(next.nodes(), 1, Integer::sum) > MAX_ECHOES) {
+            boolean heartbeat = next.argument().equals("heartbeat")
+                    || messages.all()
+                            .get(0)
+                            .message()
+                            .raft()
+                            .filter(raft -> raft.type() == RaftMessage.MessageType.HEARTBEAT)
+                            .isPresent();
+            if (heartbeat && heartbeats.merge(next.nodes(), 1, Integer::sum) > MAX_ECHOES) {
                 var unused = messages.discard(next);
             } else {
                 perform(next);
