@@ -100,6 +100,35 @@ class RatisLockStepIT {
         assertThat(result.get("reason").asText()).startsWith("Raft rule ");
     }
 
+    @Test
+    void losesTheListenerOnlyInAddMode() throws IOException {
+        String replay = "replay ../../docs/found/ratis-add-drops-listeners.schedule";
+
+        assertThat(run(1, replay).get("reason").asText()).contains("Lost member");
+        run(0, replay + " --set reconfigure=compare-and-set");
+    }
+
+    @Test
+    void passesANativePropertyThrough() throws IOException {
+        String replay = "replay " + schedule("voters=3", "heal") + " --set raft.server.read.read-index.type=";
+
+        assertThat(run(1, replay + "REPLIED_INDEX").get("reason").asText()).contains("commit-by-quorum");
+        run(0, replay + "APPLIED_INDEX");
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "snapshot-files=several",
+                "state-machine-data=on"
+            })
+    void aNewMemberRecoversFromItsSnapshotOnEveryKindOfStateMachine(String setting) throws IOException {
+        run(
+                0,
+                "replay " + schedule("voters=3", "heal\ncompact n1\nadd-voter n1 n4\nsettle\nheal\nrestart n4\nheal")
+                        + " --set " + setting);
+    }
+
     private Explorer explorer() {
         return Explorer.of(new RatisProvider()).runs(directory);
     }

@@ -1,9 +1,11 @@
 package io.schism.api.system;
 
+import io.schism.checkers.Guarantee;
 import io.schism.checkers.raft.Quorums;
 import io.schism.checkers.raft.RaftRule.Deviation;
 import java.time.Duration;
 import java.util.List;
+import java.util.Set;
 
 /**
  * A system whose nodes use a Java Raft library, and also run in lock-step. With this interface and an {@link
@@ -26,6 +28,11 @@ public interface EmbeddedLibrary extends DatabaseProvider, LockStep {
     /** Returns whether {@link EmbeddedNode#administer} accepts such a request. By default, it accepts none. */
     default boolean supports(Request request) {
         return false;
+    }
+
+    /** Returns what the library guarantees beyond Raft, which is then checked. Nothing by default. */
+    default Set<Guarantee> guarantees() {
+        return Set.of();
     }
 
     /** Returns when nodes get class loaders of their own. The default is {@link NodeIsolation#ON_FAILURE}. */

@@ -11,6 +11,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.regex.Pattern;
 
@@ -78,6 +79,11 @@ final class LibraryServers implements EmbeddedServers, RaftProtocol.Decoder {
     @Override
     public List<Deviation> raftDeviations() {
         return deviations;
+    }
+
+    @Override
+    public Set<LockStep.Guarantee> guarantees() {
+        return library.guarantees();
     }
 
     @Override

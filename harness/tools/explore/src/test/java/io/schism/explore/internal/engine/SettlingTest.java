@@ -1,0 +1,205 @@
+package io.schism.explore.internal.engine;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.schism.api.system.EmbeddedNode;
+import io.schism.api.system.LockStep;
+import io.schism.api.system.LockStep.Request;
+import io.schism.checkers.Guarantee;
+import io.schism.checkers.raft.RaftMessage;
+import io.schism.checkers.spi.raft.ProtocolReport;
+import io.schism.explore.ToyStore;
+import io.schism.explore.internal.schedule.ClusterShape;
+import io.schism.explore.internal.schedule.ScheduleStep;
+import io.schism.explore.internal.search.EpisodePool;
+import io.schism.statemachine.KeyValueStateMachine;
+import io.schism.workloads.generate.Context;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executors;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class SettlingTest {
+
+    @ParameterizedTest
+    @CsvSource({
+        "lazy, write n1; settle, no-progress (lagging member)",
+        "ignoring, write n1; settle, no-progress (ignored member)",
+        "refusing, write n1; settle, no-progress (refusing member)",
+        "mute-write, write n1; settle, no-progress (unanswered write)",
+        "mute-follower, settle, no-progress (unanswered read)",
+        "mute-admin, compact n1; settle, no-progress (unanswered administration)",
+        "mute-admin, restart n2, no-progress (shutdown)",
+        "unready, settle, no-progress (no read)",
+        "idle-admin, remove n1 n3; settle, impossible-response (removal without effect)",
+        "idle-admin, transfer n1 n2; heal, impossible-response (transfer without effect)",
+        "idle-admin, add-learner n1 n4; heal, lost-member (learner)",
+        "all-vote, add-learner n1 n4; heal, impossible-response (role of a member)",
+        "greedy, compact n1; settle, lost-member (voter)"
+    })
+    void detectsASeededBugThatTheControlLacks(String flaw, String steps, String anomaly) throws IOException {
+        assertThat(failures(flaw, steps)).containsOnly(anomaly);
+        assertThat(failures("none", steps)).isEmpty();
+    }
+
+    @Test
+    void aNewWriteHidesAFollowerThatLags() throws IOException {
+        assertThat(failures("lazy", "write n1; heal")).isEmpty();
+    }
+
+    @Test
+    void readsWhatARestartHasRecovered() throws IOException {
+        String steps = "write n1; write n1; read n1; crash n1; settle";
+
+        assertThat(run(new ToyStore(), 1, "amnesia", steps).failures()).isNotEmpty();
+        assertThat(run(new ToyStore(), 1, "none", steps).failures()).isEmpty();
+    }
+
+    /** Leaves out the rules of Raft, because n1 leads without an election. */
+    private static List<String> failures(String flaw, String steps) throws IOException {
+        return run(new PrimaryBackup(), 3, flaw, steps).failures().stream()
+                .filter(failure -> !failure.checker().equals(ProtocolReport.NAME))
+                .map(failure -> failure.anomaly().id())
+                .toList();
+    }
+
+    private static Episode run(LockStep system, int voters, String flaw, String steps) throws IOException {
+        try (EpisodePool pool = new EpisodePool(system, Optional.empty(), 1)) {
+            pool.open(Optional.empty());
+            return pool.run(
+                            new ClusterShape(voters, 0, false, Map.of("flaw", flaw)),
+                            Stepper.Script.of(Stream.of(steps.split(";"))
+                                    .map(ScheduleStep::parse)
+                                    .toList()),
+                            () -> true)
+                    .orElseThrow();
+        }
+    }
+
+    private static final class PrimaryBackup extends ToyStore {
+        @Override
+        public Class<? extends EmbeddedNode> nodeClass() {
+            return Replica.class;
+        }
+
+        @Override
+        public boolean supports(Request request) {
+            return true;
+        }
+
+        @Override
+        public Set<Guarantee> guarantees() {
+            return EnumSet.allOf(Guarantee.class);
+        }
+    }
+
+    /** n1 sends its whole log with each write and heartbeat. */
+    public static final class Replica implements EmbeddedNode {
+        private final KeyValueStateMachine store = new KeyValueStateMachine();
+        private final List<byte[]> log = new ArrayList<>();
+        private Set<String> members;
+        private Context context;
+        private String flaw;
+
+        private record State(List<byte[]> log, Set<String> members) {}
+
+        @Override
+        public void start(Context newContext) {
+            context = newContext;
+            flaw = context.setting("flaw");
+            members = new TreeSet<>(context.voters());
+            if (context.name().equals("n1")) {
+                var unused = Executors.newSingleThreadScheduledExecutor()
+                        .scheduleAtFixedRate(() -> send(flaw.equals("lazy") ? List.of() : log), 1, 1, TimeUnit.SECONDS);
+            }
+        }
+
+        private void send(List<byte[]> entries) {
+            for (String member : members) {
+                if (!member.equals("n1") && !(flaw.equals("ignoring") && member.equals("n3"))) {
+                    context.send(
+                            member,
+                            "heartbeat",
+                            new State(List.copyOf(entries), Set.copyOf(members)),
+                            Optional.of(RaftMessage.of(RaftMessage.MessageType.HEARTBEAT, "n1", member, 1)));
+                }
+            }
+        }
+
+        @Override
+        public void receive(String from, Object message) {
+            if (message instanceof State state && !flaw.equals("refusing")) {
+                state.log().stream().skip(log.size()).forEach(this::apply);
+                members = state.members();
+                context.send(
+                        from,
+                        "heartbeat-response",
+                        "ok",
+                        Optional.of(
+                                RaftMessage.of(RaftMessage.MessageType.HEARTBEAT_RESPONSE, context.name(), from, 1)));
+            }
+        }
+
+        private byte[] apply(byte[] command) {
+            log.add(command);
+            return store.apply(log.size(), command);
+        }
+
+        @Override
+        public CompletableFuture<byte[]> write(byte[] command) {
+            byte[] response = apply(command);
+            send(log);
+            return flaw.equals("mute-write") ? new CompletableFuture<>() : CompletableFuture.completedFuture(response);
+        }
+
+        @Override
+        public CompletableFuture<byte[]> read(byte[] query) {
+            if (context.name().equals("n1") && !flaw.equals("unready")) {
+                context.configured(
+                        log.size(), flaw.equals("all-vote") ? List.copyOf(members) : context.voters(), List.of());
+                return CompletableFuture.completedFuture(store.read(query));
+            }
+            return flaw.equals("mute-follower")
+                    ? new CompletableFuture<>()
+                    : CompletableFuture.failedFuture(new IOException("not ready"));
+        }
+
+        @Override
+        public CompletableFuture<?> administer(Request request) {
+            if (flaw.equals("idle-admin")) {
+                return CompletableFuture.completedFuture(true);
+            } else if (request instanceof Request.Add add) {
+                members.add(add.member().name());
+            } else if (request instanceof Request.Remove remove) {
+                members.remove(remove.member().name());
+            } else if (flaw.equals("greedy")) {
+                members.remove("n3");
+            } else if (request instanceof Request.Transfer) {
+                throw new UnsupportedOperationException();
+            }
+            return flaw.equals("mute-admin") ? new CompletableFuture<>() : CompletableFuture.completedFuture(true);
+        }
+
+        @Override
+        public KeyValueStateMachine store() {
+            return store;
+        }
+
+        @Override
+        public Collection<String> members() {
+            return members;
+        }
+    }
+}
