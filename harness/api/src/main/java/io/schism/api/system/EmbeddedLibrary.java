@@ -5,6 +5,8 @@ import io.schism.checkers.raft.Quorums;
 import io.schism.checkers.raft.RaftRule.Deviation;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 
 /**
@@ -66,6 +68,23 @@ public interface EmbeddedLibrary extends DatabaseProvider, LockStep {
     /** Returns the known ways in which the library breaks the rules. They are counted, and fail no run. */
     default List<Deviation> raftDeviations() {
         return List.of();
+    }
+
+    /**
+     * Returns for how long the library recognizes a {@linkplain EmbeddedNode#write(byte[], long) repeated write}. Clients retry
+     * only within that time. Empty by default, so that they never do.
+     */
+    default Optional<Duration> retryWindow() {
+        return Optional.empty();
+    }
+
+    /**
+     * Returns whether the library relies on clocks that run at the same rate, as leader leases do. False by default.
+     *
+     * @param settings the settings of an episode, including their defaults
+     */
+    default boolean needsSharedClock(Map<String, String> settings) {
+        return false;
     }
 
     @Override

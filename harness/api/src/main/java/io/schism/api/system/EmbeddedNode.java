@@ -39,7 +39,17 @@ public interface EmbeddedNode extends Replicator {
      */
     void receive(String from, Object message) throws Exception;
 
-    /** Returns the state machine that this member replicates. */
+    /**
+     * Replicates a command that its client may send again, to any member. By default, this is an ordinary write.
+     *
+     * @param callId positive, and the same only for the attempts of one command, which must take effect at most once
+     * @see EmbeddedLibrary#retryWindow
+     */
+    default CompletableFuture<byte[]> write(byte[] command, long callId) {
+        return write(command);
+    }
+
+    /** Returns the state machine that this member replicates: the same instance from the end of {@link #start} on. */
     KeyValueStateMachine store();
 
     /** Returns the names of all members, including learners, in this member's configuration. */

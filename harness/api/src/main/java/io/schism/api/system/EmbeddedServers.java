@@ -2,9 +2,13 @@ package io.schism.api.system;
 
 import io.schism.api.system.LockStep.Request;
 import io.schism.nemesis.control.Node;
+import io.schism.statemachine.StateMachineClient;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
 
 /**
  * Servers that run as {@link EmbeddedNode}s, on any operating system. Most libraries need only {@link EmbeddedLibrary}.
@@ -52,6 +56,16 @@ public interface EmbeddedServers extends LockStep.Servers {
 
     /** Returns whether {@link EmbeddedNode#administer} accepts such a request. */
     boolean supports(Request request);
+
+    /** See {@link EmbeddedLibrary#retryWindow}. */
+    default Optional<Duration> retryWindow() {
+        return Optional.empty();
+    }
+
+    @Override
+    default Optional<SteppedStore.Support> storeSupport() {
+        return Optional.of(new SteppedStore.Support(StateMachineClient.CAPABILITIES, Set.of(), retryWindow()));
+    }
 
     @Override
     default LockStep.Driver drive(List<Node> voters, LockStep.Host host) {

@@ -125,4 +125,14 @@ final class LibraryServers implements EmbeddedServers, RaftProtocol.Decoder {
     public FileDecoder file(Node node, String path, FileContent content) {
         throw new UnsupportedOperationException("no file matches");
     }
+
+    @Override
+    public Optional<Duration> retryWindow() {
+        return library.retryWindow();
+    }
+
+    @Override
+    public boolean needsSharedClock() {
+        return library.needsSharedClock(nodeSettings());
+    }
 }

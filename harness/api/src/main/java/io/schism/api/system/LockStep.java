@@ -48,6 +48,16 @@ public interface LockStep extends VariedSettings {
             return Set.of();
         }
 
+        /** Returns whether the servers are correct only if their clocks run at the same rate, as with leader leases. */
+        default boolean needsSharedClock() {
+            return false;
+        }
+
+        /** Returns what {@link Driver#store} supports; empty, the default, if the system lacks the {@code store} workload. */
+        default Optional<SteppedStore.Support> storeSupport() {
+            return Optional.empty();
+        }
+
         /** Returns the driver of a new cluster. */
         Driver drive(List<Node> voters, Host host) throws IOException;
     }
@@ -76,6 +86,9 @@ public interface LockStep extends VariedSettings {
 
         /** Takes a message that a node has sent. It reaches its receiver only through {@link Driver#deliver}. */
         void sent(Message message);
+
+        /** Returns the node that is reacting during a {@link Driver#poll}, and so has sent whatever arrives. */
+        Node reacting();
 
         /** Returns when the node has reacted to all input, and the driver has been {@linkplain Driver#poll polled}. */
         void settle(Node node) throws IOException;
@@ -134,6 +147,11 @@ public interface LockStep extends VariedSettings {
 
         /** Sends a client request to a running node, once. A later {@link #poll} passes on the response, if any. */
         void invoke(Node node, Request request, Consumer<Response> response) throws IOException;
+
+        /** Returns the client of the {@code store} workload, which is present if {@link Servers#storeSupport} is. */
+        default Optional<SteppedStore> store() {
+            return Optional.empty();
+        }
 
         /** Returns the members, including learners, in the configuration that a running node has applied. */
         Set<Node> members(Node node) throws IOException;

@@ -11,6 +11,7 @@ import io.schism.explore.internal.run.LockStepTarget;
 import io.schism.explore.internal.run.ScheduleReplay;
 import io.schism.explore.internal.schedule.ClusterShape;
 import io.schism.explore.internal.schedule.ScheduleFile;
+import io.schism.explore.internal.search.SearchFocus;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -43,6 +44,7 @@ public final class Explorer {
     private final Map<String, String> settings = new LinkedHashMap<>();
     private Optional<String> binary = Optional.empty();
     private Optional<String> against = Optional.empty();
+    private SearchFocus focus = SearchFocus.NONE;
     private OptionalInt nodes = OptionalInt.empty();
     private Duration timeLimit = Duration.ofSeconds(60);
     private Duration shrinkLimit = Duration.ofSeconds(60);
@@ -68,6 +70,16 @@ public final class Explorer {
             throw new IllegalArgumentException("nodes (" + voters + ") must be from 1 to " + ClusterShape.MAX_VOTERS);
         }
         nodes = OptionalInt.of(voters);
+        return this;
+    }
+
+    /**
+     * Runs only one workload, as {@code --workload} does.
+     *
+     * @throws IllegalArgumentException unless it is {@code store} or {@code list-append}
+     */
+    public Explorer workload(String name) {
+        focus = SearchFocus.of(Optional.of(name));
         return this;
     }
 
@@ -134,6 +146,7 @@ public final class Explorer {
                                     timeLimit,
                                     shrinkLimit,
                                     seed,
+                                    focus,
                                     against,
                                     against.isPresent(),
                                     Optional.empty()),

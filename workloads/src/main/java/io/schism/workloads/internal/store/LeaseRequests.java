@@ -46,7 +46,7 @@ final class LeaseRequests {
     }
 
     /** Sends a keep-alive or attaches keys. All leases use the same keys, so keys move between leases. */
-    private static StoreRequest useLease(KnownState after, long lease, RandomGenerator random) {
+    static StoreRequest useLease(KnownState after, long lease, RandomGenerator random) {
         if (random.nextInt(3) > 0) {
             return new KeepAlive(lease);
         }

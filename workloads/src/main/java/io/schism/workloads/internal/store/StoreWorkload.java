@@ -13,6 +13,7 @@ import io.schism.workloads.client.RevisionedStore.Feature;
 import io.schism.workloads.client.Session;
 import io.schism.workloads.generate.Generator;
 import io.schism.workloads.generate.Generators;
+import io.schism.workloads.spi.RequestSource;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -23,7 +24,7 @@ import java.util.Set;
  * Sends every kind of request that applications send, and checks all responses against the store's replayed event log
  * instead of key by key.
  */
-public final class StoreWorkload implements SessionWorkload {
+public final class StoreWorkload implements SessionWorkload, RequestSource.Factory {
     @Override
     public String name() {
         return "store";
@@ -118,6 +119,11 @@ public final class StoreWorkload implements SessionWorkload {
     @Override
     public Generator generator(WorkloadOptions options) {
         return new StoreGenerator(options, ScaleParameters.of(options.seed()), RequestMix.EVERYTHING);
+    }
+
+    @Override
+    public RequestSource requests(WorkloadOptions options, long first, boolean expiring) {
+        return new SingleRequests(options, first, expiring);
     }
 
     /** Without a rate limit, the writers of each node already race for the hot keys. */

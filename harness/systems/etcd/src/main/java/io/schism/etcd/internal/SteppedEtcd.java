@@ -3,10 +3,13 @@ package io.schism.etcd.internal;
 import io.schism.api.system.LockStep;
 import io.schism.api.system.SettingSpace;
 import io.schism.api.system.Settings;
+import io.schism.api.system.SteppedStore;
 import io.schism.checkers.raft.RaftRule.Deviation;
+import io.schism.etcd.internal.client.EtcdStore;
 import io.schism.etcd.internal.raft.EtcdDriver;
 import io.schism.etcd.internal.release.EtcdRelease;
 import io.schism.etcd.internal.settings.EtcdFlags;
+import io.schism.etcd.internal.settings.EtcdIssue;
 import io.schism.etcd.internal.settings.EtcdSettings;
 import io.schism.nemesis.control.Node;
 import io.schism.nemesis.plan.Parameter;
@@ -16,6 +19,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -31,6 +35,7 @@ final class SteppedEtcd implements LockStep.Servers {
                     EtcdSettings.CATCH_UP_ENTRIES,
                     EtcdSettings.PRE_VOTE,
                     EtcdSettings.UNSAFE_NO_FSYNC,
+                    EtcdSettings.KNOWN_BUGS,
                     EtcdSettings.FEATURE_GATES,
                     EtcdSettings.FLAG)
             .map(Parameter::name)
@@ -98,6 +103,11 @@ final class SteppedEtcd implements LockStep.Servers {
     }
 
     @Override
+    public Optional<SteppedStore.Support> storeSupport() {
+        return Optional.of(new SteppedStore.Support(EtcdStore.CAPABILITIES, system.storeFeatures(), Optional.empty()));
+    }
+
+    @Override
     public LockStep.Driver drive(List<Node> voters, LockStep.Host host) throws IOException {
         // The members run in another working directory.
         String program = release.program();
@@ -105,7 +115,13 @@ final class SteppedEtcd implements LockStep.Servers {
         command.add(program.contains("/") ? Path.of(program).toAbsolutePath().toString() : program);
         command.addAll(EtcdFlags.ofSettings(release.version(), settings));
         boolean serializable = settings.get(EtcdSettings.READ) == EtcdSettings.Read.SERIALIZABLE;
-        return new EtcdDriver(command, release.version().text(), serializable, voters, host);
+        return new EtcdDriver(
+                command,
+                release.version().text(),
+                serializable,
+                EtcdIssue.checkedIssues(release.version(), settings.get(EtcdSettings.KNOWN_BUGS)),
+                voters,
+                host);
     }
 
     @Override

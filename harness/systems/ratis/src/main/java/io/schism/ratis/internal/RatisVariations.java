@@ -34,6 +34,7 @@ final class RatisVariations {
             .always(RatisSettings.SNAPSHOT_THRESHOLD.name(), "10", "10000")
             .always(LibraryUsage.RECONFIGURE.name(), "set", "compare-and-set", "add")
             .sometimes(LibraryUsage.APPLY.name(), "async", "slow", "slow")
+            .sometimes(RatisSettings.READ.name(), "lease")
             .sometimes(LibraryUsage.REJECTIONS.name(), "on")
             .sometimes(LibraryUsage.REPLICATION.name(), "all", "majority-committed", "all-committed")
             .sometimes(List.of(

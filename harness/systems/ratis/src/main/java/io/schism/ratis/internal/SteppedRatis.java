@@ -17,9 +17,13 @@ import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
+import org.apache.ratis.server.RaftServerConfigKeys;
+import org.apache.ratis.util.TimeDuration;
 
 /** A Ratis build and its settings, for lock-step. Thread-safe. */
 final class SteppedRatis implements EmbeddedServers {
@@ -32,10 +36,7 @@ final class SteppedRatis implements EmbeddedServers {
             throw new IllegalArgumentException("--set client is not supported in lock-step, which has its own client;"
                     + " remove it, or use schism test");
         }
-        if (settings.text(RatisSettings.READ).equals("lease")) {
-            throw new IllegalArgumentException("--set read=lease is not supported in lock-step, whose clocks drift"
-                    + " without bound; remove it, or use schism test");
-        }
+
         this.system = system;
         this.settings = settings;
         // Each node replaces the name and the directory, and opens no port.
@@ -111,6 +112,19 @@ final class SteppedRatis implements EmbeddedServers {
     @Override
     public Map<String, String> description() {
         return system.description();
+    }
+
+    @Override
+    public boolean needsSharedClock() {
+        return settings.text(RatisSettings.READ).equals("lease");
+    }
+
+    @Override
+    public Optional<Duration> retryWindow() {
+        return Optional.of(Optional.ofNullable(nodeSettings.get(RaftServerConfigKeys.RetryCache.EXPIRY_TIME_KEY))
+                .map(expiry -> Duration.ofMillis(
+                        TimeDuration.valueOf(expiry, TimeUnit.MILLISECONDS).toLong(TimeUnit.MILLISECONDS)))
+                .orElse(EmbeddedRatis.RETRY_WINDOW));
     }
 
     @Override

@@ -33,7 +33,7 @@ import java.util.concurrent.TimeoutException;
 /** Client for etcd's Lease API. Leases are never kept alive automatically. */
 public final class EtcdLeases implements Leases {
     /** jetcd has no stub for LeaseLeases, whose messages are wire-compatible with those of MemberList. */
-    private static final MethodDescriptor<MemberListRequest, MemberListResponse> LEASES =
+    static final MethodDescriptor<MemberListRequest, MemberListResponse> LEASES =
             ClusterGrpc.getMemberListMethod().toBuilder()
                     .setFullMethodName(MethodDescriptor.generateFullMethodName(LeaseGrpc.SERVICE_NAME, "LeaseLeases"))
                     .build();

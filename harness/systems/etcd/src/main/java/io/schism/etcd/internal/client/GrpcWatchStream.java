@@ -31,12 +31,12 @@ import org.jspecify.annotations.Nullable;
 /** A gRPC watch stream to one member that returns etcd's raw responses. Not thread-safe, except for {@link #close}. */
 final class GrpcWatchStream implements WatchSource {
     // The numbers of watch_id and fragment in a WatchCreateRequest, and of fragment in a WatchResponse.
-    private static final int WATCH_ID_FIELD = 7;
+    static final int WATCH_ID_FIELD = 7;
     private static final int FRAGMENT_REQUEST_FIELD = 8;
     private static final int FRAGMENT_FIELD = 7;
 
     /** The watch_id of a response that concerns all watches of its stream. */
-    private static final long ALL_WATCHES = -1;
+    static final long ALL_WATCHES = -1;
 
     private final BlockingQueue<Signal> signals = new LinkedBlockingQueue<>();
     private final ClientCallStreamObserver<WatchRequest> requests;
@@ -290,7 +290,7 @@ final class GrpcWatchStream implements WatchSource {
                 .build());
     }
 
-    private static StoreException cancelled(WatchResponse message) {
+    static StoreException cancelled(WatchResponse message) {
         if (message.getCompactRevision() > 0) {
             return StoreException.compactedAt(message.getCompactRevision());
         }

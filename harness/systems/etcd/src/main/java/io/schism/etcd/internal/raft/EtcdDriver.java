@@ -11,8 +11,11 @@ import io.schism.api.system.LockStep.Message;
 import io.schism.api.system.LockStep.Request;
 import io.schism.api.system.LockStep.Response;
 import io.schism.api.system.RaftProtocol;
+import io.schism.api.system.SteppedStore;
 import io.schism.checkers.raft.RaftEvent;
+import io.schism.etcd.internal.client.SteppedEtcdStore;
 import io.schism.etcd.internal.raft.UnixSockets.Connection;
+import io.schism.etcd.internal.settings.EtcdIssue;
 import io.schism.nemesis.control.Link;
 import io.schism.nemesis.control.Node;
 import java.io.IOException;
@@ -47,6 +50,7 @@ public final class EtcdDriver implements LockStep.Driver {
     private static final Pattern SNAPSHOT_FILE = Pattern.compile("[0-9a-f]{16}-([0-9a-f]{16})\\.snap");
 
     private static final Pattern PEER_URL = Pattern.compile("unix://peer-([a-z0-9-]+):1");
+    private static final String KEEP_ALIVE = "keep-alive";
     private static final byte[] NO_BODY = new byte[0];
 
     /** With one processor and no garbage collection, goroutines run in nearly the same order every time. */
@@ -68,10 +72,16 @@ public final class EtcdDriver implements LockStep.Driver {
     private final Map<Link, Connection> inboxes = new HashMap<>();
 
     private final Map<Link, Connection> outboxes = new HashMap<>();
+    private final Map<Node, GrpcConnection> clients = new HashMap<>();
+    private final SteppedStore store;
+
     private String clusterId = "";
 
     /** The response for a member that is joining. */
     private Optional<String> memberList = Optional.empty();
+
+    /** A keep-alive that a member forwards to its leader, or the response to it. */
+    private record Forwarded(Connection caller, ByteBuffer bytes) {}
 
     /**
      * Creates the sockets of a new cluster.
@@ -79,14 +89,23 @@ public final class EtcdDriver implements LockStep.Driver {
      * @param command the program and those flags that are the same for all members
      * @param version the release, such as {@code 3.7.5}
      * @param serializable whether all reads are local ones
+     * @param checkedIssues the known bugs to check for
      */
-    public EtcdDriver(List<String> command, String version, boolean serializable, List<Node> voters, LockStep.Host host)
+    public EtcdDriver(
+            List<String> command,
+            String version,
+            boolean serializable,
+            Set<EtcdIssue> checkedIssues,
+            List<Node> voters,
+            LockStep.Host host)
             throws IOException {
         this.serializable = serializable;
         this.command = command;
         this.version = version;
         this.voters = voters;
         this.host = host;
+        store = new SteppedEtcdStore(
+                (node, method, receiver) -> client(node).call(method, receiver), serializable, checkedIssues);
         for (Node voter : voters) {
             advertise(voter);
         }
@@ -218,6 +237,17 @@ public final class EtcdDriver implements LockStep.Driver {
             openStream(new Link(peer, identifySender(peer, connection, request.headers())), connection, path);
             return;
         }
+        if (path.equals("/leases")) {
+            connection.openedBy(host.reacting());
+            byte[] copy = PlainHttp.request("POST", path, Map.of(), ByteBufUtil.getBytes(request.content()));
+            host.sent(new Message(
+                    KEEP_ALIVE,
+                    host.reacting(),
+                    peer,
+                    Optional.empty(),
+                    new Forwarded(connection, ByteBuffer.wrap(copy))));
+            return;
+        }
         String status = "200 OK";
         String body = "";
         if (path.equals("/raft") || path.equals("/raft/snapshot")) {
@@ -305,6 +335,10 @@ public final class EtcdDriver implements LockStep.Driver {
 
     @Override
     public void deliver(Message message) throws IOException {
+        if (message.payload() instanceof Forwarded forwarded) {
+            relay(message, forwarded);
+            return;
+        }
         Link link = new Link(message.from(), message.to());
         byte[] payload = (byte[]) message.payload();
         boolean snapshot = message.kind().equals("snapshot");
@@ -318,6 +352,41 @@ public final class EtcdDriver implements LockStep.Driver {
             byte[] request = PlainHttp.request("POST", snapshot ? "/raft/snapshot" : "/raft", headers(link), payload);
             sockets.connect(link.to(), socket("raft", link.to()), request, (connection, response) -> {});
         }
+    }
+
+    private void relay(Message message, Forwarded forwarded) throws IOException {
+        byte[] bytes = new byte[forwarded.bytes().remaining()];
+        forwarded.bytes().get(0, bytes);
+        Connection caller = forwarded.caller();
+        if (message.kind().equals(KEEP_ALIVE)) {
+            sockets.connect(
+                    message.to(),
+                    socket("raft", message.to()),
+                    bytes,
+                    PlainHttp.rawResponseReceiver(response -> host.sent(new Message(
+                            KEEP_ALIVE + "-response",
+                            message.to(),
+                            message.from(),
+                            Optional.empty(),
+                            new Forwarded(caller, response)))));
+        } else if (caller.isOpen()) {
+            caller.write(bytes);
+            caller.close();
+        }
+    }
+
+    @Override
+    public Optional<SteppedStore> store() {
+        return Optional.of(store);
+    }
+
+    private GrpcConnection client(Node node) throws IOException {
+        GrpcConnection connection = clients.get(node);
+        if (connection == null || !connection.isOpen()) {
+            connection = new GrpcConnection(sockets, node, socket("client", node));
+            clients.put(node, connection);
+        }
+        return connection;
     }
 
     @Override

@@ -18,7 +18,7 @@ import java.util.regex.Pattern;
 
 /** One HTTP exchange per connection. Schism speaks HTTP/1.0, so a response has no chunks. */
 final class PlainHttp {
-    private static final UnpooledByteBufAllocator HEAP = new UnpooledByteBufAllocator(false, true);
+    static final UnpooledByteBufAllocator HEAP = new UnpooledByteBufAllocator(false, true);
     private static final int MAX_REQUEST_BYTES = 64 << 20;
     private static final String END_OF_HEAD = "\r\n\r\n";
 
@@ -80,6 +80,17 @@ final class PlainHttp {
     }
 
     static Receiver responseReceiver(Client client) {
+        return rawResponseReceiver(response -> {
+            String text = StandardCharsets.UTF_8.decode(response).toString();
+            int end = text.indexOf(END_OF_HEAD);
+            client.completed(
+                    end > 0 && text.startsWith("HTTP/1.0 200"),
+                    end > 0 ? text.substring(end + END_OF_HEAD.length()) : "connection closed");
+        });
+    }
+
+    /** Passes on a response with its head, in one piece. */
+    static Receiver rawResponseReceiver(Stream whole) {
         ByteArrayOutputStream response = new ByteArrayOutputStream();
         return new Receiver() {
             @Override
@@ -95,11 +106,7 @@ final class PlainHttp {
 
             @Override
             public void ended() throws IOException {
-                String text = response.toString(StandardCharsets.UTF_8);
-                int end = text.indexOf(END_OF_HEAD);
-                client.completed(
-                        end > 0 && text.startsWith("HTTP/1.0 200"),
-                        end > 0 ? text.substring(end + END_OF_HEAD.length()) : "connection closed");
+                whole.add(ByteBuffer.wrap(response.toByteArray()));
             }
         };
     }

@@ -9,18 +9,22 @@ import io.schism.ratis.internal.store.Reply;
 import io.schism.statemachine.KeyValueStateMachine;
 import java.io.IOException;
 import java.lang.reflect.Field;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.TreeSet;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import org.apache.ratis.conf.RaftProperties;
 import org.apache.ratis.metrics.MetricRegistries;
 import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
 import org.apache.ratis.proto.RaftProtos.ReplicationLevel;
 import org.apache.ratis.proto.RaftProtos.RoleInfoProto;
+import org.apache.ratis.protocol.ClientId;
 import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.RaftServer;
@@ -41,6 +45,9 @@ import org.apache.ratis.util.TimeDuration;
 public final class EmbeddedRatis implements EmbeddedNode {
     /** The setting that holds the {@link NodeOptions#arguments} of any node, one per line. */
     public static final String ARGUMENTS = "arguments";
+
+    /** How long the retry cache keeps a write. */
+    public static final Duration RETRY_WINDOW = RetryHorizon.EXPIRY;
 
     /** Room for the rest of an entry with a large command, but not for another entry. */
     private static final int ENTRY_OVERHEAD_BYTES = 140;
@@ -150,6 +157,8 @@ public final class EmbeddedRatis implements EmbeddedNode {
                 properties, SizeInBytes.valueOf(Math.min(2L * batch, 16 * options.snapshotThreshold())));
         RaftServerConfigKeys.Log.setPreallocatedSize(properties, SizeInBytes.valueOf(2L * batch));
         RaftServerConfigKeys.Log.Appender.setSnapshotChunkSizeMax(properties, SizeInBytes.ONE_MB);
+        RaftServerConfigKeys.RetryCache.setExpiryTime(
+                properties, TimeDuration.valueOf(RETRY_WINDOW.toSeconds(), TimeUnit.SECONDS));
         RaftServerConfigKeys.Log.Appender.setWaitTimeMin(properties, TimeDuration.ZERO);
         RaftServerConfigKeys.Log.Appender.setRetryPolicy(properties, "1ms,1000000");
         RaftServerConfigKeys.Watch.setTimeout(properties, TimeDuration.ONE_SECOND);
@@ -210,6 +219,17 @@ public final class EmbeddedRatis implements EmbeddedNode {
         return local.write(ReplicatedStore.message(command))
                 .thenCompose(reply -> local.awaitReplication(reply, level))
                 .thenApply(EmbeddedRatis::response);
+    }
+
+    @Override
+    public CompletableFuture<byte[]> write(byte[] command, long callId) {
+        return local.write(ClientId.valueOf(new UUID(0, 1)), callId, ReplicatedStore.message(command))
+                .thenApply(reply -> {
+                    if (!reply.isSuccess()) {
+                        throw new IllegalStateException(reply.getException());
+                    }
+                    return reply.getMessage().getContent().toByteArray();
+                });
     }
 
     @Override

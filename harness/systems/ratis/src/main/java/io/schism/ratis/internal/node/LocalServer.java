@@ -100,6 +100,11 @@ final class LocalServer {
                         : new Reply.Failure(Kind.UNAVAILABLE, String.valueOf(reply.getException())));
     }
 
+    /** Submits a write of a client that may repeat it. */
+    CompletableFuture<RaftClientReply> write(ClientId sender, long callId, Message command) {
+        return submit(sender, callId, command, RaftClientRequest.writeRequestType());
+    }
+
     CompletableFuture<Reply> read(Message query) {
         if (read != ReadMode.LOGGED) {
             return submit(

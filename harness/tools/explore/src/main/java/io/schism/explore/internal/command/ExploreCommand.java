@@ -18,6 +18,7 @@ import io.schism.explore.internal.run.LockStepTarget;
 import io.schism.explore.internal.schedule.ClusterShape;
 import io.schism.explore.internal.schedule.StepKind;
 import io.schism.explore.internal.search.ExtraSteps;
+import io.schism.explore.internal.search.SearchFocus;
 import io.schism.explore.internal.search.SearchTotals;
 import io.schism.results.ReferenceComparison;
 import io.schism.results.spec.TestKey;
@@ -84,6 +85,7 @@ public final class ExploreCommand extends LockStepCommand {
                 "Voters that each episode starts with (default: 1 to 5, sometimes with a learner).");
         TestOptions.add(
                 command, TestKey.TIME_LIMIT, "Duration of the search, such as 60 (seconds) or 5m (default: 60s).");
+        TestOptions.add(command, TestKey.WORKLOAD, "Run only store or only list-append (default: both).");
         TestOptions.add(command, TestKey.SET, "A setting of the system, for every episode; repeatable.");
         Stream.of(TestKey.BINARY, TestKey.AGAINST, TestKey.SEED, TestKey.TARGET_NAME, TestKey.RUNS)
                 .forEach(key -> TestOptions.add(command, key));
@@ -120,6 +122,7 @@ public final class ExploreCommand extends LockStepCommand {
                 timeLimit,
                 shrinkLimit,
                 drawnSeed,
+                SearchFocus.of(test.find(TestKey.WORKLOAD)),
                 test.find(TestKey.AGAINST),
                 test.has(TestKey.AGAINST) || acceptsKnownBugs(),
                 extraSteps.map(ExtraSteps::parse));
@@ -251,7 +254,21 @@ public final class ExploreCommand extends LockStepCommand {
                 "linearizability, replicas, crashes, progress, and "
                         + (totals.cases().size() - unused.size()) + " of "
                         + totals.cases().size() + " Raft rules");
-        List<String> missed = new ArrayList<>(List.of("leases and TTLs, which assume bounded clock drift"));
+        List<String> missed = new ArrayList<>();
+        if (totals.storeEpisodes() == 0) {
+            missed.add("the store workload");
+        } else {
+            row(
+                    "store",
+                    Formats.count(totals.storeEpisodes(), "episode") + " checked "
+                            + totals.storeCases().entrySet().stream()
+                                    .map(cases -> cases.getKey() + " (" + Formats.count(cases.getValue()) + ")")
+                                    .collect(Collectors.joining(", ")));
+            missed.add(String.join(", ", result.missingFeatures()) + ", which this system lacks in lock-step");
+        }
+        if (totals.sharedClockEpisodes() == 0) {
+            missed.add("TTLs and leader leases, since no episode had one clock");
+        }
         if (!unused.isEmpty()) {
             missed.add("no case of " + String.join(", ", unused));
         }
@@ -287,6 +304,9 @@ public final class ExploreCommand extends LockStepCommand {
             long steps,
             long elections,
             long searchMillis,
+            long storeEpisodes,
+            long sharedClockEpisodes,
+            Map<String, Long> storeCases,
             Map<String, Long> cases,
 
             Map<String, Long> accepted,
@@ -313,6 +333,9 @@ public final class ExploreCommand extends LockStepCommand {
                     result.totals().steps(),
                     result.totals().elections(),
                     result.searchTime().toMillis(),
+                    result.totals().storeEpisodes(),
+                    result.totals().sharedClockEpisodes(),
+                    result.totals().storeCases(),
                     result.totals().cases(),
                     result.accepted(),
                     result.unconfirmed(),

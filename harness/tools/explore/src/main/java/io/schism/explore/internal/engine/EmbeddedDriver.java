@@ -7,6 +7,7 @@ import io.schism.api.system.LockStep.Message;
 import io.schism.api.system.LockStep.Request;
 import io.schism.api.system.LockStep.Response;
 import io.schism.api.system.RaftProtocol;
+import io.schism.api.system.SteppedStore;
 import io.schism.checkers.raft.RaftEvent;
 import io.schism.checkers.raft.RaftMessage;
 import io.schism.checkers.store.KeyRange;
@@ -16,9 +17,11 @@ import io.schism.explore.internal.process.BlockingCalls;
 import io.schism.explore.internal.process.RewritingLoader;
 import io.schism.explore.internal.process.VirtualProcess;
 import io.schism.nemesis.control.Node;
+import io.schism.statemachine.KeyValueStateMachine;
 import io.schism.statemachine.Route;
 import io.schism.statemachine.StateMachineClient;
 import io.schism.workloads.client.RevisionedStore;
+import io.schism.workloads.client.StoreException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -36,12 +39,13 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** Runs each node as an {@link EmbeddedNode} in a {@link VirtualProcess}. Not thread-safe. */
-final class EmbeddedDriver implements LockStep.Driver {
+final class EmbeddedDriver implements LockStep.Driver, SteppedStore {
     private static final String KEY = "list";
     private static final String PADDING = "x";
     private static final Pattern KIND = Pattern.compile("[a-z]+(-[a-z]+)*");
@@ -91,12 +95,16 @@ final class EmbeddedDriver implements LockStep.Driver {
     public boolean start(Node node, List<Node> running) throws IOException {
         Files.createDirectories(cluster.dataDirectory(node));
         RewritingLoader loader = loaders.next(servers, loading);
-        Member member = new Member(
-                node, loader, cluster.launch(node, loader, servers.tick().dividedBy(4)));
+        Member member = new Member(node, loader, cluster.launch(node, loader, slack()));
         members.put(node, member);
         processes.add(member.process);
         member.process.spawn("main", member::start);
         return true;
+    }
+
+    /** Clocks differ by up to the slack, which must stay within the margin of a leader lease. */
+    private Duration slack() {
+        return servers.tick().dividedBy(servers.needsSharedClock() ? 20 : 4);
     }
 
     @Override
@@ -119,7 +127,37 @@ final class EmbeddedDriver implements LockStep.Driver {
         if (mistake.isPresent()) {
             throw new IOException(servers.nodeClass().getSimpleName() + " " + mistake.get());
         }
+        Optional.ofNullable(members.get(cluster.reacting())).ifPresent(Member::pollWatches);
         return false;
+    }
+
+    @Override
+    public Optional<SteppedStore> store() {
+        return Optional.of(this);
+    }
+
+    @Override
+    public void execute(Node node, long id, StoreRequest request, Listener listener) {
+        Member member = member(node);
+        member.process.spawn("client", () -> {
+            try {
+                listener.received(
+                        member.execute(request, command -> member.started().write(command, id)));
+            } catch (RuntimeException e) {
+                member.process.abortIfOutOfMemory(e);
+                listener.failed(
+                        e instanceof StoreException known
+                                ? known
+                                : new StoreException(StoreException.Kind.UNAVAILABLE, e.toString(), null));
+            }
+        });
+    }
+
+    @Override
+    public Watches watches(Node node) {
+        PolledWatches stream = new PolledWatches();
+        member(node).streams.add(stream);
+        return stream;
     }
 
     private Member member(Node node) {
@@ -198,7 +236,9 @@ final class EmbeddedDriver implements LockStep.Driver {
         private final Node node;
         private final ClassLoader loader;
         private final VirtualProcess process;
+        private final List<PolledWatches> streams = new ArrayList<>();
         private @Nullable EmbeddedNode started;
+        private @Nullable KeyValueStateMachine stateMachine;
         private List<Object> lastReport = List.of();
 
         Member(Node node, ClassLoader loader, VirtualProcess process) {
@@ -215,6 +255,7 @@ final class EmbeddedDriver implements LockStep.Driver {
                         .newInstance();
                 process.setNode(instance);
                 instance.start(this);
+                stateMachine = instance.store();
                 started = instance;
             } catch (NoSuchMethodException | IllegalAccessException | LinkageError e) {
                 mistake = Optional.of("cannot be loaded (" + rootCause(e)
@@ -251,10 +292,22 @@ final class EmbeddedDriver implements LockStep.Driver {
             return List.of();
         }
 
+        /** Runs on the thread of the episode, while the node is idle. */
+        void pollWatches() {
+            KeyValueStateMachine applied = stateMachine;
+            if (applied != null && process.exitStatus().isEmpty()) {
+                streams.forEach(stream -> stream.poll(name(), applied));
+            }
+        }
+
         private StoreResponse execute(StoreRequest request) {
+            return execute(request, started()::write);
+        }
+
+        private StoreResponse execute(StoreRequest request, Function<byte[], CompletableFuture<byte[]>> write) {
             EmbeddedNode server = started();
             try (StateMachineClient client = new StateMachineClient(name(), bytes -> switch (Route.of(bytes)) {
-                case WRITE -> join(server.write(bytes));
+                case WRITE -> join(write.apply(bytes));
                 case READ -> join(server.read(bytes));
                 case LOCAL -> server.store().read(bytes);
             })) {

@@ -38,6 +38,7 @@ import java.util.stream.Collectors;
  * @param elections the number of elections that produced a leader, after the first
  * @param shutdowns how often an added node shut itself down although its removal was not requested, which is no crash
  * @param milestones the events that tell its story
+ * @param checker has checked the history
  * @param output what each node logged
  * @param protocol the check of the rules of Raft, which is also a part of the result
  */
@@ -50,15 +51,14 @@ public record Episode(
         int shutdowns,
         List<Milestone> milestones,
         History history,
+        Checker checker,
         List<RaftEvent> trace,
         List<RoleChange> roles,
         Map<Node, String> output,
         ProtocolReport protocol,
         CheckResult result) {
-    /** The model of the history. */
-    public static final String MODEL = "list-append";
 
-    /** Checks the history of an episode. A search for a linearization would not cope with its many indeterminate writes. */
+    /** Checks a history of the list. A search for a linearization would not cope with its many indeterminate writes. */
     public static final Checker HISTORY_CHECKER = ListAppend.ofDefaults();
 
     /** The name of the result that reports crashes and stalls. */
@@ -80,9 +80,19 @@ public record Episode(
         return (int) (time / EpisodeLog.STEP_NANOS);
     }
 
-    /** Returns whether the history has a read and a write to compare. A schedule need not have them. */
-    public boolean hasHistoryToCheck() {
-        return SteppedClients.isCheckable(history);
+    /**
+     * Returns the model with which the stored history can be checked again. Empty if it has nothing to compare, or TTLs, which
+     * the numbers of steps cannot measure.
+     */
+    public Optional<String> model() {
+        boolean checkable = shape.kind().store()
+                ? result.allGuarantees().stream()
+                                .anyMatch(guarantee -> guarantee.id().equals("watch-events") && guarantee.tested())
+                        && !(shape.kind().sharedClock()
+                                && history.operations().stream()
+                                        .anyMatch(operation -> operation.f().equals("grant")))
+                : SteppedClients.isCheckable(history);
+        return checkable ? Optional.of(shape.kind().workload()) : Optional.empty();
     }
 
     /** Returns the steps that applied. */

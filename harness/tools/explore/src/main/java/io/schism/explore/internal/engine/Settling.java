@@ -3,6 +3,7 @@ package io.schism.explore.internal.engine;
 import io.schism.api.system.LockStep;
 import io.schism.api.system.LockStep.Request;
 import io.schism.checkers.spi.Formats;
+import io.schism.checkers.store.StoreRequest;
 import io.schism.explore.internal.engine.SteppedClients.Invocation;
 import io.schism.nemesis.control.Node;
 import io.schism.results.Incident.StallKind;
@@ -43,6 +44,7 @@ final class Settling {
     /** The requests that must get a response. Later ones may not have had the time. */
     private final List<Invocation> awaited;
 
+    private final List<StoreClients.Attempt> awaitedOfStore;
     private long term = -1;
 
     /** The round since which neither the leader nor {@link #awaited} has changed. */
@@ -54,6 +56,7 @@ final class Settling {
         this.stepper = stepper;
         this.cluster = cluster;
         awaited = new ArrayList<>(cluster.invocations);
+        awaitedOfStore = cluster.store.map(StoreClients::unanswered).orElse(List.of());
     }
 
     void run() throws IOException {
@@ -135,7 +138,9 @@ final class Settling {
         int expected = writesAt(leader);
         for (SteppedNode follower : followers) {
             int writes = writesAt(follower);
-            String missing = writes < expected ? Formats.count(expected, "write") : "members " + members;
+            String missing = writes < expected
+                    ? Formats.count(expected, cluster.store.isPresent() ? "revision" : "write")
+                    : "members " + members;
             if (writes < expected
                     || (follower.running() && !cluster.members(follower).equals(members))) {
                 stalls.add(new Stall(
@@ -147,11 +152,14 @@ final class Settling {
         return stalls;
     }
 
-    /** Returns how many writes a node has applied, or 0 if it does not say. */
+    /** Returns how many writes or revisions a node has applied, or 0 if it does not say. */
     private int writesAt(SteppedNode node) throws IOException {
         Invocation previous = localReads.get(node.name());
         Optional<Invocation> latest = read(node, true);
         latest.ifPresent(call -> localReads.put(node.name(), call));
+        if (cluster.store.isPresent()) {
+            return Math.toIntExact(cluster.store.get().revisionAt(node.name()));
+        }
         return Math.max(
                 previous == null ? 0 : previous.elements().size(),
                 latest.map(call -> call.elements().size()).orElse(0));
@@ -189,6 +197,20 @@ final class Settling {
                         kindOf(call.request),
                         call.node,
                         call.node + " did not respond to " + SteppedClients.name(call.request)));
+            }
+        }
+        for (StoreClients.Attempt attempt :
+                cluster.store.map(StoreClients::unanswered).orElse(List.of())) {
+            Node at = attempt.node();
+            if (answersAll
+                    && awaitedOfStore.contains(attempt)
+                    && (at.equals(leader.name())
+                            || followers.stream().anyMatch(node -> node.name().equals(at)))) {
+                StoreRequest request = attempt.call().request;
+                stalls.add(new Stall(
+                        request.readOnly() ? StallKind.UNANSWERED_READ : StallKind.UNANSWERED_WRITE,
+                        at,
+                        at + " did not respond to " + request));
             }
         }
         return stalls.stream().distinct().toList();

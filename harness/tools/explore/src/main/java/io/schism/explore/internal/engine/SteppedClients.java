@@ -44,6 +44,9 @@ final class SteppedClients {
     private Optional<Evidence> divergence = Optional.empty();
     private int comparisons;
 
+    /** False if a leader may serve reads under a lease, and so need not confirm its leadership for each. */
+    boolean tracesOwnReads = true;
+
     /** A request, and its response once it has one. */
     static final class Invocation {
         final int process;
@@ -180,6 +183,9 @@ final class SteppedClients {
 
     /** A leader serves its own clients without a message, so the trace gets one from the node to itself. */
     private void traceOwnRead(Invocation call, MessageType type) {
+        if (!tracesOwnReads) {
+            return;
+        }
         String node = call.node.name();
         log.trace.add(new RaftEvent.Sent(
                 log.now(), RaftMessage.of(type, node, node, 0).withRequest(call.process + 1L), 0));

@@ -36,6 +36,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import java.util.regex.Pattern;
 
 /**
@@ -77,6 +78,16 @@ final class SteppedCluster implements LockStep.Host, AutoCloseable {
     private final Map<Invocation, LockStep.Response> responses =
             new TreeMap<>(Comparator.comparingInt(call -> call.process));
 
+    final LockStep.Servers servers;
+    final Optional<StoreClients> store;
+    private boolean sharesClock;
+    private Node reacting = ClusterShape.node(1);
+
+    /** Gives a node something to react to. */
+    interface Input {
+        void send() throws IOException;
+    }
+
     SteppedCluster(LockStep.Servers servers, ClusterShape shape, Workspace workspace, ClassLoading loading)
             throws IOException {
         this.loading = loading;
@@ -90,6 +101,14 @@ final class SteppedCluster implements LockStep.Host, AutoCloseable {
         guarantees = servers.guarantees();
         driver = servers.drive(voters, this);
         decoder = driver.decoder();
+        this.servers = servers;
+        store = shape.kind().store()
+                ? Optional.of(new StoreClients(
+                        this,
+                        driver.store().orElseThrow(),
+                        servers.storeSupport().orElseThrow()))
+                : Optional.empty();
+        clients.tracesOwnReads = !servers.needsSharedClock();
         log.trace.add(new RaftEvent.Bootstrapped(
                 log.now(), 0, voters.stream().map(Node::name).toList(), decoder.quorums(), List.of()));
     }
@@ -138,7 +157,7 @@ final class SteppedCluster implements LockStep.Host, AutoCloseable {
         SteppedNode node = starting(name);
 
         node.process = new ControlledProcess.Native(
-                SteppedProcess.start(program, directory(), workspace.log(name), node.clock), node.gate::held);
+                SteppedProcess.start(program, directory(), workspace.log(name), node.clock), node.gate::blocked);
         attachDisk(node);
     }
 
@@ -169,7 +188,10 @@ final class SteppedCluster implements LockStep.Host, AutoCloseable {
         log.trace.add(new RaftEvent.Started(log.now(), name.name(), driver.snapshotIndex(name)));
         diskEvents.restarted(node.name());
         node.logOffset = outputSize(node);
-        node.clock += RESTART_TIME.toNanos();
+        // On a shared clock, a node can be back before the lease that it has granted to its leader ends.
+        long downtime = (sharesClock ? servers.tick() : RESTART_TIME).toNanos();
+        node.clock += downtime;
+        node.elapsed = node.started ? node.elapsed + downtime : elapsed();
         node.restarted();
         return node;
     }
@@ -182,6 +204,7 @@ final class SteppedCluster implements LockStep.Host, AutoCloseable {
         node.gate.disable();
         driver.stopped(node.name());
         clients.abandon(node.name());
+        store.ifPresent(all -> all.abandon(node.name()));
     }
 
     /** Arms a node's {@link CrashPoint}, and returns false if its disk does not support that. */
@@ -211,21 +234,54 @@ final class SteppedCluster implements LockStep.Host, AutoCloseable {
     void advance(SteppedNode node, Duration time) throws IOException {
         if (node.process != null) {
             node.clock += time.toNanos();
+            node.elapsed += time.toNanos();
             node.process.advanceTo(node.clock);
             long before = messages.sent();
             settle(node);
-            if (node.leads() && messages.sent() == before && node.parked().isEmpty()) {
+            if (node.leads()
+                    && node.gate.held() == 0
+                    && messages.sent() == before
+                    && node.parked().isEmpty()) {
                 node.steppedDown();
             }
         }
     }
 
+    /** Makes all nodes follow one clock from now on. */
+    void shareClock() {
+        sharesClock = true;
+        nodes().forEach(node -> node.elapsed = 0);
+    }
+
+    /** Returns the reading of the shared clock in nanoseconds, which is that of the node that is furthest; 0 if there is none. */
+    long elapsed() {
+        return sharesClock
+                ? nodes().stream().mapToLong(node -> node.elapsed).max().orElse(0)
+                : 0;
+    }
+
+    /**
+     * Gives a node an input, unless it is down. A node that is behind the shared clock has been paused, and first jumps to the
+     * present. Until then its timers may fire in the past, which no other node can tell from a delay of its messages.
+     */
+    void prompt(SteppedNode node, Input input) throws IOException {
+        if (elapsed() > node.elapsed) {
+            advance(node, Duration.ofNanos(elapsed() - node.elapsed));
+        }
+        if (node.running()) {
+            input.send();
+            settle(node);
+        }
+    }
+
     void deliver(HeldMessages.Held held) throws IOException {
         Message message = held.message();
-        log.delivered(held);
-        message.raft().ifPresent(find(message.to()).orElseThrow()::received);
-        driver.deliver(message);
-        settle(message.to());
+        SteppedNode receiver = find(message.to()).orElseThrow();
+        prompt(receiver, () -> {
+            log.delivered(held);
+            message.raft().ifPresent(receiver::received);
+            driver.deliver(message);
+        });
     }
 
     boolean supports(Request request) {
@@ -236,8 +292,12 @@ final class SteppedCluster implements LockStep.Host, AutoCloseable {
         Invocation call = clients.invoke(node.name(), request);
         call.ledTerm = node.leads() ? node.state().term() : -1;
         invocations.add(call);
-        driver.invoke(node.name(), request, response -> responses.put(call, response));
-        settle(node);
+        Consumer<LockStep.Response> client = response -> responses.put(call, response);
+        if (store.isPresent() && (request instanceof Request.Append || request instanceof Request.Read)) {
+            prompt(node, () -> store.get().sendToList(node.name(), request, client));
+        } else {
+            prompt(node, () -> driver.invoke(node.name(), request, client));
+        }
         return call;
     }
 
@@ -266,6 +326,11 @@ final class SteppedCluster implements LockStep.Host, AutoCloseable {
     }
 
     @Override
+    public Node reacting() {
+        return reacting;
+    }
+
+    @Override
     public void settle(Node node) throws IOException {
         settle(find(node).orElseThrow());
     }
@@ -275,12 +340,18 @@ final class SteppedCluster implements LockStep.Host, AutoCloseable {
         if (process == null) {
             return;
         }
+        reacting = node.name();
         while (true) {
             do {
                 awaitIdle(node, process);
             } while (driver.poll());
             threads.observe(node);
             recordOutput();
+            if (store.isPresent()
+                    && process.exitStatus().isEmpty()
+                    && store.get().observe(node.name())) {
+                continue;
+            }
             if (node.holdsSyncs || node.gate.held() == 0) {
                 break;
             }
@@ -339,6 +410,7 @@ final class SteppedCluster implements LockStep.Host, AutoCloseable {
             });
         }
         sent.clear();
+        store.ifPresent(all -> all.history.flush());
         responses.forEach(clients::complete);
         responses.clear();
     }

@@ -25,6 +25,9 @@ public final class SteppedNode {
     /** The reading of its clocks, in nanoseconds since the epoch. */
     long clock;
 
+    /** How far its clocks have come since the setup, in nanoseconds. */
+    long elapsed;
+
     /** The size of its log before its latest start, in bytes. */
     long logOffset;
 
@@ -104,6 +107,11 @@ public final class SteppedNode {
     /** Returns whether a {@code hold-sync} step is in effect. */
     public boolean holdsSyncs() {
         return holdsSyncs;
+    }
+
+    /** Returns whether a {@code hold-sync} step with {@code state} is in effect. */
+    public boolean holdsStateSyncs() {
+        return gate.holdsState();
     }
 
     /** Returns how often it has restarted, truncated its log or installed a snapshot, as far as messages show that. */

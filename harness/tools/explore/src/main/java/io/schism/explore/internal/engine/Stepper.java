@@ -18,6 +18,7 @@ import io.schism.nemesis.control.Node;
 import io.schism.results.Incident;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -137,6 +138,16 @@ public final class Stepper {
             heartbeat(first);
             heartbeat(first);
         }
+        if (shape.kind().store()) {
+            // A new watch may need a tick to become current.
+            for (SteppedNode node : running()) {
+                heartbeat(node.name());
+            }
+            heartbeat(first);
+        }
+        if (shape.kind().sharedClock()) {
+            cluster.shareClock();
+        }
         counts.clear();
         return running().size() == shape.size()
                 && (shape.size() == 1 || running().get(0).leads());
@@ -220,7 +231,13 @@ public final class Stepper {
 
     /** Returns whether a node has a request that it has not responded to. */
     public boolean hasOpenRequest(SteppedNode node) {
-        return cluster.clients.openAt(node.name()) > 0;
+        return cluster.clients.openAt(node.name()) > 0
+                || store().filter(all -> all.openAt(node.name()) > 0).isPresent();
+    }
+
+    /** Returns the clients of the {@code store} workload, if the episode runs it. */
+    public Optional<StoreClients> store() {
+        return cluster.store;
     }
 
     /** Returns the messages that can be delivered. */
@@ -263,7 +280,9 @@ public final class Stepper {
         if (!proceed.getAsBoolean()) {
             throw new CancellationException();
         }
-        boolean applied = !ended() && dispatch(step);
+        boolean applied = !ended()
+                && StoreLimits.problem(cluster.servers, shape.kind(), step).isEmpty()
+                && dispatch(step);
         if (applied) {
             counts.merge(step.kind(), 1L, Long::sum);
         }
@@ -274,9 +293,15 @@ public final class Stepper {
         if (step.kind() == StepKind.HEAL) {
 
             new FinalHeal(this, cluster).run();
+            if (store().isPresent() && !ended()) {
+                new StoreAudit(this, cluster, store().get()).conclude();
+            }
             return true;
         } else if (step.kind() == StepKind.SETTLE) {
             new Settling(this, cluster).run();
+            if (store().isPresent() && !ended()) {
+                new StoreAudit(this, cluster, store().get()).inspect();
+            }
             return true;
         } else if (step.kind() == StepKind.DELIVER) {
             return deliver(step);
@@ -299,7 +324,8 @@ public final class Stepper {
             case TICK, WAIT, TIMEOUT, PAUSE -> passTime(node, step.kind());
             case RESTART -> GracefulRestart.run(this, cluster, node);
             case PARK, UNPARK -> cluster.threads.apply(node, step);
-            case HOLD_SYNC, SYNC -> shape.disks() && holdSyncs(node, step.kind() == StepKind.HOLD_SYNC);
+            case HOLD_SYNC, SYNC -> shape.disks() && holdSyncs(node, step);
+            case REQUEST, RETRY, PROGRESS, CANCEL -> store().orElseThrow().apply(node, step);
             case DELIVER, JOIN, SETTLE, HEAL -> throw new IllegalArgumentException(step + " needs no running node");
             default -> invoke(node, step);
         };
@@ -321,9 +347,16 @@ public final class Stepper {
         return true;
     }
 
-    /** Time stands still during a held sync: which of the two a node would handle first cannot be controlled. */
+    /**
+     * An independent clock stands still during a held log sync: whether a node then handles the sync or the tick first
+     * cannot be controlled. A shared clock cannot wait.
+     */
+    private boolean frozen(SteppedNode node) {
+        return node.gate.held() > 0 && !shape.kind().sharedClock();
+    }
+
     private boolean passTime(SteppedNode node, StepKind kind) throws IOException {
-        if (node.gate.held() > 0) {
+        if (frozen(node)) {
             return false;
         }
         if (kind == StepKind.PAUSE) {
@@ -333,7 +366,7 @@ public final class Stepper {
         long ticks = kind == StepKind.TICK ? 1 : electionTicks * (kind == StepKind.WAIT ? 1 : TIMEOUTS_TO_CAMPAIGN);
         int campaigns = node.campaigns;
         // Timers skip the ticks that they have missed, so the clock moves one at a time.
-        for (long i = 0; i < ticks && node.campaigns == campaigns && node.gate.held() == 0; i++) {
+        for (long i = 0; i < ticks && node.campaigns == campaigns && !frozen(node); i++) {
             cluster.advance(node, tick);
         }
         if (kind == StepKind.TIMEOUT && node.running() && node.parked().isEmpty()) {
@@ -351,11 +384,15 @@ public final class Stepper {
         return joined;
     }
 
-    private boolean holdSyncs(SteppedNode node, boolean hold) throws IOException {
-        if (node.holdsSyncs == hold) {
+    private boolean holdSyncs(SteppedNode node, ScheduleStep step) throws IOException {
+        boolean hold = step.kind() == StepKind.HOLD_SYNC;
+        boolean log = hold && (node.holdsSyncs || step.argument().isEmpty());
+        boolean state = hold && (node.holdsStateSyncs() || !step.argument().isEmpty());
+        if (node.holdsSyncs == log && node.holdsStateSyncs() == state) {
             return false;
         }
-        node.holdsSyncs = hold;
+        node.holdsSyncs = log;
+        node.gate.holdState(state);
         cluster.settle(node);
         return true;
     }
@@ -416,14 +453,12 @@ public final class Stepper {
         RaftChecker rules = new RaftChecker();
         log.trace.forEach(rules);
         ProtocolReport protocol = rules.report();
-        History history = cluster.clients.history();
-        CheckResult result = CheckResult.compose(
-                "explore",
-                List.of(
-                        protocol.result(ProtocolMode.AUTO),
-                        cluster.clients.consistency(),
-                        cluster.clients.replicas(),
-                        systemHealth()));
+        Optional<StoreHistory> ofStore = store().map(all -> all.history);
+        History history = ofStore.map(StoreHistory::history).orElseGet(cluster.clients::history);
+        List<CheckResult> parts = new ArrayList<>(List.of(protocol.result(ProtocolMode.AUTO)));
+        parts.addAll(ofStore.map(StoreHistory::results).orElseGet(() -> List.of(cluster.clients.consistency())));
+        parts.addAll(List.of(cluster.clients.replicas(), systemHealth()));
+        CheckResult result = CheckResult.compose("explore", parts);
         Map<Node, String> output = new LinkedHashMap<>();
         for (SteppedNode node : cluster.nodes()) {
             if (node.started) {
@@ -439,6 +474,7 @@ public final class Stepper {
                 log.shutdowns,
                 log.milestones,
                 history,
+                ofStore.map(StoreHistory::checker).orElse(Episode.HISTORY_CHECKER),
                 log.trace,
                 log.roles,
                 output,

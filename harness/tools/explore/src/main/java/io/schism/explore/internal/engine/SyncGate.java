@@ -15,7 +15,9 @@ import java.util.regex.Pattern;
 final class SyncGate implements FileListener {
     private final Pattern logFiles;
     private final Queue<CountDownLatch> held = new ConcurrentLinkedQueue<>();
+    private final Queue<CountDownLatch> heldState = new ConcurrentLinkedQueue<>();
     private boolean enabled;
+    private boolean holdsState;
 
     SyncGate(Pattern logFiles) {
         this.logFiles = logFiles;
@@ -24,7 +26,7 @@ final class SyncGate implements FileListener {
     @Override
     public Decision on(FileOperation operation) throws InterruptedException {
         CountDownLatch release = new CountDownLatch(1);
-        if (logFiles.matcher(operation.path()).matches() && hold(release)) {
+        if (logFiles.matcher(operation.path()).matches() ? hold(release) : holdState(release)) {
             release.await();
         }
         return Decision.PROCEED;
@@ -40,6 +42,28 @@ final class SyncGate implements FileListener {
         return enabled && held.add(release);
     }
 
+    private synchronized boolean holdState(CountDownLatch release) {
+        return holdsState && heldState.add(release);
+    }
+
+    /** Starts or stops holding the syncs of all files but the log. They are held only on request. */
+    synchronized void holdState(boolean hold) {
+        holdsState = hold;
+        while (!hold && !heldState.isEmpty()) {
+            heldState.remove().countDown();
+        }
+    }
+
+    synchronized boolean holdsState() {
+        return holdsState;
+    }
+
+    /** Returns the number of held syncs of any file. */
+    int blocked() {
+        return held.size() + heldState.size();
+    }
+
+    /** Returns the number of held log syncs. */
     int held() {
         return held.size();
     }
@@ -59,6 +83,7 @@ final class SyncGate implements FileListener {
     /** Releases the held syncs, and holds no further ones. */
     synchronized void disable() {
         enabled = false;
+        holdState(false);
         release();
     }
 }

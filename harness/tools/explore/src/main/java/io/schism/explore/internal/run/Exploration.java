@@ -15,6 +15,7 @@ import io.schism.explore.internal.compare.FailureGroup;
 import io.schism.explore.internal.compare.Reference;
 import io.schism.explore.internal.engine.Episode;
 import io.schism.explore.internal.engine.Stepper;
+import io.schism.explore.internal.engine.StoreLimits;
 import io.schism.explore.internal.schedule.Occurrence;
 import io.schism.explore.internal.schedule.ScheduleFile;
 import io.schism.explore.internal.schedule.ScheduleStep;
@@ -24,6 +25,7 @@ import io.schism.explore.internal.search.ExtraSteps;
 import io.schism.explore.internal.search.RandomSearch;
 import io.schism.explore.internal.search.RandomSearch.Hit;
 import io.schism.explore.internal.search.ScheduleShrinker;
+import io.schism.explore.internal.search.SearchFocus;
 import io.schism.explore.internal.search.SearchTotals;
 import io.schism.results.Failure;
 import io.schism.results.ReferenceComparison;
@@ -97,6 +99,7 @@ public final class Exploration {
             Duration timeLimit,
             Duration shrinkLimit,
             long seed,
+            SearchFocus focus,
             Optional<String> against,
             boolean acceptsOld,
             Optional<Set<ExtraSteps>> extraSteps) {}
@@ -133,6 +136,7 @@ public final class Exploration {
      * @param comparison the old and the undecided failures; empty without a reference
      * @param accepted in how many episodes the baseline accepted a failure, by its id
      * @param unconfirmed how many failures did not recur with fresh classes
+     * @param missingFeatures what the system lacks of the {@code store} workload in lock-step
      * @param disksUnsupportedReason why no episode had disks, if none could
      * @param skipped what else the search left out, each with its reason
      */
@@ -144,6 +148,7 @@ public final class Exploration {
             Optional<ReferenceComparison> comparison,
             Map<String, Long> accepted,
             int unconfirmed,
+            List<String> missingFeatures,
             Optional<String> disksUnsupportedReason,
             List<String> skipped) {}
 
@@ -178,6 +183,7 @@ public final class Exploration {
                 target.settings(),
                 Runtime.getRuntime().availableProcessors());
 
+        options.focus().requireSupport(pool.servers(variants.usual()));
         Reference reference = selectReference(pool, variants.usual());
         requireExtraSteps(pool, variants.usual());
         LockStepRun run = new LockStepRun(target, "explore", options.seed(), pool, variants.usual());
@@ -188,6 +194,7 @@ public final class Exploration {
                 reference) {
             pool.open(Optional.of(pool.servers(variants.usual())));
             RandomSearch search = new RandomSearch(pool, options.seed(), selectExtraSteps(pool, variants.usual()));
+            search.focusOn(options.focus());
             if (reference == null) {
                 Optional<Hit> hit = search(search, variants, episode -> examine(episode, null, pool, run));
                 if (hit.isPresent()) {
@@ -223,6 +230,7 @@ public final class Exploration {
                 comparison,
                 accepted,
                 unconfirmed.size(),
+                StoreLimits.missing(pool.servers(variants.usual())),
                 pool.disksUnsupportedReason(),
                 skipped);
     }

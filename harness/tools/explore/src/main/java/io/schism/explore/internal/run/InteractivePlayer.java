@@ -14,6 +14,7 @@ import io.schism.explore.internal.engine.Episode;
 import io.schism.explore.internal.engine.HeldMessages;
 import io.schism.explore.internal.engine.SteppedNode;
 import io.schism.explore.internal.engine.Stepper;
+import io.schism.explore.internal.engine.StoreLimits;
 import io.schism.explore.internal.schedule.ClusterShape;
 import io.schism.explore.internal.schedule.ScheduleFile;
 import io.schism.explore.internal.schedule.ScheduleFile.Line;
@@ -66,9 +67,13 @@ public final class InteractivePlayer {
         Map<String, String> all = new HashMap<>(schedule.shape().settings());
         all.putAll(settings);
         ClusterShape recorded = schedule.shape();
-        ClusterShape shape = new ClusterShape(recorded.voters(), recorded.learners(), recorded.disks(), all);
+        ClusterShape shape = recorded.withSettings(all);
         try (EpisodePool pool = new EpisodePool(system, binary, 1)) {
             LockStep.Servers servers = pool.servers(all);
+            StoreLimits.require(
+                    servers,
+                    shape.kind(),
+                    schedule.lines().stream().map(Line::step).toList());
             pool.open(shape.disks() ? Optional.of(servers) : Optional.empty());
             Observer observer = new Observer(schedule.system(), servers);
             Episode episode = pool.runFresh(shape, cluster -> {

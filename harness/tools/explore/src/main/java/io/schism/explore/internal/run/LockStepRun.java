@@ -90,6 +90,7 @@ final class LockStepRun {
                 .withOptional(TestKey.NODES, search.voters().stream().boxed().findFirst())
                 .with(TestKey.TIME_LIMIT, search.timeLimit())
                 .with(TestKey.SEED, search.seed())
+                .withOptional(TestKey.WORKLOAD, search.focus().workload())
                 .withOptional(TestKey.AGAINST, search.against())
                 .resolvedAgainst(Path.of("")));
     }
@@ -151,9 +152,7 @@ final class LockStepRun {
         episode.ifPresent(
                 shown -> versions.putAll(pool.servers(shown.shape().settings()).description()));
         Map<String, @Nullable Object> configuration = new LinkedHashMap<>(info.configuration());
-        if (episode.filter(Episode::hasHistoryToCheck).isPresent()) {
-            configuration.put("models", List.of(Episode.MODEL));
-        }
+        episode.flatMap(Episode::model).ifPresent(model -> configuration.put("models", List.of(model)));
         return new RunInfo(
                 info.workload(),
                 info.system(),
@@ -185,7 +184,7 @@ final class LockStepRun {
                 record,
                 HistoryArchive.of(history),
                 Optional.of(target.system()),
-                List.of(Episode.HISTORY_CHECKER),
+                List.of(episode.map(Episode::checker).orElse(Episode.HISTORY_CHECKER)),
                 Budget.ofDefaults(),
                 false);
     }

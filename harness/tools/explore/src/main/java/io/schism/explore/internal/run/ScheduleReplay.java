@@ -6,6 +6,7 @@ import io.schism.checkers.spi.Formats;
 import io.schism.core.spi.verdict.Baseline.Decision;
 import io.schism.core.spi.verdict.RunOutcome;
 import io.schism.explore.internal.engine.Episode;
+import io.schism.explore.internal.engine.StoreLimits;
 import io.schism.explore.internal.schedule.ClusterShape;
 import io.schism.explore.internal.schedule.ScheduleFile;
 import io.schism.explore.internal.schedule.ScheduleFile.Line;
@@ -99,6 +100,10 @@ public final class ScheduleReplay {
         ClusterShape shape = recorded.withSettings(settings);
         try (EpisodePool pool = new EpisodePool(target.lockStep(), target.program(), 1)) {
             var servers = pool.servers(settings);
+            StoreLimits.require(
+                    servers,
+                    shape.kind(),
+                    schedule.lines().stream().map(Line::step).toList());
             LockStepRun run = new LockStepRun(target, "replay", 0, pool, settings);
             Optional<String> problem = Optional.empty();
             try {

@@ -14,7 +14,7 @@ import java.util.stream.IntStream;
  * @param disks whether the nodes run on Schism's disks, which show syncs and can lose power
  * @param settings the settings of the system, as for {@code --set}
  */
-public record ClusterShape(int voters, int learners, boolean disks, Map<String, String> settings) {
+public record ClusterShape(int voters, int learners, boolean disks, Map<String, String> settings, EpisodeKind kind) {
     /** The most voters that a cluster starts with. */
     public static final int MAX_VOTERS = 5;
 
@@ -23,6 +23,11 @@ public record ClusterShape(int voters, int learners, boolean disks, Map<String, 
             throw new IllegalArgumentException("a cluster has 1 to " + MAX_VOTERS + " voters, and 0 or 1 learners");
         }
         settings = Collections.unmodifiableMap(new TreeMap<>(settings));
+    }
+
+    /** Creates the shape of an episode of the default kind. */
+    public ClusterShape(int voters, int learners, boolean disks, Map<String, String> settings) {
+        this(voters, learners, disks, settings, EpisodeKind.DEFAULT);
     }
 
     /** Returns the node with the given number, counted from 1. */
@@ -42,6 +47,11 @@ public record ClusterShape(int voters, int learners, boolean disks, Map<String, 
 
     /** Returns this shape with other settings. */
     public ClusterShape withSettings(Map<String, String> others) {
-        return new ClusterShape(voters, learners, disks, others);
+        return new ClusterShape(voters, learners, disks, others, kind);
+    }
+
+    /** Returns this shape for another kind of episode. */
+    public ClusterShape withKind(EpisodeKind other) {
+        return new ClusterShape(voters, learners, disks, settings, other);
     }
 }

@@ -23,7 +23,8 @@ public record ScheduleFile(String system, ClusterShape shape, List<Line> lines, 
     private static final int STEP_WIDTH = 36;
     private static final Pattern SYSTEM = Pattern.compile("system +([\\w.-]+)");
     private static final Pattern CLUSTER =
-            Pattern.compile("cluster +voters=(\\d{1,3})(?: +learners=(\\d{1,3}))?(?: +disks=(on|off))?");
+            Pattern.compile("cluster +voters=(\\d{1,3})(?: +learners=(\\d{1,3}))?(?: +disks=(on|off))?"
+                    + "(?: +workload=(store|list-append))?(?: +clock=(shared|independent))?");
     private static final Pattern OLD = Pattern.compile("old +(\\d{1,6}) +(.+)");
     private static final Pattern SETTING = Pattern.compile("set +([\\w.-]+)=(.*)");
 
@@ -57,7 +58,8 @@ public record ScheduleFile(String system, ClusterShape shape, List<Line> lines, 
         comments.stream().flatMap(String::lines).forEach(comment -> text.add("# " + comment));
         text.add("system " + system);
         text.add("cluster voters=" + shape.voters() + " learners=" + shape.learners() + " disks="
-                + (shape.disks() ? "on" : "off"));
+                + (shape.disks() ? "on" : "off") + (shape.kind().store() ? " workload=store" : "")
+                + (shape.kind().sharedClock() ? " clock=shared" : ""));
         shape.settings().forEach((name, value) -> text.add("set " + name + "=" + value));
         old.forEach(violation -> text.add("old " + violation.step() + " " + violation.anomaly()));
         text.add("");
@@ -108,12 +110,18 @@ public record ScheduleFile(String system, ClusterShape shape, List<Line> lines, 
                     system = Optional.of(header(SYSTEM, line, system.isEmpty(), "system NAME")
                             .group(1));
                 case "cluster" -> {
-                    Matcher shape = header(CLUSTER, line, cluster.isEmpty(), "cluster voters=3 learners=0 disks=off");
+                    Matcher shape = header(
+                            CLUSTER,
+                            line,
+                            cluster.isEmpty(),
+                            "cluster voters=3 learners=0 disks=off workload=store clock=shared");
                     cluster = Optional.of(new ClusterShape(
                             Integer.parseInt(shape.group(1)),
                             shape.group(2) == null ? 0 : Integer.parseInt(shape.group(2)),
                             "on".equals(shape.group(3)),
-                            Map.of()));
+                            Map.of(),
+                            new EpisodeKind(
+                                    EpisodeKind.STORE.equals(shape.group(4)), "shared".equals(shape.group(5)))));
                 }
                 case "old" -> {
                     Matcher violation = header(OLD, line, true, "old STEP ANOMALY");
@@ -145,11 +153,7 @@ public record ScheduleFile(String system, ClusterShape shape, List<Line> lines, 
                 throw new IllegalArgumentException(INCOMPLETE);
             }
             ClusterShape shape = cluster.get();
-            return new ScheduleFile(
-                    system.get(),
-                    new ClusterShape(shape.voters(), shape.learners(), shape.disks(), settings),
-                    lines,
-                    old);
+            return new ScheduleFile(system.get(), shape.withSettings(settings), lines, old);
         }
     }
 }

@@ -1,5 +1,6 @@
 package io.schism.explore.internal.schedule;
 
+import io.schism.checkers.store.StoreRequest;
 import io.schism.nemesis.control.Node;
 import java.util.ArrayList;
 import java.util.List;
@@ -59,7 +60,7 @@ public record ScheduleStep(StepKind kind, List<Node> nodes, String argument, int
             if (!kind.accepts(step.argument())) {
                 throw new IllegalArgumentException(kind.id() + " has the form " + step.with(kind.example()));
             }
-            return step;
+            return step.request().map(RequestText::format).map(step::with).orElse(step);
         }
         Matcher delivery = DELIVERY.matcher(String.join(" ", words));
         if (!delivery.matches()) {
@@ -83,6 +84,13 @@ public record ScheduleStep(StepKind kind, List<Node> nodes, String argument, int
     /** Returns this step with another argument. */
     public ScheduleStep with(String newArgument) {
         return new ScheduleStep(kind, nodes, newArgument, newer);
+    }
+
+    /** Returns the store request that this step sends, if it does. */
+    public Optional<StoreRequest> request() {
+        return kind == StepKind.REQUEST || kind == StepKind.RETRY
+                ? Optional.of(RequestText.parse(argument))
+                : Optional.empty();
     }
 
     /** Returns the first word of the argument. */

@@ -29,6 +29,14 @@ public enum StepKind {
     READ(1),
     /** Asks A for its own state. */
     READ_LOCAL(1),
+    /** Sends A a store request or opens a watch; see {@link RequestText}. */
+    REQUEST(1, "[a-z-]+ \\{.*\\}", "get {\"key\":\"k00\"}"),
+    /** Sends A another attempt of an earlier write. */
+    RETRY(1, "[a-z-]+ \\{.*\\}", "put {\"key\":\"k00\",\"value\":\"v1\"}"),
+    /** Asks A to report the progress of its watches. */
+    PROGRESS(1),
+    /** Cancels the oldest watch at A. */
+    CANCEL(1),
     /** Kills and restarts A. */
     CRASH(1),
     /** Like {@link #CRASH}, but A's disk also loses what is not synced. A may have been stopped. */
@@ -46,8 +54,8 @@ public enum StepKind {
     PARK(1, "[^\\s:]+:\\S+( skip=\\d{1,4})?( \\(\\S+\\))?", "Server.vote:synchronized#2"),
     /** Resumes the threads of A that are parked at a site, or all of them. */
     UNPARK(1, "([^\\s:]+:\\S+)?", "Server.vote:synchronized#2"),
-    /** Keeps A's next log sync from completing. */
-    HOLD_SYNC(1),
+    /** Keeps A's next log sync from completing; with {@code state}, the syncs of its other files instead. */
+    HOLD_SYNC(1, "(state)?", "state"),
     /** Ends {@link #HOLD_SYNC}. */
     SYNC(1),
     /** Asks A to transfer its leadership to B. */
@@ -129,6 +137,11 @@ public enum StepKind {
                     COMPACT -> true;
             default -> false;
         };
+    }
+
+    /** Returns whether a step of this kind belongs to the {@code store} workload. */
+    public boolean needsStore() {
+        return this == REQUEST || this == RETRY || this == PROGRESS || this == CANCEL;
     }
 
     /** Returns the name in schedule files, such as {@code hold-sync}. */

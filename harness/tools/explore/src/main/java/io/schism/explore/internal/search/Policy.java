@@ -63,11 +63,18 @@ abstract sealed class Policy permits SingleSteps, Rounds {
     }
 
     /** Applies random steps until the episode has the given length, and then heals the cluster. */
-    static void play(Stepper cluster, RandomGenerator random, int length, Set<ExtraSteps> extras) throws IOException {
+    static void play(Stepper cluster, RandomGenerator random, int length, Set<ExtraSteps> extras, SearchFocus focus)
+            throws IOException {
         Policy policy =
                 random.nextInt(3) == 0 ? new SingleSteps(cluster, random, extras) : new Rounds(cluster, random, extras);
+        policy.weights.include(focus.steps());
+        Optional<StoreTraffic> traffic =
+                cluster.store().map(store -> new StoreTraffic(policy, cluster, store, focus.requests()));
         // Steps that do not apply are not counted, so bound the attempts too.
         for (int i = 0; i < 2 * length && cluster.length() < length && !cluster.ended(); i++) {
+            if (traffic.isPresent() && (i == 0 || policy instanceof Rounds || policy.chance(0.1))) {
+                traffic.get().next(length);
+            }
             policy.next();
         }
         policy.finish();
@@ -75,7 +82,7 @@ abstract sealed class Policy permits SingleSteps, Rounds {
 
     /** A check can repair what the next would find, and takes time, so an episode has only some of them. */
     private void finish() throws IOException {
-        if (chance(0.5)) {
+        if (cluster.store().isPresent() || chance(0.5)) {
             cluster.apply(ScheduleStep.of(StepKind.SETTLE));
         }
         if (chance(0.25)) {

@@ -34,6 +34,7 @@ public final class RandomSearch {
 
     private final EpisodePool pool;
     private final SplittableRandom seeds;
+    private SearchFocus focus = SearchFocus.NONE;
     private final Set<ExtraSteps> extras;
 
     /**
@@ -91,6 +92,11 @@ public final class RandomSearch {
         seeds = new SplittableRandom(seed);
     }
 
+    /** Sets what later episodes concentrate on. */
+    public void focusOn(SearchFocus newFocus) {
+        focus = newFocus;
+    }
+
     /**
      * Runs episodes on new clusters.
      *
@@ -111,7 +117,9 @@ public final class RandomSearch {
                 random.nextBoolean() && disks,
                 settings.draw(random));
         int length = anyOf(LENGTHS, random);
-        return new Draw(shape, cluster -> Policy.play(cluster, random, length, extras));
+        return new Draw(
+                shape.withKind(focus.draw(pool.servers(shape.settings()), random)),
+                cluster -> Policy.play(cluster, random, length, extras, focus));
     }
 
     /** Continues an episode that has broken a rule with random steps, until a client or an operator would see harm. */
@@ -119,7 +127,7 @@ public final class RandomSearch {
         return search(
                 random -> new Draw(start.shape(), cluster -> {
                     Stepper.Script.of(start.steps()).play(cluster);
-                    Policy.play(cluster, random, cluster.length() + anyOf(EXTENSIONS, random), extras);
+                    Policy.play(cluster, random, cluster.length() + anyOf(EXTENSIONS, random), extras, focus);
                 }),
                 episode -> harmIn(episode).map(harm -> new Hit(episode, harm)),
                 proceed);

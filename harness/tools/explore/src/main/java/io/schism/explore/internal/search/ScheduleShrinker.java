@@ -3,6 +3,7 @@ package io.schism.explore.internal.search;
 import io.schism.explore.internal.engine.Episode;
 import io.schism.explore.internal.engine.Stepper;
 import io.schism.explore.internal.schedule.ClusterShape;
+import io.schism.explore.internal.schedule.RequestText;
 import io.schism.explore.internal.schedule.ScheduleStep;
 import io.schism.explore.internal.schedule.StepKind;
 import io.schism.explore.internal.search.RandomSearch.Hit;
@@ -75,6 +76,7 @@ public final class ScheduleShrinker {
             removeInChunks(item -> item.cause() == 0);
             removeInChunks(item -> item.cause() > 0);
             removeChunks(item -> current.causesDelivery(item), ShrinkTrial::without, 1);
+            simplifyRequests();
             do {
                 simplified = indexOfFailing(simplerSettings());
             } while (simplified >= 0);
@@ -110,6 +112,9 @@ public final class ScheduleShrinker {
     private List<ShrinkTrial> simplerClusters() {
         ClusterShape shape = current.shape();
         List<ShrinkTrial> trials = new ArrayList<>();
+        if (shape.kind().store()) {
+            trials.add(current.onOneNode());
+        }
         trials.add(current.replacing(StepKind.WRITE_LARGE, StepKind.WRITE));
         trials.add(current.replacing(StepKind.POWER, StepKind.POWER)); // without its options
         trials.add(current.replacing(StepKind.POWER, StepKind.CRASH).on(shape.voters(), shape.learners(), false));
@@ -150,8 +155,9 @@ public final class ScheduleShrinker {
             classes.add(item -> item.step().nodes().contains(node));
         }
         for (String message :
-                current.steps().stream().map(ScheduleStep::argument).distinct().toList()) {
-            classes.add(item -> item.step().argument().equals(message) && !current.causesDelivery(item));
+                current.steps().stream().map(ScheduleStep::subject).distinct().toList()) {
+            classes.add(item -> item.step().subject().equals(message)
+                    && (item.step().kind().needsStore() || !current.causesDelivery(item)));
         }
         while (!classes.isEmpty()) {
             int last = current.items().size();
@@ -159,6 +165,17 @@ public final class ScheduleShrinker {
                     .map(unwanted -> current.withoutEffectsOf(unwanted.and(item -> item.number() < last)))
                     .toList());
             classes.subList(0, failing < 0 ? classes.size() : failing + 1).clear();
+        }
+    }
+
+    private void simplifyRequests() throws IOException {
+        for (int i = 0; i < current.steps().size(); ) {
+            ScheduleStep step = current.steps().get(i);
+            List<ShrinkTrial> trials = step.request().stream()
+                    .flatMap(request -> RequestText.simplerThan(request).stream())
+                    .map(simpler -> current.replacing(step.argument(), RequestText.format(simpler)))
+                    .toList();
+            i += indexOfFailing(trials) < 0 ? 1 : 0;
         }
     }
 

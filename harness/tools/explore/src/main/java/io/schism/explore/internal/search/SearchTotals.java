@@ -1,5 +1,6 @@
 package io.schism.explore.internal.search;
 
+import io.schism.checkers.Guarantee;
 import io.schism.checkers.Verdict;
 import io.schism.checkers.spi.raft.ProtocolReport;
 import io.schism.explore.internal.engine.Episode;
@@ -9,16 +10,20 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 
 /** What the episodes of a search did and checked. Thread-safe. */
 public final class SearchTotals {
     private final Map<StepKind, Long> steps = new EnumMap<>(StepKind.class);
     private final Map<String, Long> cases = new LinkedHashMap<>();
 
+    private final Map<String, Long> storeCases = new TreeMap<>();
     private long episodes;
     private long elections;
     private long shutdowns;
     private long operations;
+    private long storeEpisodes;
+    private long sharedClockEpisodes;
     private long partlyChecked;
     private Optional<String> firstGap = Optional.empty();
     private Optional<String> undecided = Optional.empty();
@@ -26,6 +31,15 @@ public final class SearchTotals {
     /** Adds an episode. */
     public synchronized void add(Episode episode) {
         episodes++;
+        sharedClockEpisodes += episode.shape().kind().sharedClock() ? 1 : 0;
+        if (episode.shape().kind().store()) {
+            storeEpisodes++;
+            episode.result().parts().stream()
+                    .filter(part -> !part.checker().equals(ProtocolReport.NAME))
+                    .flatMap(part -> part.allGuarantees().stream())
+                    .filter(Guarantee::tested)
+                    .forEach(guarantee -> storeCases.merge(guarantee.id(), guarantee.checked(), Long::sum));
+        }
         elections += episode.elections();
         shutdowns += episode.shutdowns();
         operations += episode.history().invocations();
@@ -45,6 +59,21 @@ public final class SearchTotals {
     /** Returns the number of episodes. */
     public synchronized long episodes() {
         return episodes;
+    }
+
+    /** Returns the number of episodes of the {@code store} workload. */
+    public synchronized long storeEpisodes() {
+        return storeEpisodes;
+    }
+
+    /** Returns the number of episodes whose nodes followed one clock. */
+    public synchronized long sharedClockEpisodes() {
+        return sharedClockEpisodes;
+    }
+
+    /** Returns how often each guarantee of the store was checked, by id, if it ever was. */
+    public synchronized Map<String, Long> storeCases() {
+        return new TreeMap<>(storeCases);
     }
 
     /** Returns the number of steps, including those within {@code heal}. */

@@ -4,6 +4,7 @@ import io.schism.explore.internal.engine.Episode;
 import io.schism.explore.internal.engine.HeldMessages.Held;
 import io.schism.explore.internal.engine.Stepper;
 import io.schism.explore.internal.schedule.ClusterShape;
+import io.schism.explore.internal.schedule.RequestText;
 import io.schism.explore.internal.schedule.ScheduleStep;
 import io.schism.explore.internal.schedule.StepKind;
 import io.schism.nemesis.control.Node;
@@ -76,6 +77,19 @@ record ShrinkTrial(ClusterShape shape, List<Item> items) implements Stepper.Scri
                 new ScheduleStep(step.kind(), step.nodes().stream().map(swap).toList(), step.argument(), step.newer()));
     }
 
+    /** Replaces a request, in its retries too. */
+    ShrinkTrial replacing(String request, String simpler) {
+        return map(step -> step.argument().equals(request) ? step.with(simpler) : step);
+    }
+
+    /** Moves all steps to a single voter, which needs no messages. */
+    ShrinkTrial onOneNode() {
+        return map(step -> step.nodes().size() == 1
+                        ? ScheduleStep.of(step.kind(), ClusterShape.node(1)).with(step.argument())
+                        : step)
+                .on(1, 0, shape.disks());
+    }
+
     private ShrinkTrial map(UnaryOperator<ScheduleStep> change) {
         return new ShrinkTrial(
                 shape,
@@ -85,7 +99,7 @@ record ShrinkTrial(ClusterShape shape, List<Item> items) implements Stepper.Scri
     }
 
     ShrinkTrial on(int voters, int learners, boolean disks) {
-        return new ShrinkTrial(new ClusterShape(voters, learners, disks, shape.settings()), items);
+        return new ShrinkTrial(new ClusterShape(voters, learners, disks, shape.settings(), shape.kind()), items);
     }
 
     @Override
@@ -95,6 +109,11 @@ record ShrinkTrial(ClusterShape shape, List<Item> items) implements Stepper.Scri
             ScheduleStep step = item.step();
             if (step.kind() == StepKind.DELIVER) {
                 step = delivery(cluster, step, renumbered.getOrDefault(item.cause(), 0));
+            }
+            if (step.request().isPresent()) {
+                // Without the removed writes, the revision that it names may not exist.
+                step = step.with(RequestText.format(
+                        cluster.store().orElseThrow().fit(step.request().get())));
             }
             if (cluster.apply(step).isPresent()) {
                 renumbered.put(item.number(), cluster.length());

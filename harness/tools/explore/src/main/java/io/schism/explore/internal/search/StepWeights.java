@@ -4,12 +4,13 @@ import io.schism.explore.internal.schedule.StepKind;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.random.RandomGenerator;
 
 /**
  * How often an episode takes each kind of step other than a delivery. Every episode has elections and writes. It
  * concentrates on one more feature and leaves out most of the others, as in swarm testing (Groce et al., ISSTA 2012),
- * because a bug usually needs several steps of the same feature close together. Immutable.
+ * because a bug usually needs several steps of the same feature close together. Not thread-safe.
  */
 final class StepWeights {
     private static final List<Map<StepKind, Double>> FEATURES = List.of(
@@ -68,6 +69,11 @@ final class StepWeights {
             double factor = i == focus ? 1 : SIDE_FEATURES[random.nextInt(SIDE_FEATURES.length)];
             FEATURES.get(i).forEach((kind, weight) -> weights.merge(kind, factor * weight, Double::sum));
         }
+    }
+
+    /** Makes sure that the episode takes steps of some kinds. */
+    void include(Set<StepKind> kinds) {
+        kinds.forEach(kind -> weights.merge(kind, 1.0, Math::max));
     }
 
     /** Draws a kind of step. */

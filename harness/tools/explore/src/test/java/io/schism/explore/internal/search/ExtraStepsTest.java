@@ -104,7 +104,8 @@ class ExtraStepsTest {
             assertThat(episodes.incrementAndGet()).isLessThan(2_000);
             Episode episode = pool.run(
                             new ClusterShape(1, 0, extra == ExtraSteps.CRASH_POINTS, Map.of("flaw", flaw)),
-                            cluster -> Policy.play(cluster, new SplittableRandom(episodes.get()), 30, Set.of(extra)),
+                            cluster -> Policy.play(
+                                    cluster, new SplittableRandom(episodes.get()), 30, Set.of(extra), SearchFocus.NONE),
                             () -> true)
                     .orElseThrow();
             if (!episode.failures().isEmpty()

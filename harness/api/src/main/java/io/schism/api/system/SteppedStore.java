@@ -1,0 +1,74 @@
+package io.schism.api.system;
+
+import io.schism.checkers.store.StoreRequest;
+import io.schism.checkers.store.StoreRequest.Changes;
+import io.schism.checkers.store.StoreResponse;
+import io.schism.nemesis.control.Node;
+import io.schism.workloads.client.RevisionedStore.Feature;
+import io.schism.workloads.client.StoreException;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * The client of the {@code store} workload in lock-step. Like the {@link LockStep.Driver} that provides it, it has no
+ * threads or timers, never blocks, and is called on one thread. Listeners are called while their node reacts to a step,
+ * and not at all after it has stopped.
+ */
+public interface SteppedStore {
+    /**
+     * What a system offers to the workload. Immutable.
+     *
+     * @param capabilities the subtypes of {@link RevisionedStore} whose requests it accepts; they must include watches and ranges
+     * @param features the optional requests that a search may send
+     * @param retryWindow for how long the servers recognize a repeated write; empty if they never do
+     */
+    record Support(Set<Class<?>> capabilities, Set<Feature> features, Optional<Duration> retryWindow) {
+        public Support {
+            capabilities = Set.copyOf(capabilities);
+            features = Set.copyOf(features);
+        }
+
+        /** Returns whether the system has a capability. */
+        public boolean has(Class<?> capability) {
+            return capabilities.stream().anyMatch(capability::isAssignableFrom);
+        }
+    }
+
+    /** Receives the outcome of a request, or the responses of a watch. */
+    interface Listener {
+        /** Takes a response. */
+        void received(StoreResponse response);
+
+        /** Takes the error that ends the request or the watch. */
+        void failed(StoreException error);
+    }
+
+    /** Watches that share a stream to one run of a node. */
+    interface Watches {
+        /**
+         * Starts a watch. A response without events reports progress. The first response of a watch from revision 0 names the
+         * revision that it follows.
+         *
+         * @param id positive, and unique in the episode
+         */
+        void create(long id, Changes watch, Listener listener) throws IOException;
+
+        /** Ends a watch, whose listener is not called again. */
+        void cancel(long id) throws IOException;
+
+        /** Asks the node to report the progress of all these watches. Needs {@link Feature#PROGRESS}. */
+        void requestProgress() throws IOException;
+    }
+
+    /**
+     * Sends a request other than a watch to a running node, once.
+     *
+     * @param id positive; identifies the request in the episode, and is the same for a retry
+     */
+    void execute(Node node, long id, StoreRequest request, Listener listener) throws IOException;
+
+    /** Returns a new stream to a running node. It connects with its first watch. */
+    Watches watches(Node node);
+}

@@ -1,0 +1,211 @@
+package io.schism.etcd.internal.client;
+
+import io.etcd.jetcd.api.Member;
+import io.etcd.jetcd.api.MemberListRequest;
+import io.etcd.jetcd.api.WatchCancelRequest;
+import io.etcd.jetcd.api.WatchCreateRequest;
+import io.etcd.jetcd.api.WatchGrpc;
+import io.etcd.jetcd.api.WatchProgressRequest;
+import io.etcd.jetcd.api.WatchRequest;
+import io.etcd.jetcd.api.WatchResponse;
+import io.grpc.Status;
+import io.schism.api.system.SteppedStore;
+import io.schism.checkers.store.StoreRequest;
+import io.schism.checkers.store.StoreRequest.Changes;
+import io.schism.checkers.store.StoreRequest.Get;
+import io.schism.checkers.store.StoreRequest.ListLeases;
+import io.schism.checkers.store.StoreResponse;
+import io.schism.checkers.store.StoreResponse.LeaseList;
+import io.schism.checkers.store.WatchOptions;
+import io.schism.etcd.internal.client.StoreRpcs.Rpc;
+import io.schism.etcd.internal.settings.EtcdIssue;
+import io.schism.nemesis.control.Node;
+import io.schism.workloads.client.StoreException;
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.util.ArrayDeque;
+import java.util.Map;
+import java.util.Queue;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/** Sends the same RPCs as {@link EtcdStore}, without waiting for their responses. Not thread-safe. */
+public final class SteppedEtcdStore implements SteppedStore {
+    private static final Get PROBE = new Get("probe");
+
+    private final Transport transport;
+    private final StoreRpcs rpcs;
+
+    /** Starts gRPC calls. */
+    public interface Transport {
+        /** Starts a call of a method, given by its full name. */
+        Sender call(Node node, String method, Receiver receiver) throws IOException;
+    }
+
+    /** The client's half of a call. */
+    public interface Sender {
+        /** Sends a serialized message. */
+        void send(byte[] message, boolean last) throws IOException;
+    }
+
+    /** The server's half of a call. */
+    public interface Receiver {
+        /** Takes a serialized message. */
+        void received(byte[] message) throws IOException;
+
+        /** Takes the status that ends the call. */
+        void ended(Status status);
+    }
+
+    private interface Continuation {
+        void accept(StoreResponse response) throws IOException;
+    }
+
+    /** See {@link EtcdStore#EtcdStore}. */
+    public SteppedEtcdStore(Transport transport, boolean serializable, Set<EtcdIssue> checkedIssues) {
+        this.transport = transport;
+        rpcs = new StoreRpcs(serializable, checkedIssues);
+    }
+
+    @Override
+    public void execute(Node node, long id, StoreRequest request, Listener listener) throws IOException {
+        if (request instanceof ListLeases) {
+            call(node, rpcs.of(PROBE), listener::failed, before -> listLeases(node, before.revision(), listener));
+        } else {
+            call(node, rpcs.of(request), error -> listener.failed(rpcs.refine(request, error)), listener::received);
+        }
+    }
+
+    /** Lists the leases in the step that has completed a linearizable read. The header has the revision at that time. */
+    private void listLeases(Node node, long since, Listener listener) throws IOException {
+        var list = new Rpc<>(
+                EtcdLeases.LEASES,
+                MemberListRequest.getDefaultInstance(),
+                leases -> new LeaseList(
+                        leases.getHeader().getRevision(),
+                        since,
+                        leases.getMembersList().stream()
+                                .map(Member::getID)
+                                .sorted()
+                                .toList(),
+                        null));
+        call(node, list, listener::failed, listener::received);
+    }
+
+    private <Q, A> void call(Node node, Rpc<Q, A> rpc, Consumer<StoreException> failed, Continuation then)
+            throws IOException {
+        Receiver receiver = new Receiver() {
+            private boolean responded;
+
+            @Override
+            public void received(byte[] message) throws IOException {
+                responded = true;
+                try {
+                    then.accept(rpc.decoder().apply(rpc.method().parseResponse(new ByteArrayInputStream(message))));
+                } catch (StoreException e) {
+                    failed.accept(e);
+                }
+            }
+
+            @Override
+            public void ended(Status status) {
+                if (!responded) {
+                    failed.accept(error(status));
+                }
+            }
+        };
+        transport
+                .call(node, rpc.method().getFullMethodName(), receiver)
+                .send(rpc.method().streamRequest(rpc.request()).readAllBytes(), true);
+    }
+
+    private static StoreException error(Status status) {
+        return new StoreException(EtcdErrors.kindOf(status), status.getCode() + ": " + status.getDescription(), null);
+    }
+
+    @Override
+    public Watches watches(Node node) {
+        return new WatchCall(node);
+    }
+
+    private record Watch(Changes request, Listener listener) {}
+
+    private final class WatchCall implements Watches, Receiver {
+        private final Node node;
+        private final Map<Long, Watch> open = new TreeMap<>();
+
+        /** The watches that the member has yet to confirm. It does so in order, and a rejection names no watch. */
+        private final Queue<Long> unconfirmed = new ArrayDeque<>();
+
+        private @Nullable Sender sender;
+
+        WatchCall(Node node) {
+            this.node = node;
+        }
+
+        @Override
+        public void create(long id, Changes watch, Listener listener) throws IOException {
+            WatchOptions options = watch.watched();
+            WatchCreateRequest create = options == null
+                    ? GrpcWatchStream.watch(StoreRpcs.FIRST_KEY, StoreRpcs.KEYSPACE_END, 1, false)
+                    : StoreRpcs.filtered(StoreRpcs.watch(options.keys(), 1, options.previous()), options.events());
+            open.put(id, new Watch(watch, listener));
+            unconfirmed.add(id);
+            send(WatchRequest.newBuilder()
+                    .setCreateRequest(create.toBuilder()
+                            .setStartRevision(watch.from())
+                            .setProgressNotify(false)
+                            .mergeUnknownFields(UnknownFields.of(GrpcWatchStream.WATCH_ID_FIELD, id))));
+        }
+
+        @Override
+        public void cancel(long id) throws IOException {
+            open.remove(id);
+            send(WatchRequest.newBuilder()
+                    .setCancelRequest(WatchCancelRequest.newBuilder().setWatchId(id)));
+        }
+
+        @Override
+        public void requestProgress() throws IOException {
+            send(WatchRequest.newBuilder().setProgressRequest(WatchProgressRequest.getDefaultInstance()));
+        }
+
+        private void send(WatchRequest.Builder request) throws IOException {
+            if (sender == null) {
+                sender = transport.call(node, WatchGrpc.getWatchMethod().getFullMethodName(), this);
+            }
+            sender.send(request.build().toByteArray(), false);
+        }
+
+        @Override
+        public void received(byte[] bytes) throws IOException {
+            WatchResponse message = WatchResponse.parseFrom(bytes);
+            long id = message.getCreated() && !unconfirmed.isEmpty() ? unconfirmed.remove() : message.getWatchId();
+            Watch watch = open.get(id);
+            if (id == GrpcWatchStream.ALL_WATCHES) {
+                open.forEach((each, covered) -> {
+                    if (!unconfirmed.contains(each)) {
+                        covered.listener().received(StoreRpcs.toWatchResponse(message, true));
+                    }
+                });
+            } else if (watch != null && message.getCanceled()) {
+                watch.listener().failed(GrpcWatchStream.cancelled(message));
+                // Until the client cancels a compacted watch, etcd reports no progress on its stream.
+                cancel(id);
+            } else if (watch != null
+                    && (!message.getCreated() || watch.request().from() == 0)) {
+                watch.listener().received(StoreRpcs.toWatchResponse(message, true));
+            }
+        }
+
+        @Override
+        public void ended(Status status) {
+            open.values().forEach(watch -> watch.listener().failed(error(status)));
+            open.clear();
+            unconfirmed.clear();
+            sender = null;
+        }
+    }
+}

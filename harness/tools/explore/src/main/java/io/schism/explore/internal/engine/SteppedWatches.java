@@ -1,0 +1,185 @@
+package io.schism.explore.internal.engine;
+
+import io.schism.api.system.SteppedStore;
+import io.schism.api.system.SteppedStore.Watches;
+import io.schism.checkers.store.Entry;
+import io.schism.checkers.store.StoreChecker;
+import io.schism.checkers.store.StoreRequest.Changes;
+import io.schism.checkers.store.StoreResponse;
+import io.schism.checkers.store.StoreResponse.WatchResponse;
+import io.schism.nemesis.control.Node;
+import io.schism.workloads.client.Outcome;
+import io.schism.workloads.client.StoreException;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * The watches of an episode. Those of the schedule share one stream per node. Each node also has an observer: a watch of
+ * all keys on a stream of its own, from which the checker builds its log. Each response is a poll in the history. Not
+ * thread-safe.
+ */
+final class SteppedWatches {
+    private final SteppedStore store;
+    private final StoreHistory history;
+    private final EpisodeLog log;
+    private final Map<Node, Watches> streams = new HashMap<>();
+    private final Map<Node, Watch> observers = new HashMap<>();
+    private final List<Watch> open = new ArrayList<>();
+    private long delivered;
+
+    /** One watch. */
+    final class Watch {
+        final int process = history.newProcess();
+        final Node node;
+        final Changes request;
+        final boolean observer;
+
+        /** The first revision that it covers; 0 until the node has chosen one. */
+        long start;
+
+        /** The first revision that it has not covered. */
+        long next;
+
+        /** Whether it has reported progress since the last request for that. */
+        boolean notified;
+
+        private boolean compacted;
+
+        private Watch(Node node, Changes request, boolean observer) {
+            this.node = node;
+            this.request = request;
+            this.observer = observer;
+            start = request.from();
+            next = start;
+        }
+
+        private void received(StoreResponse response) {
+            List<Entry> events = ((WatchResponse) response).changes();
+            if (start == 0) {
+                start = response.revision() + 1;
+                next = start;
+                return;
+            } else if (request.from() == 0 && next == start && !events.isEmpty()) {
+                // A write can fall between the creation of the watch and its confirmation.
+                next = Math.min(next, events.get(0).modRevision());
+            }
+            notified |= events.isEmpty();
+            react(
+                    events.isEmpty()
+                            ? "reports progress to revision " + response.revision()
+                            : "delivers revisions "
+                                    + events.stream()
+                                            .map(Entry::modRevision)
+                                            .distinct()
+                                            .toList());
+            if (!events.isEmpty() || response.revision() >= next) {
+                history.succeeded(process, node, poll(), response);
+                if (request.watched() == null && next <= delivered + 1) {
+                    delivered = Math.max(delivered, response.revision());
+                }
+                next = Math.max(next, response.revision() + 1);
+            }
+        }
+
+        private void failed(StoreException error) {
+            open.remove(this);
+            compacted = error.kind() == StoreException.Kind.COMPACTED;
+            react(compacted ? "is compacted" : "ends");
+            Changes poll = poll();
+            Map<String, Object> value = new LinkedHashMap<>(poll.json());
+            if (error.compactRevision() > 0) {
+                value.put(StoreChecker.COMPACT_REVISION, error.compactRevision());
+            }
+            history.completed(process, node, poll, Outcome.of(error, true).withValue(value));
+        }
+
+        private Changes poll() {
+            Changes poll = new Changes(next, next == request.from(), 0, 0, request.watched());
+            history.invoked(process, node, poll);
+            return poll;
+        }
+
+        private void react(String reaction) {
+            if (!observer) {
+                log.reacted("watch " + reaction);
+            }
+        }
+    }
+
+    SteppedWatches(SteppedStore store, StoreHistory history, EpisodeLog log) {
+        this.store = store;
+        this.history = history;
+        this.log = log;
+    }
+
+    /** Returns the revision up to which the checker's log has no gap. */
+    long delivered() {
+        return delivered;
+    }
+
+    /** Returns the open watches of a node, oldest first. */
+    List<Watch> at(Node node) {
+        return open.stream().filter(watch -> watch.node.equals(node)).toList();
+    }
+
+    /** Like {@link #at}, without the observer. */
+    List<Watch> scheduledAt(Node node) {
+        return at(node).stream().filter(watch -> !watch.observer).toList();
+    }
+
+    /**
+     * Opens an observer at a node that has started, or whose observer was compacted, and returns whether it did.
+     *
+     * @param compacted the highest revision that may have been compacted
+     */
+    boolean observe(Node node, long compacted) throws IOException {
+        Watch last = observers.get(node);
+        if (last != null && !(last.compacted && last.next <= delivered)) {
+            return false;
+        }
+        // After a restart, it repeats all events that the node has recovered.
+        Watch observer = new Watch(node, new Changes((last == null ? compacted : delivered) + 1, false), true);
+        observers.put(node, observer);
+        create(observer, store.watches(node));
+        return true;
+    }
+
+    /** Lets {@link #observe} try again where it was rejected, as by a learner that may have been promoted since. */
+    void forgetEndedObservers() {
+        observers.values().retainAll(open);
+    }
+
+    void create(Node node, Changes request) throws IOException {
+        create(new Watch(node, request, false), stream(node));
+    }
+
+    private void create(Watch watch, Watches stream) throws IOException {
+        open.add(watch);
+        stream.create(watch.process, watch.request, history.listener(watch.process, watch::received, watch::failed));
+    }
+
+    void cancel(Watch watch) throws IOException {
+        open.remove(watch);
+        stream(watch.node).cancel(watch.process);
+    }
+
+    void requestProgress(Node node) throws IOException {
+        at(node).forEach(watch -> watch.notified = false);
+        stream(node).requestProgress();
+    }
+
+    private Watches stream(Node node) {
+        return streams.computeIfAbsent(node, store::watches);
+    }
+
+    /** Ends the watches of a node that has stopped. */
+    void abandon(Node node) {
+        open.removeAll(at(node));
+        streams.remove(node);
+        observers.remove(node);
+    }
+}

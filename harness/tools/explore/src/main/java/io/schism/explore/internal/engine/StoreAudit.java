@@ -1,0 +1,180 @@
+package io.schism.explore.internal.engine;
+
+import io.schism.checkers.Anomaly;
+import io.schism.checkers.spi.Formats;
+import io.schism.checkers.store.Entry;
+import io.schism.checkers.store.KeyRange;
+import io.schism.checkers.store.StoreRequest;
+import io.schism.checkers.store.StoreRequest.Get;
+import io.schism.checkers.store.StoreRequest.ListLeases;
+import io.schism.checkers.store.StoreRequest.Part;
+import io.schism.checkers.store.StoreRequest.Revoke;
+import io.schism.checkers.store.StoreResponse.GetResult;
+import io.schism.explore.internal.engine.SteppedWatches.Watch;
+import io.schism.explore.internal.engine.StoreClients.Call;
+import io.schism.explore.internal.schedule.ScheduleStep;
+import io.schism.explore.internal.schedule.StepKind;
+import io.schism.nemesis.control.Node;
+import io.schism.workloads.client.RevisionedStore.Feature;
+import io.schism.workloads.client.RevisionedStore.LeaseStore;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * The part of {@code settle} and {@code heal} that concerns the store. It runs while all messages are delivered. A node that serves no
+ * reads is left to {@link FinalHeal}. Not thread-safe.
+ */
+final class StoreAudit {
+    /** How many heartbeat intervals a response or an event may take. */
+    private static final int MAX_ROUNDS = 10;
+
+    /** For how long a key may outlive its TTL under one leader. Pending keep-alives end well within this time. */
+    private static final Duration EXPIRY_SLACK = Duration.ofSeconds(20);
+
+    private static final int MAX_REVOCATIONS = 3;
+    private static final KeyRange ALL = KeyRange.from("!");
+
+    private final Stepper stepper;
+    private final SteppedCluster cluster;
+    private final StoreClients store;
+
+    StoreAudit(Stepper stepper, SteppedCluster cluster, StoreClients store) {
+        this.stepper = stepper;
+        this.cluster = cluster;
+        this.store = store;
+    }
+
+    /** Reads the data and the leases of every member, and waits for its watches. Writes nothing, because a write can repair both. */
+    void inspect() throws IOException {
+        store.watches.forgetEndedObservers();
+        Map<SteppedNode, Call> reads = new LinkedHashMap<>();
+        for (SteppedNode node : stepper.running()) {
+            if (!node.removalRequested) {
+                reads.put(node, execute(node, new Get(ALL, 0, 0, null, Part.ENTRIES, true)));
+            }
+        }
+        for (int round = 0; round < MAX_ROUNDS && !reads.values().stream().allMatch(Call::ended); round++) {
+            round();
+        }
+        for (Map.Entry<SteppedNode, Call> read : reads.entrySet()) {
+            if (read.getValue().response.isPresent()) {
+                awaitWatches(read.getKey(), read.getValue().response.get().revision());
+                // Both are linearizable, so they show what the node has lost.
+                var unused = execute(read.getKey(), has(Feature.LEASE_LISTS) ? new ListLeases(0) : new Get(ALL));
+            }
+        }
+    }
+
+    /** Ends the leases, and inspects the members. */
+    void conclude() throws IOException {
+        endLeases();
+        inspect();
+    }
+
+    /** Waits for the short leases to expire, and revokes some others, which shows the keys that each member has attached to them. */
+    private void endLeases() throws IOException {
+        if (!store.support().has(LeaseStore.class)) {
+            return;
+        }
+        long start = cluster.elapsed();
+        int elections = cluster.log.elections();
+        while (!stepper.ended() && cluster.log.elections() == elections) {
+            SteppedNode leader = stepper.running().stream()
+                    .filter(SteppedNode::leads)
+                    .max(Comparator.comparingLong(node -> node.state().term()))
+                    .orElse(stepper.runningOrAll().get(0));
+            List<Entry> leased = execute(leader, new Get(ALL)).response.stream()
+                    .flatMap(found -> ((GetResult) found).entries().stream())
+                    .filter(entry -> entry.lease() > 0)
+                    .toList();
+            Optional<Entry> due = leased.stream()
+                    .filter(entry -> stepper.shape().kind().sharedClock()
+                            && store.ttl(entry.lease()).compareTo(EXPIRY_SLACK) < 0)
+                    .findFirst();
+            Duration waited = Duration.ofNanos(cluster.elapsed() - start);
+            if (due.isEmpty()) {
+                for (long lease : leased.stream()
+                        .map(Entry::lease)
+                        .distinct()
+                        .limit(MAX_REVOCATIONS)
+                        .toList()) {
+                    var unused = execute(leader, new Revoke(lease));
+                }
+                return;
+            } else if (waited.compareTo(store.ttl(due.get().lease()).plus(EXPIRY_SLACK)) > 0) {
+                store.history.violated(
+                        Anomaly.of("lease-never-expired"),
+                        leader.name(),
+                        "Lease never expired: lease " + due.get().lease() + " (TTL="
+                                + store.ttl(due.get().lease()).toSeconds() + " s) had no keep-alive for "
+                                + Formats.duration(waited.toNanos()) + " under one leader, but " + leader.name()
+                                + " still returned its key " + due.get().key());
+                return;
+            }
+            round();
+        }
+    }
+
+    /** Requires the watches of a node to reach a revision that it has returned, and to report their progress on request. */
+    private void awaitWatches(SteppedNode node, long revision) throws IOException {
+        Node name = node.name();
+        for (Watch watch : store.watches.scheduledAt(name)) {
+            // A watch of a future revision holds back the progress of its whole stream.
+            if (watch.start > revision) {
+                cluster.prompt(node, () -> store.watches.cancel(watch));
+            }
+        }
+        for (int round = 0; !stepper.ended() && !store.watches.at(name).isEmpty(); round++) {
+            boolean asked = stepper.perform(ScheduleStep.of(StepKind.PROGRESS, name));
+            List<Watch> watches = store.watches.at(name);
+            // An empty store may be at revision 1, which has no event.
+            Optional<Watch> behind = watches.stream()
+                    .filter(watch -> (watch.request.watched() == null || (asked && watch.notified))
+                            && revision > 1
+                            && watch.next <= revision)
+                    .findFirst();
+            boolean ignored = asked && watches.stream().anyMatch(watch -> !watch.observer && !watch.notified);
+            if ((behind.isEmpty() && !ignored) || round == MAX_ROUNDS) {
+                store.history.checked(asked ? "watch-progress" : "watch-catch-up");
+                String period = " in " + Formats.count(round, "heartbeat interval")
+                        + ", although it had returned revision " + revision + " to a read";
+                if (behind.isPresent()) {
+                    store.history.violated(
+                            Anomaly.of("watch-stuck"),
+                            name,
+                            "Watch stuck: " + name + " delivered nothing after revision " + (behind.get().next - 1)
+                                    + " to \"" + behind.get().request + "\"" + period);
+                } else if (ignored) {
+                    store.history.violated(
+                            Anomaly.of("progress-stuck"),
+                            name,
+                            "Watch progress stuck: " + name + " responded to no progress request" + period);
+                }
+                return;
+            }
+            round();
+        }
+    }
+
+    private boolean has(Feature feature) {
+        return store.support().features().contains(feature);
+    }
+
+    private Call execute(SteppedNode node, StoreRequest request) throws IOException {
+        Call call = store.execute(node, request);
+        stepper.drain();
+        return call;
+    }
+
+    private void round() throws IOException {
+        for (SteppedNode node : stepper.running()) {
+            stepper.perform(ScheduleStep.of(stepper.longestTick(), node.name()));
+        }
+        stepper.drain();
+    }
+}

@@ -1,0 +1,54 @@
+package io.schism.explore.internal.search;
+
+import io.schism.api.system.LockStep;
+import io.schism.explore.internal.engine.StoreLimits;
+import io.schism.explore.internal.schedule.EpisodeKind;
+import io.schism.explore.internal.schedule.StepKind;
+import io.schism.workloads.client.RevisionedStore.LeaseStore;
+import io.schism.workloads.spi.RequestSource.Family;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.random.RandomGenerator;
+
+/**
+ * What the episodes of a search concentrate on. Whatever is empty is drawn for each episode. Immutable.
+ *
+ * @param workload the value of {@code --workload}
+ * @param requests the families of store requests to send most often
+ * @param steps the kinds of step that every episode takes
+ */
+public record SearchFocus(Optional<String> workload, Set<Family> requests, Set<StepKind> steps) {
+    /** The default mix. */
+    public static final SearchFocus NONE = of(Optional.empty());
+
+    /** Throws an {@link IllegalArgumentException} if lock-step has no such workload. */
+    public SearchFocus {
+        if (!workload.stream().allMatch(Set.of(EpisodeKind.STORE, EpisodeKind.LIST_APPEND)::contains)) {
+            throw new IllegalArgumentException("--workload " + workload.orElseThrow()
+                    + " does not run in lock-step; use store or list-append, or schism test");
+        }
+        requests = Set.copyOf(requests);
+        steps = Set.copyOf(steps);
+    }
+
+    /** Returns the mix of one workload, or of all. */
+    public static SearchFocus of(Optional<String> workload) {
+        return new SearchFocus(workload, Set.of(), Set.of());
+    }
+
+    /** Throws an {@link IllegalArgumentException} if the servers lack the workload. */
+    public void requireSupport(LockStep.Servers servers) {
+        StoreLimits.require(servers, new EpisodeKind(workload.equals(Optional.of(EpisodeKind.STORE)), true), List.of());
+    }
+
+    /** Independent clocks allow more orders of timeouts, so an episode shares one only for the sake of leases. */
+    EpisodeKind draw(LockStep.Servers servers, RandomGenerator random) {
+        boolean store = servers.storeSupport().isPresent()
+                && workload.map(EpisodeKind.STORE::equals).orElseGet(() -> random.nextInt(3) == 0);
+        boolean leases = store && servers.storeSupport().orElseThrow().has(LeaseStore.class);
+        return new EpisodeKind(
+                store,
+                servers.needsSharedClock() || (leases && (requests.contains(Family.LEASE) || random.nextInt(4) > 0)));
+    }
+}

@@ -1,0 +1,180 @@
+package io.schism.explore.internal.search;
+
+import io.schism.checkers.store.KeyRange;
+import io.schism.checkers.store.StoreRequest;
+import io.schism.checkers.store.StoreRequest.Get;
+import io.schism.checkers.store.StoreRequest.KeepAlive;
+import io.schism.checkers.store.StoreRequest.Part;
+import io.schism.explore.internal.engine.HeldMessages.Held;
+import io.schism.explore.internal.engine.SteppedNode;
+import io.schism.explore.internal.engine.Stepper;
+import io.schism.explore.internal.engine.StoreClients;
+import io.schism.explore.internal.engine.StoreHistory;
+import io.schism.explore.internal.schedule.EpisodeKind;
+import io.schism.explore.internal.schedule.RequestText;
+import io.schism.explore.internal.schedule.ScheduleStep;
+import io.schism.explore.internal.schedule.StepKind;
+import io.schism.nemesis.control.Node;
+import io.schism.workloads.WorkloadOptions;
+import io.schism.workloads.catalog.Workloads;
+import io.schism.workloads.spi.RequestSource;
+import io.schism.workloads.spi.RequestSource.Family;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * Sends store requests between the steps of a {@link Policy}, and mostly lets them complete, so that its faults meet data,
+ * watches and leases. Like {@link StepWeights}, it concentrates on one family of requests. Not thread-safe.
+ */
+final class StoreTraffic {
+    private static final int MAX_DELIVERIES = 16;
+
+    /** A longer request would make the schedule unreadable. */
+    private static final int MAX_CHARACTERS = 1_000;
+
+    /** Sets the numbers in a continuation apart from those of the steps that it follows. */
+    private static final long FIRST_OF_CONTINUATION = 10_001;
+
+    private final Policy policy;
+    private final Stepper cluster;
+    private final StoreClients store;
+    private final RequestSource requests;
+
+    /** Each family appears as often as its weight says. */
+    private final List<Family> families = new ArrayList<>(List.of(Family.WRITE));
+
+    private final List<String> writes = new ArrayList<>();
+    private final Map<Node, Integer> rebuildsSeen = new HashMap<>();
+    private final double persistence;
+    private final double atLeader;
+    private final double waits;
+    private final double retries;
+    private final double slowState;
+    private int learned;
+
+    /** Creates traffic that concentrates on some families, or on a random one if the set is empty. */
+    StoreTraffic(Policy policy, Stepper cluster, StoreClients store, Set<Family> focus) {
+        this.policy = policy;
+        this.cluster = cluster;
+        this.store = store;
+        boolean sharedClock = cluster.shape().kind().sharedClock();
+        WorkloadOptions options = WorkloadOptions.builder()
+                .nodes(1)
+                .seed(policy.random.nextLong())
+                .capabilities(store.support().capabilities())
+                .extras(store.support().features())
+                .build();
+        requests = ((RequestSource.Factory) Workloads.named(EpisodeKind.STORE))
+                .requests(options, cluster.length() == 0 ? 1 : FIRST_OF_CONTINUATION, sharedClock);
+        Family main = sharedClock && policy.chance(0.6)
+                ? Family.LEASE
+                : policy.anyOf(List.of(Family.WRITE, Family.READ, Family.WATCH, Family.WATCH));
+        for (Family family : Family.values()) {
+            boolean focused = focus.isEmpty() ? family == main : focus.contains(family);
+            if (requests.supports(family) && (focused || policy.chance(0.6))) {
+                // The life of a lease takes several requests.
+                families.addAll(Collections.nCopies(!focused ? 1 : family == Family.LEASE ? 12 : 3, family));
+            }
+        }
+        if (main != Family.LEASE) {
+            families.add(Family.WRITE);
+        }
+        persistence = policy.oneOf(0.7, 0.9, 0.97);
+        atLeader = policy.oneOf(0.1, 0.5);
+        waits = policy.oneOf(0.1, 0.25);
+        retries = store.support().retryWindow().isPresent() ? policy.oneOf(0, 0.15, 0.4) : 0;
+        slowState = policy.oneOf(0, 0.15, 0.3);
+    }
+
+    /** Applies some steps, while the episode is shorter than the given length. */
+    void next(int length) throws IOException {
+        for (SteppedNode node : cluster.running()) {
+            // Later writes would cover what its recovery got wrong.
+            if (node.rebuilds() > rebuildsSeen.getOrDefault(node.name(), 0)) {
+                cluster.apply(ScheduleStep.of(StepKind.REQUEST, node.name())
+                        .with(RequestText.format(new Get(KeyRange.from("k"), 0, 0, null, Part.ENTRIES, true))));
+            }
+            rebuildsSeen.put(node.name(), node.rebuilds());
+        }
+        while (cluster.length() < length && !cluster.ended() && policy.chance(policy.hasLeader() ? persistence : 0.3)) {
+            act(policy.anyNode(atLeader, node -> node.leads() && !node.holdsStateSyncs())
+                    .name());
+            if (policy.chance(0.9)) {
+                deliver();
+            }
+        }
+    }
+
+    private void act(Node node) throws IOException {
+        if (policy.chance(slowState)) {
+            toggleStateSyncs(policy.anyNode(0.5, SteppedNode::leads).name());
+        }
+        if (policy.chance(waits)) {
+            policy.apply(
+                    cluster.shape().kind().sharedClock() && policy.chance(0.6) ? StepKind.PAUSE : StepKind.TICK, node);
+        } else if (store.watchesAt(node) && policy.chance(0.2)) {
+            policy.apply(policy.chance(0.2) ? StepKind.CANCEL : StepKind.PROGRESS, node);
+        } else if (!writes.isEmpty() && policy.chance(retries)) {
+            int age = (int) (3 * policy.random.nextExponential()) % writes.size();
+            cluster.apply(ScheduleStep.of(
+                            StepKind.RETRY,
+                            policy.anyNode(0.9, SteppedNode::leads).name())
+                    .with(writes.get(writes.size() - 1 - age)));
+        } else {
+            send(node);
+        }
+    }
+
+    /** Slows down the state machine of one node at a time. Its next periodic sync blocks. */
+    private void toggleStateSyncs(Node node) throws IOException {
+        Optional<SteppedNode> slow =
+                cluster.running().stream().filter(SteppedNode::holdsStateSyncs).findFirst();
+        if (slow.isPresent()) {
+            if (policy.chance(0.5)) {
+                policy.apply(StepKind.SYNC, slow.get().name());
+            }
+        } else if (cluster.apply(ScheduleStep.of(StepKind.HOLD_SYNC, node).with("state"))
+                .isPresent()) {
+            policy.apply(StepKind.TICK, node);
+        }
+    }
+
+    private void send(Node node) throws IOException {
+        for (; learned < store.exchanges().size(); learned++) {
+            StoreHistory.Exchange exchange = store.exchanges().get(learned);
+            requests.succeeded(exchange.request(), exchange.response());
+        }
+        StoreRequest request = store.fit(requests.next(policy.anyOf(families)));
+        String text = RequestText.format(request);
+        if (text.length() > MAX_CHARACTERS) {
+            return;
+        }
+        boolean repeatable = request.readOnly() || request instanceof KeepAlive;
+        if (repeatable && policy.chance(0.4)) {
+            // One of them may lag.
+            for (SteppedNode each : cluster.running()) {
+                cluster.apply(ScheduleStep.of(StepKind.REQUEST, each.name()).with(text));
+            }
+        } else if (cluster.apply(ScheduleStep.of(StepKind.REQUEST, node).with(text))
+                        .isPresent()
+                && !repeatable) {
+            writes.add(text);
+        }
+    }
+
+    private void deliver() throws IOException {
+        for (int i = 0; i < MAX_DELIVERIES && !cluster.ended(); i++) {
+            List<Held> heads = policy.network.deliverable();
+            if (heads.isEmpty()) {
+                return;
+            }
+            cluster.apply(cluster.messages().stepFor(policy.anyOf(heads)));
+        }
+    }
+}
