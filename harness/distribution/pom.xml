@@ -262,9 +262,7 @@
               <crossModule>true</crossModule>
               <targetClasses>
                 <param>io.schism.core.internal.recognition.*</param>
-                <param>io.schism.api.bugs.CauseSymptom</param>
-                <param>io.schism.etcd.internal.bugs.EtcdSymptom</param>
-                <param>io.schism.etcd.internal.bugs.LeaseSymptom</param>
+                <param>io.schism.etcd.internal.bugs.LeaseMatchers</param>
               </targetClasses>
               <targetTests>
                 <param>io.schism.distribution.bugs.*RecognitionTest</param>

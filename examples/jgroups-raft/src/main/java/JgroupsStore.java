@@ -1,6 +1,3 @@
-import io.schism.api.bugs.KnownBug;
-import io.schism.api.bugs.KnownBugs;
-import io.schism.api.bugs.Signature;
 import io.schism.api.process.ProcessNode;
 import io.schism.api.process.StateMachineCluster;
 import io.schism.api.system.ElectionTimeout;
@@ -18,12 +15,9 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /** Tells Schism how to start a {@link JgroupsNode}. The base class supplies the client. */
-public class JgroupsStore extends StateMachineCluster implements ElectionTimeout, KnownBugs, EmbeddedLibrary {
+public class JgroupsStore extends StateMachineCluster implements ElectionTimeout, EmbeddedLibrary {
     /** In lock-step, the interval of heartbeats and resends, and how many of them a follower waits for its leader. */
     static final int TICK_MS = 1000, SUSPECT_TICKS = 2;
-
-    private static final String SHORT_RUN = "--system jgroups-store --workload store --concurrency 8n --rate 100"
-            + " --time-limit 12s --plan builtin:isolate-jgroups-leader";
 
     @Override
     protected List<String> command(ProcessNode node, List<ProcessNode> all) {
@@ -107,7 +101,7 @@ public class JgroupsStore extends StateMachineCluster implements ElectionTimeout
         return Quorums.majorities(Quorums.Changes.ON_APPLY);
     }
 
-    // Everything below is optional. It adds coverage, and lets Schism recognize and reproduce a known bug.
+    // Everything below is optional. It adds coverage, and the version that META-INF/schism/bugs refers to.
 
     @Override
     public Optional<String> snapshotInstalledMarker() {
@@ -119,19 +113,5 @@ public class JgroupsStore extends StateMachineCluster implements ElectionTimeout
     protected String version() {
         Matcher jar = Pattern.compile("jgroups-raft-(\\d[\\w.]*)\\.jar").matcher(classPath());
         return jar.find() ? jar.group(1) : "";
-    }
-
-    @Override
-    public List<KnownBug> knownBugs() {
-        return List.of(KnownBug.entry("jgroups-lost-writes", "jgroups-raft 1.1.4, get()", "partition of the leader")
-                .breaks("durability of acknowledged writes", """
-                        A read-only request makes the leader commit its next pending entry without a majority. An \
-                        isolated leader therefore acknowledges writes that the next leader does not have. The control \
-                        run sends reads through the log""")
-                .recognizedBy(Signature.of(new MinorityCommit(), Map.of("read", "get"))
-                        .seenIn("1.1.4"))
-                .reproduction(SHORT_RUN)
-                .control(SHORT_RUN + " --set read=logged")
-                .reproduced(3, 3, 45));
     }
 }

@@ -1,5 +1,3 @@
-import io.schism.api.bugs.KnownBug;
-import io.schism.api.bugs.KnownBugs;
 import io.schism.api.process.LeadershipTransfer;
 import io.schism.api.process.ProcessNode;
 import io.schism.api.process.Reconfigurable;
@@ -14,10 +12,7 @@ import java.util.stream.Collectors;
 
 /** Tells Schism how to start a {@link JraftNode}. The base class supplies the client. */
 public class JraftStore extends StateMachineCluster
-        implements ElectionTimeout, Reconfigurable, LeadershipTransfer, SnapshotTrigger, KnownBugs, EmbeddedLibrary {
-    private static final String SHORT_RUN =
-            "--system jraft-store --set election-ms=5000 --rate 100 --time-limit 18s --plan builtin:";
-
+        implements ElectionTimeout, Reconfigurable, LeadershipTransfer, SnapshotTrigger, EmbeddedLibrary {
     @Override
     protected List<String> command(ProcessNode node, List<ProcessNode> all) {
         return List.of(
@@ -55,7 +50,7 @@ public class JraftStore extends StateMachineCluster
         return Duration.ofMillis(Long.parseLong(setting("election-ms")));
     }
 
-    // Everything below is optional. It enables lock-step and more faults, and lets Schism reproduce two known bugs.
+    // Everything below is optional. It enables lock-step and more faults.
 
     @Override
     public Class<EmbeddedJraft> nodeClass() {
@@ -104,30 +99,6 @@ public class JraftStore extends StateMachineCluster
     @Override
     protected List<String> snapshotFiles() {
         return List.of("glob:snapshot/snapshot_*/keys");
-    }
-
-    /** Returns the bugs that {@code schism replay} reproduces. Their plans are in {@code META-INF/schism/plans}. */
-    @Override
-    public List<KnownBug> knownBugs() {
-        return List.of(
-                KnownBug.entry(
-                                "jraft-reads-while-replacing",
-                                "SOFAJRaft 1.4.1, default reads",
-                                "partition, member replacement")
-                        .breaks("linearizable reads", """
-                                While a member is replaced in a single configuration change, the leader confirms its \
-                                leadership with the new configuration only. Two members of the old configuration may \
-                                already have elected another leader. The control run does not change the membership""")
-                        .reproduction(SHORT_RUN + "replace-during-partition")
-                        .control(SHORT_RUN + "partition-new-leader")
-                        .reproduced(4, 5, 26),
-                KnownBug.entry("jraft-lease-reads", "SOFAJRaft 1.4.1, lease reads", "partition, quick restart")
-                        .breaks("linearizable lease reads", """
-                                A follower that has just restarted does not know the current leader and grants its \
-                                vote immediately, so a new leader is elected before the old leader's lease expires""")
-                        .reproduction(SHORT_RUN + "quick-restart --set read=lease")
-                        .control(SHORT_RUN + "quick-restart")
-                        .reproduced(2, 5, 27));
     }
 
     private static String addresses(List<ProcessNode> nodes) {

@@ -87,6 +87,14 @@ public final class ViolationCollector {
         collect(new Evidence(anomaly, message, message, List.of(), details, null).withNodes(nodes));
     }
 
+    /** Records a violation in the state of some nodes, which was observed at a time in nanoseconds. */
+    public void addOnNodes(Anomaly anomaly, String message, List<String> nodes, Record details, long time) {
+        collect(new Evidence(anomaly, message, message, List.of(), details, null)
+                .withNodes(nodes)
+                .withTime(time));
+        observedAt(time);
+    }
+
     private void collect(Evidence violation) {
         Anomaly anomaly = violation.anomaly();
         if (!certain.test(violation)) {

@@ -1,7 +1,6 @@
 package io.schism.checkers.raft;
 
 import io.schism.checkers.raft.RaftMessage.LogEntry;
-import io.schism.checkers.raft.RaftRule.Deviation;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -20,13 +19,10 @@ public sealed interface RaftEvent {
      *
      * @param epoch changes when the cluster is replaced, as by a restore. An event that repeats the epoch is ignored.
      * @param quorums how the members form quorums and change the voters
-     * @param deviations how this implementation is known to break the rules
      */
-    record Bootstrapped(long time, long epoch, List<String> voters, Quorums quorums, List<Deviation> deviations)
-            implements RaftEvent {
+    record Bootstrapped(long time, long epoch, List<String> voters, Quorums quorums) implements RaftEvent {
         public Bootstrapped {
             voters = List.copyOf(voters);
-            deviations = List.copyOf(deviations);
         }
     }
 

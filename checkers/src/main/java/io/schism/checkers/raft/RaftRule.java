@@ -1,8 +1,6 @@
 package io.schism.checkers.raft;
 
-import java.util.List;
 import java.util.Locale;
-import java.util.stream.Stream;
 
 /**
  * A safety rule of Raft that can be checked from outside. Sources are Ongaro and Ousterhout, <i>In Search of an
@@ -59,82 +57,5 @@ public enum RaftRule {
     /** Returns the rule and its source as one sentence. */
     public String describe() {
         return statement + " (Raft " + source + ").";
-    }
-
-    /**
-     * A known way in which a release, or one of its settings, breaks a rule. Violations of the rule in other
-     * circumstances are still reported as new. A violation of another rule belongs to the deviation only if the trace
-     * shows that it follows from one, as a second leader follows from a second vote.
-     *
-     * @param name the name of the known bug or of its report
-     * @param excused whether its violations leave the verdict alone; see {@link #suspected}
-     */
-    public record Deviation(String name, RaftRule rule, Circumstance circumstance, boolean excused) {
-        /** Creates a deviation that is excused. */
-        public Deviation(String name, RaftRule rule, Circumstance circumstance) {
-            this(name, rule, circumstance, true);
-        }
-
-        /**
-         * Returns this deviation for a build that is not known to have it, such as a patched release. Its violations
-         * are named after it, but fail the run unless a baseline accepts them.
-         */
-        public Deviation suspected() {
-            return new Deviation(name, rule, circumstance, false);
-        }
-
-        /** Returns one deviation for each of the rules. */
-        public static List<Deviation> of(String name, Circumstance circumstance, RaftRule... rules) {
-            return Stream.of(rules)
-                    .map(rule -> new Deviation(name, rule, circumstance))
-                    .toList();
-        }
-    }
-
-    /** What distinguishes a violation from others of the same rule. */
-    public enum Circumstance {
-        /** Matches every violation. */
-        ANY,
-        /** The unsynced data was written before the member's restart. */
-        RECOVERED,
-        /**
-         * The unsynced entry replaces one that the member had written; or the member acts on an earlier configuration,
-         * and got its latest one in an append that replaced entries.
-         */
-        TRUNCATED,
-        /**
-         * The member restarted from a snapshot, has appended nothing after it, and acts as if its log still had the
-         * replaced entries that followed the snapshot's index.
-         */
-        RESURRECTED,
-        /**
-         * The member acts on an earlier configuration, and got an append or a snapshot from before its latest one after
-         * that one; or it acts on an overwritten configuration of the former leader that sent its last snapshot.
-         */
-        LATE_MESSAGE,
-        /**
-         * The entry reached the member during its own campaign, and was acknowledged only after its vote or after a
-         * conflicting entry of a later term.
-         */
-        CAMPAIGNING,
-        /** The member installed a snapshot over a longer, conflicting log, or over the conflicting change that it acts on. */
-        OVERLAPPING_SNAPSHOT,
-        /** The member sent the term in a rejection, or in a heartbeat response while its vote for itself awaited a sync. */
-        CANDIDATE_RESPONSE,
-        /** The read index, or the membership change, is the leader's first entry of its term. */
-        NEW_LEADER,
-        /** A quorum had reported the read index as committed, so it may have confirmed an earlier read. */
-        CONFIRMED_EARLIER,
-        /** While the request was pending, the leader received a retry of a request that it had already answered. */
-        RETRIED,
-        /** The read index misses a commit of a later term. */
-        STALE_LEADER,
-        /** The member lost power after it sent the term or vote that it forgot. */
-        POWER_LOSS;
-
-        /** Returns the name in traces, such as {@code power-loss}. */
-        public String id() {
-            return name().toLowerCase(Locale.ROOT).replace('_', '-');
-        }
     }
 }

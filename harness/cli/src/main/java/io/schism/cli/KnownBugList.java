@@ -1,14 +1,15 @@
 package io.schism.cli;
 
-import io.schism.api.bugs.KnownBug;
-import io.schism.api.bugs.KnownBug.Expected;
 import io.schism.api.bugs.KnownBugs;
 import io.schism.checkers.spi.Formats;
 import io.schism.cli.spi.console.UsageException;
 import io.schism.core.spi.plugin.Plugins;
+import io.schism.results.spec.KnownBug;
 import io.schism.results.spec.TestSpec;
 import io.schism.results.spi.report.CommandLine;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.Collectors;
@@ -28,65 +29,58 @@ record KnownBugList(Plugins plugins, List<String> globalOptions) {
      */
     String text(Optional<String> name) {
         List<KnownBug> bugs = plugins.systems().stream()
-                .flatMap(system -> KnownBugs.of(system).knownBugs().stream())
+                .flatMap(system -> KnownBugs.listedBy(system).stream())
                 .toList();
         if (name.isEmpty()) {
             return listing(bugs);
         }
         return details(bugs.stream()
-                .filter(bug ->
-                        List.of(bug.name(), TestSpec.BUILTIN + bug.name()).contains(name.get()))
+                .filter(bug -> List.of(bug.id(), TestSpec.BUILTIN + bug.id()).contains(name.get()))
                 .findFirst()
                 .orElseThrow(() -> new UsageException("there is no bug " + name.get()
                         + "; add the --plugin that describes it, or see schism replay --list")));
     }
 
     private String details(KnownBug bug) {
-        return String.join(
-                "\n",
-                bug.name() + ": " + bug.software() + (bug.documented() ? " (documented behavior, not a bug)" : ""),
-                "  guarantee     " + bug.guarantee(),
-                "  cause         " + bug.explanation(),
-                "  reported      " + (bug.upstream().isEmpty() ? "no" : String.join(", ", bug.upstream())),
-                "  needs         " + bug.requirements(),
-                "  fault         " + bug.fault(),
-                "  expected      " + (bug.expected() == Expected.SUSPECTED ? "valid or invalid" : "invalid")
-                        + " within " + bug.attempts() + (bug.attempts() == 1 ? " run" : " runs"),
-                "  measured      " + bug.measured().describe(),
-                "  reproduce     " + command(bug, bug.reproduction()),
-                "  control run   " + command(bug, bug.control()),
-                "");
+        Map<String, String> rows = new LinkedHashMap<>();
+        rows.put("symptom", bug.reason());
+        rows.put("details", bug.description());
+        rows.put("reported", bug.issue());
+        rows.put("workaround", bug.workaround());
+        rows.put("standalone", bug.standalone());
+        rows.put("reproduced", bug.reproduced());
+        bug.reproducer().filter(test -> test.inlinePlan().isEmpty()).ifPresent(test -> {
+            rows.put("reproduce", command(test));
+            bug.control()
+                    .filter(control -> control.inlinePlan().isEmpty())
+                    .ifPresent(control -> rows.put("control run", command(test.overriddenBy(control))));
+        });
+        rows.values().removeIf(String::isEmpty);
+        StringBuilder text = new StringBuilder(
+                bug.id() + ": " + bug.software() + (bug.documented() ? " (documented behavior, not a bug)\n" : "\n"));
+        rows.forEach((label, value) -> text.append("  %-13s %s\n".formatted(label, value)));
+        return text.toString();
     }
 
-    /** Returns the command line of a run. It names the plug-in of this invocation if that provides the system. */
-    private String command(KnownBug bug, TestSpec test) {
-        if (Plugins.installed().systemNames().contains(bug.system())) {
-            return bug.command(test);
-        }
+    /** Returns the command line of a run. It names the plug-ins of this invocation. */
+    private String command(TestSpec test) {
         return CommandLine.schism(Stream.of(globalOptions(), List.of("test"), test.arguments())
                 .flatMap(List::stream)
                 .toList());
     }
 
     private static String listing(List<KnownBug> entries) {
-        String documented = entries.stream()
-                .filter(KnownBug::documented)
-                .map(KnownBug::name)
-                .collect(Collectors.joining(", "));
-        return table(entries.stream().filter(entry -> !entry.documented()).toList())
-                + (documented.isEmpty()
-                        ? ""
-                        : "\nDocumented behavior that replay builtin:NAME also reproduces: " + documented + "\n");
-    }
-
-    private static String table(List<KnownBug> bugs) {
+        String documented =
+                entries.stream().filter(KnownBug::documented).map(KnownBug::id).collect(Collectors.joining(", "));
         List<Function<KnownBug, String>> columns = List.of(
-                KnownBug::name,
+                KnownBug::id,
                 KnownBug::software,
-                KnownBug::workload,
-                KnownBug::fault,
-                bug -> bug.expected().label(),
-                bug -> bug.measured().describe());
-        return Formats.table(List.of("NAME", "SOFTWARE", "WORKLOAD", "FAULT", "EXPECTED", "MEASURED"), bugs, columns);
+                bug -> bug.reproducer().isEmpty() && bug.reproducerFile().isEmpty() ? "none" : bug.reproduced(),
+                KnownBug::reason);
+        return Formats.table(
+                        List.of("NAME", "SOFTWARE", "REPRODUCER", "SYMPTOM"),
+                        entries.stream().filter(entry -> !entry.documented()).toList(),
+                        columns)
+                + (documented.isEmpty() ? "" : "\nDocumented behavior: " + documented + "\n");
     }
 }

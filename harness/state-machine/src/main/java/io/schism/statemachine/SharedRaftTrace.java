@@ -39,7 +39,7 @@ public final class SharedRaftTrace {
      */
     public static SharedRaftTrace open(String member, List<String> voters, Quorums quorums) throws IOException {
         SharedRaftTrace trace = new SharedRaftTrace(System.getenv("SCHISM_RAFT_TRACE"));
-        trace.write(new RaftEvent.Bootstrapped(0, 0, voters, quorums, List.of()));
+        trace.write(new RaftEvent.Bootstrapped(0, 0, voters, quorums));
         trace.write(new RaftEvent.Started(0, member));
         return trace;
     }

@@ -151,6 +151,16 @@ public final class InputValue {
         return lastLine;
     }
 
+    /** Returns the content as strings, lists and maps. */
+    public Object toJson() {
+        if (content instanceof Map) {
+            Map<String, Object> json = new LinkedHashMap<>();
+            members().forEach((name, member) -> json.put(name, member.toJson()));
+            return json;
+        }
+        return isScalar() ? content : items().stream().map(InputValue::toJson).toList();
+    }
+
     public boolean isScalar() {
         return content instanceof String;
     }

@@ -155,7 +155,7 @@ public final class TestKey<T> {
             .byDefault("auto")
             .declare(
                     "Check Raft's rules on peer messages and fsyncs: off, advisory, auto (default; a violation fails the run), "
-                            + "enforce (so does a gap in the check, such as syncs that no FUSE disk shows), or strict (so does a known deviation).");
+                            + "enforce (so does a gap in the check, such as syncs that no FUSE disk shows), or strict (so does a known bug of a release).");
 
     public static final TestKey<String> FAULTS = key(Section.FAULTS, "faults", ValueTypes.JOINED_NAMES)
             .label("LIST")

@@ -8,12 +8,8 @@ import io.schism.checkers.raft.RaftEvent.Written;
 import io.schism.checkers.raft.RaftMessage;
 import io.schism.checkers.raft.RaftMessage.MessageType;
 import io.schism.checkers.raft.RaftRule;
-import io.schism.checkers.raft.RaftRule.Circumstance;
-import io.schism.checkers.raft.RaftRule.Deviation;
 import io.schism.checkers.spi.raft.MemberDisk.Content;
-import io.schism.checkers.spi.raft.ProtocolReport.Harm;
 import io.schism.checkers.spi.raft.RuleTally.Proof;
-import java.util.Optional;
 import java.util.function.Predicate;
 
 /** The rules about syncs, which need the member's disk, and about restarts, which do not. */
@@ -32,17 +28,19 @@ final class DurabilityRules {
         tally.diskObserved(message.from(), member.disk.observed());
         Predicate<Content> hasTerm = content -> content.hasTerm(message.term());
         if (unsynced(RaftRule.TERM_SYNCED, member, hasTerm)) {
-            boolean asCandidate = message.rejected()
-                    || (message.type() == MessageType.HEARTBEAT_RESPONSE
-                            && member.disk.isSyncingVote(message.term(), message.from()));
+
             report(
                     RaftRule.TERM_SYNCED,
                     member,
                     hasTerm,
-                    asCandidate ? Circumstance.CANDIDATE_RESPONSE : Circumstance.ANY,
                     message.from() + " sent term " + message.term(),
                     sent,
-                    new Proof());
+                    new Proof()
+                            .fact("rejection", message.rejected())
+                            .fact(
+                                    "candidateHeartbeat",
+                                    message.type() == MessageType.HEARTBEAT_RESPONSE
+                                            && member.disk.isSyncingVote(message.term(), message.from())));
         }
         Traced highest = member.highestTerm;
         if (highest != null && incarnationOf(sent) < incarnationOf(highest)) {
@@ -58,16 +56,19 @@ final class DurabilityRules {
                         RaftRule.TERM_SURVIVES_RESTART,
                         message.term() >= before.message().term())) {
             tally.report(
-                            RaftRule.TERM_SURVIVES_RESTART,
-                            member.forgot(before, sent),
-                            "%s sent term %s before its restart, and term %s after it"
-                                    .formatted(message.from(), before.message().term(), message.term()),
-                            cite(before)
-                                    .cite(member.powerLoss)
-                                    .cite(member.start)
-                                    .cite(sent)
-                                    .dueTo(before))
-                    .ifPresent(deviation -> tally.blame(sent, deviation));
+                    RaftRule.TERM_SURVIVES_RESTART,
+                    "%s sent term %s before its restart, and term %s after it"
+                            .formatted(message.from(), before.message().term(), message.term()),
+                    cite(before)
+                            .cite(member.powerLoss)
+                            .cite(member.start)
+                            .cite(sent)
+                            .between(member, before, sent)
+                            .fact("rejection", before.message().rejected())
+                            .fact(
+                                    "neverSynced",
+                                    member.disk.neverSynced(content ->
+                                            content.hasTerm(before.message().term()))));
         }
         long previous = highest == null ? 0 : highest.message().term();
         if (message.term() > previous) {
@@ -98,7 +99,6 @@ final class DurabilityRules {
                     RaftRule.VOTE_SYNCED,
                     member,
                     hasVote,
-                    Circumstance.ANY,
                     sent.message().from() + " sent its vote for " + candidate + " in term " + term.number,
                     sent,
                     cite(term.campaigns.get(candidate)));
@@ -115,7 +115,6 @@ final class DurabilityRules {
                 && tally.violated(RaftRule.VOTE_SURVIVES_RESTART, !state.vote().isEmpty())) {
             tally.report(
                     RaftRule.VOTE_SURVIVES_RESTART,
-                    member.lostPowerAfter(vote) ? Circumstance.POWER_LOSS : Circumstance.ANY,
                     "%s voted for %s in term %s, and stored that term without a vote %s"
                             .formatted(
                                     write.member(),
@@ -126,7 +125,11 @@ final class DurabilityRules {
                             .cite(member.powerLoss)
                             .cite(member.start)
                             .cite(traced)
-                            .dueTo(vote));
+                            .fact("powerLost", member.lostPowerAfter(vote))
+                            .fact(
+                                    "neverSynced",
+                                    member.disk.neverSynced(content ->
+                                            content.hasVote(state.term(), ElectionRules.candidate(vote.message())))));
         }
     }
 
@@ -141,10 +144,10 @@ final class DurabilityRules {
                     RaftRule.ACK_SYNCED,
                     member,
                     hasEntry,
-                    member.disk.replaces(entryTerm, ack.index()) ? Circumstance.TRUNCATED : Circumstance.ANY,
                     ack.from() + " acknowledged entry " + ack.index() + " of term " + entryTerm,
                     sent,
-                    cite(term.offered.get(ack.from())));
+                    cite(term.offered.get(ack.from()))
+                            .fact("replacedEntry", member.disk.replaces(entryTerm, ack.index())));
         } else {
             member.lastAck = sent;
         }
@@ -161,9 +164,6 @@ final class DurabilityRules {
             long index = ack.message().index();
             tally.report(
                     RaftRule.ACK_SURVIVES_RESTART,
-                    request.index() > member.startSnapshot && logs.fitsResurrectedLog(request.from(), request)
-                            ? Circumstance.RESURRECTED
-                            : Circumstance.ANY,
                     "%s acknowledged entry %s of term %s before its restart, and its log ended at entry %s of term %s after it"
                             .formatted(
                                     request.from(),
@@ -171,7 +171,11 @@ final class DurabilityRules {
                                     logs.termAt(ack.message().term(), index),
                                     request.index(),
                                     request.logTerm()),
-                    cite(ack).cite(member.powerLoss).cite(member.start).cite(sent));
+                    cite(ack)
+                            .cite(member.powerLoss)
+                            .cite(member.start)
+                            .cite(sent)
+                            .between(member, ack, sent));
         }
     }
 
@@ -191,7 +195,13 @@ final class DurabilityRules {
                             .cite(member.powerLoss)
                             .cite(member.start)
                             .cite(sent)
-                            .dueTo(ack));
+                            .between(member, ack, sent)
+                            .fact(
+                                    "neverSynced",
+                                    member.disk.neverSynced(content -> content.hasEntry(
+                                            logs.termAt(
+                                                    term.number, ack.message().index()),
+                                            ack.message().index()))));
         }
     }
 
@@ -205,32 +215,10 @@ final class DurabilityRules {
                     RaftRule.LEADER_SYNCED,
                     leader,
                     suffices,
-                    leader.disk.replaces(term.number, index) ? Circumstance.TRUNCATED : Circumstance.ANY,
                     term.leader + " counted its own copy of entry " + index,
                     sent,
-                    new Proof().citeAll(term.matched));
+                    new Proof().citeAll(term.matched).fact("replacedEntry", leader.disk.replaces(term.number, index)));
         }
-    }
-
-    /** Blames on its deviation each early message whose data the restart may have lost. */
-    void restart(MemberState member) {
-        member.sentEarly.values().removeIf(early -> early.needed().test(member.disk.synced));
-        member.sentEarly.forEach((sent, early) -> {
-            if (member.lostPowerAfter(sent) || !early.needed().test(member.disk.recovered)) {
-                tally.blame(sent, early.deviation());
-            }
-        });
-    }
-
-    /** Notes a heartbeat that commits an entry which a deviation made its receiver lose. */
-    void heartbeat(TermState term, Traced delivered) {
-        RaftMessage heartbeat = delivered.message();
-        Content synced = logs.member(heartbeat.to()).disk.synced;
-        long time = delivered.event().time();
-        tally.blamed(term.acknowledged.get(heartbeat.to()))
-                .filter(deviation -> !synced.hasEntry(logs.termAt(term.number, heartbeat.commit()), heartbeat.commit()))
-                .ifPresent(
-                        deviation -> tally.harm(new Harm(deviation.name(), Optional.of(heartbeat.to()), time, time)));
     }
 
     private boolean unsynced(RaftRule rule, MemberState member, Predicate<Content> needed) {
@@ -245,24 +233,17 @@ final class DurabilityRules {
     }
 
     private void report(
-            RaftRule rule,
-            MemberState member,
-            Predicate<Content> needed,
-            Circumstance otherwise,
-            String action,
-            Traced sent,
-            Proof proof) {
+            RaftRule rule, MemberState member, Predicate<Content> needed, String action, Traced sent, Proof proof) {
+
         MemberDisk disk = member.disk;
         proof.cite(sent).cite(disk.lastSync).cite(disk.lastWrite);
-        Optional<Deviation> known = needed.test(disk.recovered)
-                ? tally.report(
-                        rule,
-                        Circumstance.RECOVERED,
-                        action + ", which it wrote before its restart and never synced",
-                        proof.cite(disk.writeBeforeRestart).cite(member.start))
-                : tally.report(rule, otherwise, action + " before syncing it", proof);
-        // A member that never syncs is released from all its messages when it loses power.
-        known.filter(deviation -> deviation.circumstance() != Circumstance.ANY)
-                .ifPresent(deviation -> member.sentEarly.put(sent, new MemberState.EarlyMessage(needed, deviation)));
+        if (needed.test(disk.recovered)) {
+            tally.report(
+                    rule,
+                    action + ", which it wrote before its restart and never synced",
+                    proof.cite(disk.writeBeforeRestart).cite(member.start).fact("recovered", true));
+        } else {
+            tally.report(rule, action + " before syncing it", proof);
+        }
     }
 }

@@ -6,28 +6,22 @@ import static io.schism.checkers.spi.raft.RuleTally.cite;
 import io.schism.checkers.raft.RaftMessage;
 import io.schism.checkers.raft.RaftMessage.MessageType;
 import io.schism.checkers.raft.RaftRule;
-import io.schism.checkers.raft.RaftRule.Circumstance;
 import io.schism.checkers.spi.Formats;
 import io.schism.checkers.spi.raft.RuleTally.Proof;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
-import org.jspecify.annotations.Nullable;
 
 /** The rules about votes and leaders. A rule that relates two messages runs when either of them is sent. */
 final class ElectionRules {
-    /** For how long a vote request may wait to be sent. This is less than a step in lock-step. */
-    private static final long MAX_OVERTAKING_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
     private final LeaderLogs logs;
-    private final MembershipRules membership;
     private final RuleTally tally;
     private final List<String> firstVoters;
     private boolean anyElected;
 
-    ElectionRules(List<String> firstVoters, LeaderLogs logs, MembershipRules membership, RuleTally tally) {
-        this.membership = membership;
+    ElectionRules(List<String> firstVoters, LeaderLogs logs, RuleTally tally) {
+
         this.firstVoters = firstVoters;
         this.logs = logs;
         this.tally = tally;
@@ -57,23 +51,21 @@ final class ElectionRules {
         String chosen = candidate(first.message());
         if (tally.violated(RaftRule.ONE_VOTE_PER_TERM, chosen.equals(candidate(sent.message())))) {
             MemberState member = logs.member(voter);
-            term.secondVotes.put(voter, sent);
+
             tally.report(
-                            RaftRule.ONE_VOTE_PER_TERM,
-                            member.forgot(first, sent),
-                            "%s voted for both %s and %s in term %s"
-                                    .formatted(voter, chosen, candidate(sent.message()), term.number),
-                            cite(first)
-                                    .cite(member.powerLoss)
-                                    .cite(member.start)
-                                    .cite(sent)
-                                    .dueTo(first))
-                    .ifPresent(deviation -> tally.blame(sent, deviation));
+                    RaftRule.ONE_VOTE_PER_TERM,
+                    "%s voted for both %s and %s in term %s"
+                            .formatted(voter, chosen, candidate(sent.message()), term.number),
+                    cite(first)
+                            .cite(member.powerLoss)
+                            .cite(member.start)
+                            .cite(sent)
+                            .between(member, first, sent)
+                            .fact(
+                                    "neverSynced",
+                                    member.disk.neverSynced(content -> content.hasVote(term.number, chosen))));
         }
-        Traced campaign = term.campaigns.get(chosen);
-        if (first.equals(sent) && campaign != null && logs.fitsResurrectedLog(voter, campaign.message())) {
-            term.resurrected.add(voter);
-        }
+
         logs.terms.headMap(term.number).values().forEach(earlier -> checkRestriction(voter, earlier, term));
     }
 
@@ -94,8 +86,7 @@ final class ElectionRules {
         }
         boolean same = sender.equals(term.leader);
         Traced campaign = term.campaigns.get(sender);
-        Circumstance again = same ? reelection(term, sent) : Circumstance.ANY;
-        boolean once = same && again != Circumstance.POWER_LOSS;
+        boolean once = same && !reelectedAfterPowerLoss(term, sent);
         if (!once || (campaign != null && campaign.message().index() != term.baseIndex)) {
             suspendIfElectedWithLoss(term, sender, loss -> loss.term() >= term.number);
         }
@@ -103,34 +94,37 @@ final class ElectionRules {
             Proof proof = cite(term.led)
                     .citeAll(term.grantsTo(term.leader))
                     .citeAll(term.grantsTo(sender))
-                    .cite(sent);
-            List<String> supporters = term.supporters(sender);
-            List<String> both = supporters.stream()
-                    .filter(term.supporters(term.leader)::contains)
-                    .toList();
-            if (logs.elects(term, supporters::contains)) {
-                both.forEach(voter -> proof.dueTo(term.secondVotes.get(voter)));
-            }
-            if (both.isEmpty()) {
-                proof.dueTo(membership.unsafeChange);
-            }
+                    .cite(sent)
+                    .fact(
+                            "powerLost",
+                            same || term.supporters(sender).stream().anyMatch(voter -> lostVoteForLeader(term, voter)));
+
             String message = same
                     ? "%s led term %s again after a power failure".formatted(sender, term.number)
                     : "%s and %s both led term %s".formatted(term.leader, sender, term.number);
-            tally.report(RaftRule.ONE_LEADER_PER_TERM, again, message, proof)
-                    .ifPresent(deviation ->
-                            tally.decidedElection(deviation, sent.event().time()));
+            tally.report(RaftRule.ONE_LEADER_PER_TERM, message, proof);
             tally.suspend(sent.event().time(), "the log of a term with two leaders is ambiguous");
         }
         return once;
     }
 
-    /** Returns {@code POWER_LOSS} if the leader of a term lost power, and then campaigned in that term again. */
-    private Circumstance reelection(TermState term, Traced sent) {
+    /** Returns whether the leader of a term lost power, and then campaigned in that term again. */
+    private boolean reelectedAfterPowerLoss(TermState term, Traced sent) {
         Traced campaign = term.campaigns.get(term.leader);
-        return term.led == null || campaign == null || incarnationOf(sent) < incarnationOf(campaign)
-                ? Circumstance.ANY
-                : logs.member(term.leader).forgot(term.led, campaign);
+        Traced led = term.led;
+        return led != null
+                && campaign != null
+                && incarnationOf(led) < incarnationOf(campaign)
+                && incarnationOf(campaign) <= incarnationOf(sent)
+                && logs.member(term.leader).lostPowerAfter(led);
+    }
+
+    /** Returns whether a member lost power after it had voted for the first leader of a term. */
+    private boolean lostVoteForLeader(TermState term, String voter) {
+        Traced vote = term.votes.get(voter);
+        return vote != null
+                && candidate(vote.message()).equals(term.leader)
+                && logs.member(voter).lostPowerAfter(vote);
     }
 
     private void elect(TermState term, Traced sent) {
@@ -158,30 +152,14 @@ final class ElectionRules {
                             member + " takes part in the first election, but is not among the voters"));
         }
         anyElected = true;
-        term.supporters(leader).forEach(voter -> checkLateAcknowledgement(term, term.votes.get(voter)));
-        if (elected && logs.terms.tailMap(term.number, false).values().stream().anyMatch(TermState::hasLeader)) {
-            // The campaign is blamed if its candidate had forgotten those later terms.
-            tally.blamed(campaign)
-                    .ifPresent(deviation ->
-                            tally.decidedElection(deviation, sent.event().time()));
-        }
+
         if (tally.violated(RaftRule.ELECTED_BY_QUORUM, elected)) {
-            MembershipRules.Cause cause = membership.ignoredChange(
-                    campaign,
-                    term,
-                    logs.configuration(term, term.baseIndex),
-                    earlier -> logs.elects(earlier, supports));
+
             tally.report(
-                            RaftRule.ELECTED_BY_QUORUM,
-                            cause.circumstance(),
-                            "%s led term %s with %s besides its own"
-                                    .formatted(leader, term.number, Formats.count(grants.size(), "vote")),
-                            cite(cause.delivered())
-                                    .cite(campaign)
-                                    .citeAll(grants)
-                                    .cite(sent))
-                    .ifPresent(deviation ->
-                            tally.decidedElection(deviation, sent.event().time()));
+                    RaftRule.ELECTED_BY_QUORUM,
+                    "%s led term %s with %s besides its own"
+                            .formatted(leader, term.number, Formats.count(grants.size(), "vote")),
+                    cite(campaign).citeAll(grants).cite(sent));
         }
         TermState checked = term;
         for (TermState earlier :
@@ -208,57 +186,22 @@ final class ElectionRules {
         boolean ledFirst = later.led != null && later.led.position() < vote.position();
         long lastLeader = ledFirst ? later.number : later.number - 1;
         if (tally.violated(RaftRule.ELECTION_RESTRICTION, logs.mayEndAt(last, ack.message(), lastLeader))) {
-            Circumstance circumstance = Circumstance.ANY;
-            if (later.resurrected.contains(voter)) {
-                circumstance = Circumstance.RESURRECTED;
-            } else if (index <= earlier.offeredToCandidates.getOrDefault(voter, 0L)
-                    && (ack.position() > vote.position() || overtookOwnCampaign(ack, vote))) {
-                circumstance = Circumstance.CAMPAIGNING;
-            } else if (voter.equals(last.from()) && endsInDeferredAppend(last)) {
-                circumstance = Circumstance.CAMPAIGNING;
-            } else if (ack.message().type() == MessageType.SNAPSHOT_RESPONSE
-                    && logs.logsBehindSnapshot(voter).findAny().isPresent()) {
-                circumstance = Circumstance.OVERLAPPING_SNAPSHOT;
-            }
+            MemberState member = logs.member(voter);
+            boolean votedFirst = vote.position() < ack.position();
             tally.report(
-                            RaftRule.ELECTION_RESTRICTION,
-                            circumstance,
-                            "%s acknowledged entry %s of term %s, but voted for %s, whose log ends at entry %s of term %s"
-                                    .formatted(voter, index, entryTerm, last.from(), last.index(), last.logTerm()),
-                            cite(ack)
-                                    .cite(logs.member(voter).start)
-                                    .cite(campaign)
-                                    .cite(vote)
-                                    .dueTo(ack))
-                    .ifPresent(deviation -> {
-                        tally.blame(vote, deviation);
-                        checkLateAcknowledgement(later, vote);
-                    });
-        }
-    }
-
-    /** Returns whether an acknowledgement left just before a vote request, which may have been built first. */
-    private static boolean overtookOwnCampaign(Traced ack, Traced vote) {
-        return vote.message().type() == MessageType.VOTE
-                && incarnationOf(ack) == incarnationOf(vote)
-                && vote.event().time() - ack.event().time() < MAX_OVERTAKING_NANOS;
-    }
-
-    /** Returns whether a candidate's log ends with an unacknowledged entry that it got during a campaign. */
-    private boolean endsInDeferredAppend(RaftMessage campaign) {
-        return logs.terms.headMap(campaign.term()).values().stream()
-                .anyMatch(term -> campaign.index() <= term.offeredToCandidates.getOrDefault(campaign.from(), 0L)
-                        && campaign.index() > Traced.lastIndex(term.acknowledged.get(campaign.from()))
-                        && logs.termAt(term.number, campaign.index()) == campaign.logTerm());
-    }
-
-    /** A vote that a later acknowledgement contradicts decides an election once its candidate leads, in either order. */
-    private void checkLateAcknowledgement(TermState term, @Nullable Traced vote) {
-        if (vote != null && term.hasLeader() && term.leader.equals(candidate(vote.message()))) {
-            tally.blamed(vote)
-                    .filter(deviation -> deviation.circumstance() == Circumstance.CAMPAIGNING)
-                    .ifPresent(deviation ->
-                            tally.decidedElection(deviation, vote.event().time()));
+                    RaftRule.ELECTION_RESTRICTION,
+                    "%s acknowledged entry %s of term %s, but voted for %s, whose log ends at entry %s of term %s"
+                            .formatted(voter, index, entryTerm, last.from(), last.index(), last.logTerm()),
+                    cite(ack)
+                            .cite(member.start)
+                            .cite(campaign)
+                            .cite(vote)
+                            .between(member, votedFirst ? vote : ack, votedFirst ? ack : vote)
+                            .fact("votedFirst", votedFirst)
+                            .fact("ownVote", voter.equals(last.from()))
+                            .fact(
+                                    "neverSynced",
+                                    member.disk.neverSynced(content -> content.hasEntry(entryTerm, index))));
         }
     }
 
@@ -273,24 +216,17 @@ final class ElectionRules {
                     later, later.leader, loss -> logs.differ(earlier, later, Math.min(index, loss.index())));
         }
         if (tally.violated(RaftRule.LEADER_COMPLETENESS, !lacks)) {
-            List<String> supporters = later.supporters(later.leader);
+
             Proof proof = cite(earlier.announcement)
                     .cite(later.campaigns.get(later.leader))
                     .citeAll(later.grantsTo(later.leader))
                     .cite(later.led);
-            supporters.forEach(voter -> proof.dueTo(later.votes.get(voter)));
-            if (supporters.stream().noneMatch(voter -> earlier.holds(voter, index))) {
-                proof.dueTo(membership.unsafeChange);
-            }
+
             tally.report(
-                            RaftRule.LEADER_COMPLETENESS,
-                            supporters.stream().anyMatch(later.resurrected::contains)
-                                    ? Circumstance.RESURRECTED
-                                    : Circumstance.ANY,
-                            "%s led term %s without entry %s, which %s committed in term %s"
-                                    .formatted(later.leader, later.number, index, earlier.leader, earlier.number),
-                            proof)
-                    .ifPresent(deviation -> tally.decidedElection(deviation, proof.time()));
+                    RaftRule.LEADER_COMPLETENESS,
+                    "%s led term %s without entry %s, which %s committed in term %s"
+                            .formatted(later.leader, later.number, index, earlier.leader, earlier.number),
+                    proof);
         }
     }
 

@@ -17,7 +17,6 @@ import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.function.IntUnaryOperator;
 import java.util.function.Predicate;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -123,37 +122,6 @@ final class LeaderLogs {
                                 && termAt(later.number, ack.index()) != entryTerm);
     }
 
-    /**
-     * Returns whether a member would accept the log of a vote request if replaced entries had returned to its own. That
-     * takes a restart from a snapshot, earlier entries beyond the snapshot that differ from the committed log, and no
-     * append beyond the snapshot that would replace them again.
-     */
-    boolean fitsResurrectedLog(String name, RaftMessage request) {
-        MemberState member = member(name);
-        long snapshot = member.startSnapshot;
-        TermState committer = snapshot > bootstrapIndex ? committer(snapshot, Long.MAX_VALUE) : null;
-        if (committer == null) {
-            return false;
-        }
-        long snapshotTerm = termAt(committer.number, snapshot);
-        boolean fits = false;
-        for (TermState term : terms.values()) {
-            boolean led = term.leader.equals(name);
-            if (termAt(term.number, snapshot) == snapshotTerm) {
-                if (Traced.lastIndex(term.acknowledged.get(name)) > snapshot || (led && term.baseIndex >= snapshot)) {
-                    return false;
-                }
-            } else if (led || Traced.lastIndex(term.offered.get(name)) > snapshot) {
-                // Only its disk shows how far the log of a leader went.
-                long tail = termAt(term.number, snapshot + 1);
-                fits |= tail != UNKNOWN
-                        && (!member.disk.observed() || member.disk.synced.hasEntry(tail, snapshot + 1))
-                        && (request.logTerm() > tail || (request.logTerm() == tail && request.index() > snapshot));
-            }
-        }
-        return fits;
-    }
-
     /** Records an entry that a leader has sent. */
     void add(LogEntry entry) {
         TermState author = terms.get(entry.term());
@@ -245,10 +213,6 @@ final class LeaderLogs {
         return quorum(term, term.baseIndex, supports, voters -> quorums::electionQuorum);
     }
 
-    boolean elects(Voters voters, Predicate<String> supports) {
-        return voters.groups().stream().allMatch(group -> enough(voters, group, supports, quorums::electionQuorum));
-    }
-
     private boolean quorum(
             TermState term, long index, Predicate<String> supports, Function<Voters, IntUnaryOperator> sizes) {
         List<Voters> all = configurations(term);
@@ -334,32 +298,5 @@ final class LeaderLogs {
         long first = termAt(one.number, index);
         long second = termAt(other.number, index);
         return first != second && first != UNKNOWN && second != UNKNOWN;
-    }
-
-    /** Returns the terms whose log a member may have had, if that conflicts with its last snapshot and is longer. */
-    Stream<TermState> logsBehindSnapshot(String member) {
-        Traced delivered = member(member).snapshot;
-        if (delivered == null) {
-            return Stream.empty();
-        }
-        RaftMessage snapshot = delivered.message();
-        return terms.headMap(snapshot.term(), false).values().stream()
-                .filter(earlier -> earlier.mayHaveUpTo(member) > snapshot.index()
-                        && termAt(earlier.number, snapshot.index()) != snapshot.logTerm());
-    }
-
-    /** Returns the configurations that a member may have had, and that its last snapshot covers with other entries. */
-    Stream<Voters> changesBehindSnapshot(String member) {
-        Traced delivered = member(member).snapshot;
-        TermState sender =
-                delivered == null ? null : terms.get(delivered.message().term());
-        if (delivered == null || sender == null) {
-            return Stream.empty();
-        }
-        return terms.headMap(sender.number, false).values().stream()
-                .flatMap(earlier -> configurations(earlier).stream()
-                        .filter(voters ->
-                                voters.index() <= Math.min(earlier.mayHaveUpTo(member), Traced.lastIndex(delivered))
-                                        && differ(earlier, sender, voters.index())));
     }
 }

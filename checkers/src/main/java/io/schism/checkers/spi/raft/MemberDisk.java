@@ -8,6 +8,7 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -28,9 +29,6 @@ final class MemberDisk {
 
     /** All entries that were delivered to the member, whether or not it stored them. */
     private final Content received = new Content();
-
-    /** The index of the newest snapshot that was written. */
-    long snapshotWritten;
 
     @Nullable Traced lastWrite;
 
@@ -106,6 +104,11 @@ final class MemberDisk {
         return lastWrite != null;
     }
 
+    /** Returns whether the disk is observed, and has never synced some data. */
+    boolean neverSynced(Predicate<Content> data) {
+        return observed() && !data.test(synced);
+    }
+
     void write(Traced traced, Written write) {
         lastWrite = traced;
         Content content = unsynced.computeIfAbsent(write.file(), file -> new Content());
@@ -114,7 +117,7 @@ final class MemberDisk {
             possiblyDurable.removeFrom(entry);
         }
         content.addSnapshot(write.snapshot());
-        snapshotWritten = Math.max(snapshotWritten, write.snapshot());
+
         HardState state = write.state();
         if (state != null) {
             content.addVote(state.term(), state.vote());

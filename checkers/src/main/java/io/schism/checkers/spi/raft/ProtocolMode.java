@@ -10,13 +10,13 @@ public enum ProtocolMode {
     /** Violations and gaps are shown, but leave the verdict alone. */
     ADVISORY,
     /**
-     * A violation is invalid, unless it is a known deviation. Syncs are observed wherever FUSE works. What cannot be
+     * A violation is invalid, unless it is a known bug of the tested release. Syncs are observed wherever FUSE works. What cannot be
      * checked is shown. The default.
      */
     AUTO,
     /** Like {@link #AUTO}, but a gap is unknown, and so are syncs that are not seen. */
     ENFORCE,
-    /** Like {@link #ENFORCE}, but known deviations are invalid too. */
+    /** Like {@link #ENFORCE}, but known bugs are invalid too. */
     STRICT;
 
     /** Returns whether a run whose protocol was not checked from start to end cannot be valid. */

@@ -7,14 +7,17 @@ import io.schism.checkers.Verdict;
 import io.schism.checkers.raft.RaftMessage;
 import io.schism.checkers.raft.RaftRule;
 import io.schism.checkers.spi.Formats;
+import io.schism.checkers.spi.Records;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * What a {@link RaftChecker} checked and found: the details of the result {@value #NAME}. Immutable.
@@ -23,7 +26,6 @@ import java.util.stream.Stream;
  * @param cases how often each rule was applied, by id; without those of joint consensus for a system that has none
  * @param excused the cases in which a member relied on an unsynced write that may have survived a power failure
  * @param findings the broken rules, in the order of their first violations
- * @param harms what known deviations did to the cluster, which other checkers may notice
  * @param syncsNotSeen the members whose messages needed a sync, but none of whose writes was observed
  * @param notChecked why the trace, or a part of it, was not checked
  */
@@ -35,38 +37,56 @@ public record ProtocolReport(
         Map<String, Long> cases,
         long excused,
         List<Finding> findings,
-        List<Harm> harms,
+
         List<String> syncsNotSeen,
         List<String> notChecked) {
     /** The name of the result. */
     public static final String NAME = "protocol";
 
-    /**
-     * A period in which a known deviation explains the failures of other checkers. Times are in nanoseconds since the
-     * start of the run.
-     *
-     * @param member the member that was told to commit an entry which it had lost, and may exit for that reason; empty
-     *     if the deviation decided an election or corrupted a log, after which any guarantee can be violated
-     */
-    public record Harm(String deviation, Optional<String> member, long from, long to) {}
+    private static final int MAX_OCCURRENCES = 32;
 
     /**
-     * The violations of one rule that are all new, or all belong to one known deviation.
+     * The violations of one rule that have the same facts.
      *
-     * @param excused whether that deviation is known of the tested build
+     * @param facts what else the trace shows about each of them, such as {@code powerLost}; see {@code docs/concepts/protocol.md}
+     * @param knownBug the bug that {@linkplain #excusing excuses} them
      * @param message describes the first violation
      * @param steps the events that prove it; the last one completes it
+     * @param occurrences the first {@value #MAX_OCCURRENCES} violations
      */
     public record Finding(
             String rule,
             String statement,
-            Optional<String> deviation,
-            boolean excused,
+            List<String> facts,
+            Optional<String> knownBug,
             long count,
             String message,
-            List<SequenceDiagram.Step> steps) {
-        public Finding withCount(long total) {
-            return new Finding(rule, statement, deviation, excused, total, message, steps);
+            List<SequenceDiagram.Step> steps,
+            List<Occurrence> occurrences) {
+        /** Returns a copy with one more violation, which this event completed. */
+        Finding plus(SequenceDiagram.Step last) {
+            List<Occurrence> all = count >= MAX_OCCURRENCES
+                    ? occurrences
+                    : Stream.concat(occurrences.stream(), Stream.of(new Occurrence(last.from(), last.time())))
+                            .toList();
+            return new Finding(rule, statement, facts, knownBug, count + 1, message, steps, all);
+        }
+
+        private Finding excusedBy(Optional<String> bug) {
+            return new Finding(rule, statement, facts, bug, count, message, steps, occurrences);
+        }
+
+        /** Returns whether a known bug excuses these violations. */
+        public boolean excused() {
+            return knownBug.isPresent();
+        }
+
+        /** Returns the details of the evidence: each fact as {@code true}, and the {@link Details}. */
+        public Map<String, @Nullable Object> details() {
+            Map<String, @Nullable Object> details = new LinkedHashMap<>();
+            facts.forEach(fact -> details.put(fact, true));
+            details.putAll(Records.toJson(new Details(count, occurrences)));
+            return details;
         }
 
         /** Returns when the first violation was complete, in nanoseconds since the start of the run. */
@@ -82,7 +102,7 @@ public record ProtocolReport(
 
         /** Returns whether the finding makes a run invalid. */
         public boolean fails(ProtocolMode mode) {
-            return mode == ProtocolMode.STRICT || (mode != ProtocolMode.ADVISORY && !excused);
+            return mode == ProtocolMode.STRICT || (mode != ProtocolMode.ADVISORY && !excused());
         }
 
         /** Returns the steps as a standalone SVG image. */
@@ -96,26 +116,32 @@ public record ProtocolReport(
                     .sorted(Comparator.comparingLong(SequenceDiagram.Step::time).reversed())
                     .flatMap(step -> Stream.of(step.from(), step.to()))
                     .toList();
-            return new Evidence(
-                            Anomaly.of(rule),
-                            describe(),
-                            statement + "\n" + events,
-                            List.of(),
-                            new Details(deviation, count, time()),
-                            svg())
+            return new Evidence(Anomaly.of(rule), describe(), statement + "\n" + events, List.of(), details(), svg())
                     .withNodes(members)
                     .withTime(time());
         }
     }
 
     /** The details of a finding's evidence, which stands for all {@code count} of its violations. */
-    public record Details(Optional<String> deviation, long count, long firstViolationNanos) {}
+    public record Details(long count, List<Occurrence> occurrences) {}
+
+    /** The member that completed a violation, and when, in nanoseconds since the start of the run. */
+    public record Occurrence(String member, long time) {}
 
     private record Setting(String mode) {}
 
     /** Returns the report of a run whose protocol cannot be observed. */
     public static ProtocolReport notChecked(String reason) {
-        return new ProtocolReport(0, 0, 0, 0, Map.of(), 0, List.of(), List.of(), List.of(), List.of(reason));
+        return new ProtocolReport(0, 0, 0, 0, Map.of(), 0, List.of(), List.of(), List.of(reason));
+    }
+
+    /** Returns a copy in which a finding fails only {@link ProtocolMode#STRICT} if the function names a bug for it. */
+    public ProtocolReport excusing(Function<Finding, Optional<String>> knownBug) {
+        List<Finding> named = findings.stream()
+                .map(finding -> finding.excusedBy(knownBug.apply(finding)))
+                .toList();
+        return new ProtocolReport(
+                messages, syncs, elections, restarts, cases, excused, named, syncsNotSeen, notChecked);
     }
 
     /** Returns a message as findings show it, such as {@code vote: term 5, index 90, log term 4}. */
@@ -178,8 +204,7 @@ public record ProtocolReport(
                     + (excused == 0 ? "" : ", " + Formats.count(excused, "case") + " excused"));
         }
         List<String> known = findings.stream()
-                .filter(Finding::excused)
-                .flatMap(finding -> finding.deviation().stream())
+                .flatMap(finding -> finding.knownBug().stream())
                 .distinct()
                 .toList();
         if (!known.isEmpty()) {

@@ -57,7 +57,6 @@ public final class RaftChecker implements Consumer<RaftEvent> {
                 cases,
                 tally.excused(),
                 tally.findings(),
-                tally.harms(),
                 tally.syncsNotSeen(),
                 gaps);
     }

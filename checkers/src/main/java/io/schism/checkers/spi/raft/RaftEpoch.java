@@ -14,7 +14,6 @@ import io.schism.checkers.raft.RaftEvent.Written;
 import io.schism.checkers.raft.RaftMessage;
 import io.schism.checkers.raft.RaftMessage.MessageType;
 import io.schism.checkers.raft.RaftRule;
-import io.schism.checkers.raft.RaftRule.Circumstance;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.Map;
@@ -50,12 +49,12 @@ final class RaftEpoch {
         number = cluster.epoch();
         logs = new LeaderLogs(cluster);
         membership = new MembershipRules(cluster.voters(), logs, tally);
-        elections = new ElectionRules(cluster.voters(), logs, membership, tally);
+        elections = new ElectionRules(cluster.voters(), logs, tally);
         replication = new ReplicationRules(logs, tally);
         durability = new DurabilityRules(logs, tally);
         reads = new ReadIndexRules(logs, tally);
         cluster.voters().forEach(voter -> logs.member(voter).active = true);
-        tally.resume(cluster.deviations());
+        tally.resume();
         tally.optional(RaftRule.ACK_KEPT);
         if (cluster.quorums().changes() != Quorums.Changes.JOINT) {
             tally.optional(RaftRule.JOINT_CONSENSUS, RaftRule.CHANGE_FROM_LATEST);
@@ -91,16 +90,14 @@ final class RaftEpoch {
         } else if (event instanceof Started start) {
             MemberState member = logs.member(start.member());
             member.start = member.incarnation++ == 0 ? null : traced;
-            member.startSnapshot = Math.max(start.snapshot(), member.disk.snapshotWritten);
+
             member.disk.restart();
-            durability.restart(member);
+
         } else if (event instanceof PowerLost loss) {
             MemberState member = logs.member(loss.member());
             member.powerLoss = traced;
             member.disk.losePower();
-            if (tally.deviation(RaftRule.ACK_SYNCED, Circumstance.ANY).isPresent()) {
-                loseData(loss.member()); // it is configured not to sync
-            }
+
         } else if (event instanceof DataLost loss) {
             loseData(loss.member());
         }
@@ -113,7 +110,7 @@ final class RaftEpoch {
         member.highestTerm = null;
         member.termBeforeRestart = null;
         member.lastAck = null;
-        member.disk.snapshotWritten = 0;
+
         logs.terms.values().forEach(term -> term.release(name));
     }
 
@@ -122,7 +119,7 @@ final class RaftEpoch {
         if (countsTowardQuorum(message)) {
             furthestSent.merge(Route.of(message), message, BinaryOperator.maxBy(PROGRESS));
         }
-        sender.sent(message);
+
         switch (message.type()) {
             case PRE_VOTE -> {
                 durability.preVote(sender, sent);
@@ -224,18 +221,7 @@ final class RaftEpoch {
                     term.grantsTo(message.to()).putIfAbsent(message.from(), traced);
                 }
             }
-            case APPEND, SNAPSHOT -> {
-                receiver.heardLeaderOf(term.number);
-                if (receiver.campaigning() && !message.entries().isEmpty()) {
-                    term.offeredToCandidates.merge(message.to(), Traced.lastIndex(traced), Math::max);
-                }
-                membership.deliver(term, traced);
-                replication.offer(term, traced);
-            }
-            case HEARTBEAT -> {
-                receiver.heardLeaderOf(term.number);
-                durability.heartbeat(term, traced);
-            }
+            case APPEND, SNAPSHOT -> replication.offer(term, traced);
             case APPEND_RESPONSE, HEARTBEAT_RESPONSE, SNAPSHOT_RESPONSE -> {
                 if (message.to().equals(term.leader)) {
                     term.heard.merge(

@@ -22,9 +22,6 @@ import io.schism.checkers.raft.RaftMessage;
 import io.schism.checkers.raft.RaftMessage.Change;
 import io.schism.checkers.raft.RaftMessage.LogEntry;
 import io.schism.checkers.raft.RaftMessage.MessageType;
-import io.schism.checkers.raft.RaftRule;
-import io.schism.checkers.raft.RaftRule.Circumstance;
-import io.schism.checkers.raft.RaftRule.Deviation;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
@@ -77,13 +74,7 @@ public final class RaftTraceReader {
         long time = line.number("time");
         String event = line.text("event");
         return switch (event) {
-            case "bootstrapped" ->
-                new Bootstrapped(
-                        time,
-                        line.number("epoch"),
-                        line.names("voters"),
-                        quorums(line),
-                        line.objects("deviations", RaftTraceReader::deviation));
+            case "bootstrapped" -> new Bootstrapped(time, line.number("epoch"), line.names("voters"), quorums(line));
             case "sent" -> new Sent(time, message(line), line.number("incarnation"));
             case "delivered" ->
                 new Delivered(
@@ -127,14 +118,6 @@ public final class RaftTraceReader {
         line.objects(name, quorum -> Map.entry((int) quorum.number("voters"), (int) quorum.number("size")))
                 .forEach(quorum -> sizes.put(quorum.getKey(), quorum.getValue()));
         return sizes;
-    }
-
-    private static Deviation deviation(Fields fields) {
-        return new Deviation(
-                fields.text("name"),
-                fields.choice("rule", RaftRule.values(), RaftRule::id),
-                fields.choice("circumstance", Circumstance.values(), Circumstance::id),
-                fields.take("excused", Boolean.class).orElse(true));
     }
 
     private static RaftMessage message(Fields line) {

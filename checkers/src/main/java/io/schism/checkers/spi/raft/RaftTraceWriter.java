@@ -17,7 +17,6 @@ import io.schism.checkers.raft.RaftEvent.Written;
 import io.schism.checkers.raft.RaftMessage;
 import io.schism.checkers.raft.RaftMessage.Change;
 import io.schism.checkers.raft.RaftMessage.LogEntry;
-import io.schism.checkers.raft.RaftRule.Deviation;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.util.List;
@@ -79,16 +78,6 @@ public final class RaftTraceWriter implements AutoCloseable {
         json.writeStringField("changes", cluster.quorums().changes().id());
         sizes("electionQuorums", cluster.quorums().election());
         sizes("commitQuorums", cluster.quorums().commit());
-        json.writeArrayFieldStart("deviations");
-        for (Deviation deviation : cluster.deviations()) {
-            json.writeStartObject();
-            json.writeStringField("name", deviation.name());
-            json.writeStringField("rule", deviation.rule().id());
-            json.writeStringField("circumstance", deviation.circumstance().id());
-            json.writeBooleanField("excused", deviation.excused());
-            json.writeEndObject();
-        }
-        json.writeEndArray();
     }
 
     private void sizes(String field, Map<Integer, Integer> sizes) throws IOException {

@@ -5,7 +5,6 @@ import static io.schism.checkers.spi.raft.RuleTally.cite;
 import io.schism.checkers.raft.RaftEvent.Delivered;
 import io.schism.checkers.raft.RaftMessage;
 import io.schism.checkers.raft.RaftRule;
-import io.schism.checkers.raft.RaftRule.Circumstance;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -72,11 +71,17 @@ final class ReadIndexRules {
         if (!own && tally.violated(RaftRule.READ_INDEX_CURRENT, response.index() >= commit)) {
             tally.report(
                     RaftRule.READ_INDEX_CURRENT,
-                    followsRetry(RaftRule.READ_INDEX_CURRENT, response, request)
-                            ? Circumstance.RETRIED
-                            : staleness(response, latest, announcement),
                     describe(response) + ", but entry " + commit + " was committed before the request",
-                    cite(announcement).cite(request.sent()).cite(sent));
+                    cite(announcement)
+                            .cite(request.sent())
+                            .cite(sent)
+                            .fact("retried", followsRetry(response, request))
+                            .fact(
+                                    "staleLeader",
+                                    latest != null
+                                            && announcement != null
+                                            && announcement.message().term() > latest.number)
+                            .fact("firstEntry", latest != null && response.index() == latest.baseIndex + 1));
         }
         if (latest == null || isRelayed(response, request)) {
             return;
@@ -86,13 +91,17 @@ final class ReadIndexRules {
                 response.index(),
                 member -> member.equals(term.leader) || request.precedes(term.heard.get(member)));
         if (tally.violated(RaftRule.READ_INDEX_CONFIRMED, ledTerm(response, confirmed) != null)) {
+            // The index of a leader's own read is not in the trace, but is at least its first entry and its commit.
+            long index = own ? Math.max(Math.min(latest.commit(), commit), latest.baseIndex + 1) : response.index();
             tally.report(
                     RaftRule.READ_INDEX_CONFIRMED,
-                    followsRetry(RaftRule.READ_INDEX_CONFIRMED, response, request)
-                            ? Circumstance.RETRIED
-                            : unconfirmed(response, latest, commit),
                     describe(response) + ", although no quorum had responded since the request",
-                    cite(request.sent()).citeAll(latest.heard).cite(sent));
+                    cite(request.sent())
+                            .citeAll(latest.heard)
+                            .cite(sent)
+                            .fact("retried", followsRetry(response, request))
+                            .fact("reportedCommitted", reportedCommitted(response, index))
+                            .fact("firstEntry", index == latest.baseIndex + 1));
         }
         Predicate<TermState> inOwnTerm = term ->
                 own ? logs.committer(term.baseIndex + 1, term.number) == term : response.index() > term.baseIndex;
@@ -122,40 +131,19 @@ final class ReadIndexRules {
                                 && reply.index() == response.index());
     }
 
-    /**
-     * Returns whether a late confirmation of a retried request may have confirmed this one, which was queued ahead of
-     * it. Systems that are not known to do that keep their other circumstances.
-     */
-    private boolean followsRetry(RaftRule rule, RaftMessage response, Request request) {
+    /** Returns whether the leader got an answered request again while this one was pending. */
+    private boolean followsRetry(RaftMessage response, Request request) {
         Traced retry = retries.get(response.from());
-        return retry != null
-                && retry.position() > request.sent().position()
-                && tally.deviation(rule, Circumstance.RETRIED).isPresent();
+        return retry != null && retry.position() > request.sent().position();
     }
 
-    private Circumstance unconfirmed(RaftMessage response, TermState latest, long commitAtRequest) {
-        // The index of a leader's own read is not in the trace, but is at least that of its first entry and its commit.
-        long index = response.from().equals(response.to())
-                ? Math.max(Math.min(latest.commit(), commitAtRequest), latest.baseIndex + 1)
-                : response.index();
+    /** Returns whether a quorum had told the leader that it knows an index to be committed. */
+    private boolean reportedCommitted(RaftMessage response, long index) {
         Predicate<TermState> reported = term -> logs.quorum(
                 term,
                 index,
                 member -> member.equals(term.leader) || term.reportedCommits.getOrDefault(member, -1L) >= index);
-        if (index > 0 && ledTerm(response, reported) != null) {
-            return Circumstance.CONFIRMED_EARLIER;
-        }
-        return index == latest.baseIndex + 1 ? Circumstance.NEW_LEADER : Circumstance.ANY;
-    }
-
-    private static Circumstance staleness(RaftMessage response, @Nullable TermState led, @Nullable Traced commit) {
-        if (led == null || commit == null) {
-            return Circumstance.ANY;
-        }
-        if (commit.message().term() > led.number) {
-            return Circumstance.STALE_LEADER;
-        }
-        return response.index() == led.baseIndex + 1 ? Circumstance.NEW_LEADER : Circumstance.ANY;
+        return index > 0 && ledTerm(response, reported) != null;
     }
 
     /** Returns the latest matching term in which the sender may have created the response, or null. */

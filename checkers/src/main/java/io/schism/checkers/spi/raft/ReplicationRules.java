@@ -8,7 +8,6 @@ import io.schism.checkers.raft.RaftMessage;
 import io.schism.checkers.raft.RaftMessage.LogEntry;
 import io.schism.checkers.raft.RaftMessage.MessageType;
 import io.schism.checkers.raft.RaftRule;
-import io.schism.checkers.raft.RaftRule.Circumstance;
 import org.jspecify.annotations.Nullable;
 
 /** The rules about logs, acknowledgements and commits. */
@@ -61,21 +60,11 @@ final class ReplicationRules {
                 && expected != LeaderLogs.UNKNOWN
                 && tally.violated(RaftRule.LEADER_APPEND_ONLY, index == expectedIndex && entryTerm == expected)) {
             tally.report(
-                            RaftRule.LEADER_APPEND_ONLY,
-                            index == expectedIndex && isBehindSnapshot(term.leader, entryTerm, index)
-                                    ? Circumstance.OVERLAPPING_SNAPSHOT
-                                    : Circumstance.ANY,
-                            "%s sent entry %s of term %s in place of entry %s of term %s"
-                                    .formatted(term.leader, index, entryTerm, expectedIndex, expected),
-                            cite(term.campaigns.get(term.leader)).cite(sent))
-                    .ifPresent(deviation ->
-                            tally.corruptedLog(deviation, sent.event().time()));
+                    RaftRule.LEADER_APPEND_ONLY,
+                    "%s sent entry %s of term %s in place of entry %s of term %s"
+                            .formatted(term.leader, index, entryTerm, expectedIndex, expected),
+                    cite(term.campaigns.get(term.leader)).cite(sent));
         }
-    }
-
-    private boolean isBehindSnapshot(String member, long entryTerm, long index) {
-        return index <= Traced.lastIndex(logs.member(member).snapshot)
-                && logs.logsBehindSnapshot(member).anyMatch(log -> logs.termAt(log.number, index) == entryTerm);
     }
 
     private void checkPayload(LogEntry entry, Traced source) {
@@ -177,38 +166,8 @@ final class ReplicationRules {
                                     left.message().message().term()),
                     cite(left.message()).cite(offer).cite(sent));
         }
-        checkOverwrite(term, sent);
-        term.acknowledged.merge(member, sent, Traced::further);
-    }
 
-    /**
-     * Reports an append that a candidate stored over the entries of a later term. In general, acknowledgements may
-     * overtake each other, so this shows a violation only in a system that is known to defer such appends.
-     */
-    private void checkOverwrite(TermState term, Traced sent) {
-        String member = sent.message().from();
-        long index = sent.message().index();
-        if (index > term.offeredToCandidates.getOrDefault(member, 0L)
-                || index <= Traced.lastIndex(term.acknowledged.get(member))
-                || tally.deviation(RaftRule.NO_ACK_TO_STALE_LEADER, Circumstance.CAMPAIGNING)
-                        .isEmpty()) {
-            return;
-        }
-        for (TermState later : logs.terms.tailMap(term.number, false).values()) {
-            Traced ack = later.acknowledged.get(member);
-            long common = Math.min(index, Traced.lastIndex(ack));
-            if (ack != null && logs.differ(term, later, common)) {
-                tally.report(
-                                RaftRule.NO_ACK_TO_STALE_LEADER,
-                                Circumstance.CAMPAIGNING,
-                                "%s acknowledged entry %s in term %s after a different one in term %s"
-                                        .formatted(member, common, term.number, later.number),
-                                cite(term.offered.get(member)).cite(ack).cite(sent))
-                        .ifPresent(deviation ->
-                                tally.corruptedLog(deviation, sent.event().time()));
-                return;
-            }
-        }
+        term.acknowledged.merge(member, sent, Traced::further);
     }
 
     /** Checks a write before it is added to the member's disk. */

@@ -1,22 +1,18 @@
 package io.schism.checkers.spi.raft;
 
 import io.schism.checkers.raft.RaftRule;
-import io.schism.checkers.raft.RaftRule.Circumstance;
-import io.schism.checkers.raft.RaftRule.Deviation;
 import io.schism.checkers.spi.Formats;
 import io.schism.checkers.spi.raft.ProtocolReport.Finding;
-import io.schism.checkers.spi.raft.ProtocolReport.Harm;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.EnumSet;
-import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.WeakHashMap;
 import org.jspecify.annotations.Nullable;
 
 /** Counts the cases and violations of each rule, and keeps the first violation of each kind with its events. */
@@ -24,33 +20,33 @@ final class RuleTally {
     private static final int MAX_GAPS = 8;
 
     private final long[] cases = new long[RaftRule.values().length];
-    private final Map<Key, Finding> firstViolations = new LinkedHashMap<>();
-    private final Map<Key, Long> counts = new HashMap<>();
+    private final Map<Key, Finding> findings = new LinkedHashMap<>();
     private final List<String> gaps = new ArrayList<>();
     private final Set<String> syncsNotSeen = new TreeSet<>();
     private final Set<RaftRule> optional = EnumSet.noneOf(RaftRule.class);
-    private final Map<List<String>, Harm> harms = new LinkedHashMap<>();
 
-    /** The messages that a deviation caused, or made their sender forget, for as long as a rule can cite them. */
-    private final Map<Traced, Deviation> blamed = new WeakHashMap<>();
-
-    private List<Deviation> deviations = List.of();
     private boolean suspended;
     private long excused;
 
-    private record Key(RaftRule rule, Optional<String> deviation) {}
+    private record Key(RaftRule rule, Set<String> facts) {}
 
     /** Events that prove a violation. Ignores absent events, and those that it has. */
     static final class Proof {
-        private final Set<Traced> events = new TreeSet<>(Comparator.comparingLong(Traced::position));
-        private final List<Traced> causes = new ArrayList<>();
+        private final NavigableSet<Traced> events = new TreeSet<>(Comparator.comparingLong(Traced::position));
+        private final Set<String> facts = new TreeSet<>();
 
-        /** Notes that the violation follows from a deviation if this message is {@linkplain #blame blamed} on one. */
-        Proof dueTo(@Nullable Traced message) {
-            if (message != null) {
-                causes.add(message);
+        /** Adds one of the {@linkplain Finding#facts facts} if it holds. */
+        Proof fact(String name, boolean holds) {
+            if (holds) {
+                facts.add(name);
             }
             return this;
+        }
+
+        /** Adds what happened to a member between two messages that contradict each other. */
+        Proof between(MemberState member, Traced earlier, Traced later) {
+            boolean restarted = MemberState.incarnationOf(later) > MemberState.incarnationOf(earlier);
+            return fact("restarted", restarted).fact("powerLost", restarted && member.lostPowerAfter(earlier));
         }
 
         Proof cite(@Nullable Traced event) {
@@ -60,12 +56,10 @@ final class RuleTally {
             return this;
         }
 
-        /** Returns the time of the last event. */
-        long time() {
+        private List<SequenceDiagram.Step> steps() {
             return events.stream()
-                    .mapToLong(traced -> traced.event().time())
-                    .max()
-                    .orElse(0);
+                    .map(traced -> SequenceDiagram.Step.of(traced.event()))
+                    .toList();
         }
 
         Proof citeAll(Map<String, Traced> byMember) {
@@ -78,8 +72,7 @@ final class RuleTally {
         return new Proof().cite(event);
     }
 
-    void resume(List<Deviation> known) {
-        deviations = known;
+    void resume() {
         suspended = false;
     }
 
@@ -128,79 +121,22 @@ final class RuleTally {
         return List.copyOf(syncsNotSeen);
     }
 
+    /** Counts a violation. Those of one rule with the same facts form one finding. */
     void report(RaftRule rule, String message, Proof proof) {
-        report(rule, Circumstance.ANY, message, proof);
-    }
-
-    /** Counts a violation, and returns the deviation that it is or follows from. */
-    Optional<Deviation> report(RaftRule rule, Circumstance circumstance, String message, Proof proof) {
-        Optional<Deviation> known = deviation(rule, circumstance)
-                .or(() -> proof.causes.stream()
-                        .flatMap(cause -> blamed(cause).stream())
-                        .findFirst());
-        Key key = new Key(rule, known.map(Deviation::name));
-        if (counts.merge(key, 1L, Long::sum) == 1) {
-            List<SequenceDiagram.Step> steps = proof.events.stream()
-                    .map(traced -> SequenceDiagram.Step.of(traced.event()))
-                    .toList();
-            boolean excusedByDeviation = known.filter(Deviation::excused).isPresent();
-            String caveat = known.filter(deviation -> !deviation.excused())
-                    .map(deviation -> " (as in " + deviation.name() + ", which this run does not excuse)")
-                    .orElse("");
-            firstViolations.put(
-                    key,
-                    new Finding(
-                            rule.id(),
-                            rule.describe(),
-                            key.deviation(),
-                            excusedByDeviation,
-                            1,
-                            message + caveat,
-                            steps));
-        }
-        return known;
-    }
-
-    /** Notes that a deviation caused a message, or made its sender forget it. */
-    void blame(Traced message, Deviation deviation) {
-        blamed.put(message, deviation);
-    }
-
-    Optional<Deviation> blamed(@Nullable Traced message) {
-        return message == null ? Optional.empty() : Optional.ofNullable(blamed.get(message));
-    }
-
-    /** Ends the check, because Raft guarantees nothing once a deviation has decided an election. */
-    void decidedElection(Deviation deviation, long time) {
-        endCheck(deviation, time, "decided an election");
-    }
-
-    /** Ends the check like {@link #decidedElection}, because a member's log no longer matches that of its leader. */
-    void corruptedLog(Deviation deviation, long time) {
-        endCheck(deviation, time, "corrupted a log");
-    }
-
-    private void endCheck(Deviation deviation, long time, String consequence) {
-        harm(new Harm(deviation.name(), Optional.empty(), time, Long.MAX_VALUE));
-        suspend(time, deviation.name() + " " + consequence);
-    }
-
-    void harm(Harm harm) {
-        harms.merge(
-                List.of(harm.deviation(), harm.member().orElse("")),
-                harm,
-                (first, next) -> new Harm(first.deviation(), first.member(), first.from(), next.to()));
-    }
-
-    List<Harm> harms() {
-        return List.copyOf(harms.values());
-    }
-
-    Optional<Deviation> deviation(RaftRule rule, Circumstance circumstance) {
-        return deviations.stream()
-                .filter(known -> known.rule() == rule)
-                .filter(known -> known.circumstance() == Circumstance.ANY || known.circumstance() == circumstance)
-                .findFirst();
+        Finding finding = findings.computeIfAbsent(
+                new Key(rule, proof.facts),
+                key -> new Finding(
+                        rule.id(),
+                        rule.describe(),
+                        List.copyOf(proof.facts),
+                        Optional.empty(),
+                        0,
+                        message,
+                        proof.steps(),
+                        List.of()));
+        findings.put(
+                new Key(rule, proof.facts),
+                finding.plus(SequenceDiagram.Step.of(proof.events.last().event())));
     }
 
     Map<String, Long> cases() {
@@ -214,9 +150,7 @@ final class RuleTally {
     }
 
     List<Finding> findings() {
-        return firstViolations.entrySet().stream()
-                .map(first -> first.getValue().withCount(counts.getOrDefault(first.getKey(), 1L)))
-                .toList();
+        return List.copyOf(findings.values());
     }
 
     List<String> gaps() {

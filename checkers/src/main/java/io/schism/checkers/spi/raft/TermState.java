@@ -1,10 +1,8 @@
 package io.schism.checkers.spi.raft;
 
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -15,13 +13,7 @@ final class TermState {
     final Map<String, Traced> campaigns = new HashMap<>();
     /** The first vote or vote request that each member sent. */
     final Map<String, Traced> votes = new HashMap<>();
-    /** The last vote that each member sent for another candidate than its first. */
-    final Map<String, Traced> secondVotes = new HashMap<>();
-    /** The members whose vote fits a {@linkplain LeaderLogs#fitsResurrectedLog resurrected log}. */
-    final Set<String> resurrected = new HashSet<>();
 
-    /** The last index of the entries of this term that each member got during a campaign of its own. */
-    final Map<String, Long> offeredToCandidates = new HashMap<>();
     /** The votes that were delivered, by candidate and voter. */
     final Map<String, Map<String, Traced>> grants = new HashMap<>();
     /** The furthest append or snapshot that was delivered to each member. */
@@ -86,11 +78,6 @@ final class TermState {
     List<String> supporters(String candidate) {
         return Stream.concat(Stream.of(candidate), grantsTo(candidate).keySet().stream())
                 .toList();
-    }
-
-    /** Returns the last index up to which a member may have this term's log. */
-    long mayHaveUpTo(String member) {
-        return leader.equals(member) ? seen : Traced.lastIndex(offered.get(member));
     }
 
     /** Releases a member from what it has sent. What others received from it still justifies their steps. */

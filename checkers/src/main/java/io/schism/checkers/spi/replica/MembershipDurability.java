@@ -73,8 +73,8 @@ record MembershipDurability(ReplicaObservations responses) {
                         "Membership change reverted: member " + member + " was " + describe(member, last) + ", but "
                                 + describe(member, list),
                         List.of(list.node(), last.node()),
-                        new Lists(List.of(Row.of(last), Row.of(list))));
-                findings.observedAt(list.occasion().responseTime());
+                        new Lists(List.of(Row.of(last), Row.of(list))),
+                        list.occasion().responseTime());
                 return;
             }
             lastByRestores.put(restores, list);

@@ -163,10 +163,10 @@ public final class ReplicaConsistency implements IncrementalChecker {
                                 Anomaly.of("two-leaders"),
                                 "Two leaders in term " + status.term() + ": " + other.node() + " and " + status.node(),
                                 List.of(status.node(), other.node()),
-                                ReplicaObservations.details(other, status));
-                        findings.observedAt(Math.max(
-                                other.occasion().responseTime(),
-                                status.occasion().responseTime()));
+                                ReplicaObservations.details(other, status),
+                                Math.max(
+                                        other.occasion().responseTime(),
+                                        status.occasion().responseTime()));
                     }
                 }
             }

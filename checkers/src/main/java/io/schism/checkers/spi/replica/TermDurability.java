@@ -70,8 +70,8 @@ record TermDurability(ReplicaObservations responses, FaultTimeline faults) {
                                 + highestPersisted.term()
                                 + Formats.at(highestPersisted.occasion().responseTime()),
                         List.of(current.node()),
-                        ReplicaObservations.details(highestPersisted, current));
-                findings.observedAt(current.occasion().responseTime());
+                        ReplicaObservations.details(highestPersisted, current),
+                        current.occasion().responseTime());
                 highestPersisted = null; // Report each decrease once.
             }
             Status earlierVote = votes.get(current.term());
@@ -82,8 +82,8 @@ record TermDurability(ReplicaObservations responses, FaultTimeline faults) {
                                 + current.vote() + Formats.at(current.occasion().responseTime())
                                 + ", but had already voted for " + earlierVote.vote(),
                         List.of(current.node()),
-                        ReplicaObservations.details(earlierVote, current));
-                findings.observedAt(current.occasion().responseTime());
+                        ReplicaObservations.details(earlierVote, current),
+                        current.occasion().responseTime());
                 votes.put(current.term(), current);
             }
             Status before = i == 0 ? null : responses.get(i - 1);

@@ -12,19 +12,11 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 
 import io.schism.checkers.raft.Quorums;
 import io.schism.checkers.raft.Quorums.Changes;
-import io.schism.checkers.raft.RaftEvent.Configured;
 import io.schism.checkers.raft.RaftMessage;
 import io.schism.checkers.raft.RaftMessage.LogEntry;
 import io.schism.checkers.raft.RaftMessage.MessageType;
-import io.schism.checkers.raft.RaftRule;
-import io.schism.checkers.raft.RaftRule.Circumstance;
-import io.schism.checkers.raft.RaftRule.Deviation;
-import io.schism.checkers.spi.raft.ProtocolReport.Harm;
 import java.util.List;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 
 /** The membership bugs of real libraries, each with the near misses that must not be taken for it. */
 final class MembershipRulesTest {
@@ -35,193 +27,36 @@ final class MembershipRulesTest {
             Quorums.majorities(Changes.ON_APPEND).withCommitQuorum(4, 2);
 
     private static RaftScript joint() {
-        Deviation[] known = Stream.concat(
-                        Deviation.of(
-                                "ignored",
-                                Circumstance.TRUNCATED,
-                                RaftRule.CONFIGURATION_MATCHES,
-                                RaftRule.CANDIDATE_ASKS_VOTERS,
-                                RaftRule.ELECTED_BY_QUORUM,
-                                RaftRule.CHANGE_FROM_LATEST)
-                                .stream(),
-                        Stream.of(
-                                new Deviation("skipped", RaftRule.JOINT_CONSENSUS, Circumstance.NEW_LEADER),
-                                new Deviation("reverted", RaftRule.CONFIGURATION_MATCHES, Circumstance.LATE_MESSAGE)))
-                .toArray(Deviation[]::new);
-        return new RaftScript(Quorums.majorities(Changes.JOINT), known).firstTerm();
+
+        return new RaftScript(Quorums.majorities(Changes.JOINT)).firstTerm();
     }
 
     private static LogEntry stable(long term, long index, List<String> voters) {
         return configuration(term, index, voters, List.of());
     }
 
-    /** Lets b depose a and change the voters. Then a catches up, in the append that truncates its log or after it. */
-    private static RaftScript changedWithoutA(List<String> voters, boolean oneBatch) {
+    /** Lets b depose a and change the voters. Then a catches up, in the append that truncates its log. */
+    private static RaftScript changedWithoutA(List<String> voters) {
         LogEntry[] entries = {stable(2, 2, ABC), configuration(2, 3, voters, ABC), stable(2, 4, voters)};
         RaftScript script = joint().elect("b", "c", 2, 1, 1);
         for (LogEntry entry : entries) {
             script.replicate("b", "c", 2, entry).replicate("b", "d", 2, entry);
         }
-        return oneBatch
-                ? script.commit("b", 2, 4).pass(append("b", "a", 2, entries))
-                : script.commit("b", 2, 4)
-                        .pass(append("b", "a", 2, entries[0]))
-                        .pass(append("b", "a", 2, entries[1], entries[2]));
+        return script.commit("b", 2, 4).pass(append("b", "a", 2, entries));
     }
 
     @Test
-    void remembersTheLateMessageThatRevertedAChangeWhenAnotherFollows() {
-        LogEntry change = configuration(2, 3, ABCD, ABC);
-        assertThat(changedWithoutA(ABCD, false)
-                        .pass(append("b", "c", 2, stable(2, 2, ABC)))
-                        .pass(append("b", "c", 2, change))
-                        .reports("c", 3, "a", "b", "c")
-                        .broken())
-                .containsExactly("reverted");
-        assertThat(changedWithoutA(ABCD, false)
-                        .pass(append("b", "c", 2, change))
-                        .reports("c", 3, "a", "b", "c")
-                        .broken())
-                .containsExactly("configuration-matches");
-    }
-
-    @Test
-    void recognizesARevertedChangeOnlyAfterAMessageThatItOvertook() {
-        assertThat(changedWithoutA(ABCD, false)
-                        .pass(append("b", "c", 2, stable(2, 2, ABC)))
-                        .reports("c", 4, "a", "b", "c")
-                        .broken())
-                .containsExactly("reverted");
-        assertThat(changedWithoutA(ABCD, false)
-                        .pass(append("b", "c", 2, stable(2, 4, ABCD)))
-                        .reports("c", 4, "a", "b", "c")
-                        .broken())
-                .containsExactly("configuration-matches");
-    }
-
-    @ParameterizedTest
-    @CsvSource({"c, d, reverted", "a, d, configuration-matches", "c, e, configuration-matches"})
-    void overwrittenChangeIsKnownOnlyAtTheReceiverOfItsAuthorsSnapshot(String member, String added, String broken) {
-        RaftMessage snapshot = RaftMessage.of(MessageType.SNAPSHOT, "a", "c", 1).at(1, 1);
-        RaftScript script = joint().send(append("a", "b", 1, configuration(1, 2, ABCD, ABC)))
-                .elect("b", "c", 2, 1, 1)
-                .replicate("b", "c", 2, stable(2, 2, ABC))
-                .commit("b", 2, 2)
-                .pass(snapshot);
-
-        script.add(new Configured(script.now(), member, 2, List.of("a", "b", "c", added), ABC));
-
-        assertThat(script.broken()).containsExactly(broken);
-    }
-
-    @ParameterizedTest
-    @CsvSource({"true, reverted", "false, configuration-matches"})
-    void onlyALateSnapshotExplainsARevertedChangeAfterARestart(boolean snapshot, String broken) {
-        RaftScript script = changedWithoutA(ABCD, false)
-                .pass(
-                        snapshot
-                                ? RaftMessage.of(MessageType.SNAPSHOT, "b", "c", 2)
-                                        .at(2, 2)
-                                : append("b", "c", 2, stable(2, 2, ABC)))
-                .start("c");
-
-        assertThat(script.reports("c", 4, "a", "b", "c").broken()).containsExactly(broken);
-    }
-
-    @Test
-    void recognizesALeaderThatRevertsItsOwnChangeOnlyAfterALateMessage() {
-        assertThat(changedWithoutA(ABCD, false)
-                        .pass(append("a", "b", 1, entry(1, 1)))
-                        .reports("b", 4, "a", "b", "c")
-                        .broken())
-                .containsExactly("reverted");
-        assertThat(changedWithoutA(ABCD, false).reports("b", 4, "a", "b", "c").broken())
-                .containsExactly("configuration-matches");
-    }
-
-    @Test
-    void recognizesAChangeThatIsIgnoredAfterATruncation() {
-        assertThat(changedWithoutA(ABCD, true).reports("a", 4, "a", "b", "c").broken())
-                .containsExactly("ignored");
-        assertThat(changedWithoutA(ABD, true).send(campaign("a", "c", 3, 2, 4)).broken())
-                .containsExactly("ignored");
-        assertThat(changedWithoutA(ABCD, true).elect("a", "c", 3, 2, 4).broken())
-                .containsExactly("ignored");
-        assertThat(electedByAll(changedWithoutA(ABCD, true), ABC).broken()).containsExactly("ignored");
-        electedByAll(changedWithoutA(ABCD, true), ABCD)
+    void reportsAMemberThatIgnoresAChange() {
+        assertThat(changedWithoutA(ABCD).reports("a", 4, "a", "b", "c").facts())
+                .containsExactly("configuration-matches outdatedConfiguration");
+        assertThat(changedWithoutA(ABCD).reports("a", 4, "a", "b").facts()).containsExactly("configuration-matches");
+        assertThat(changedWithoutA(ABD).send(campaign("a", "c", 3, 2, 4)).facts())
+                .containsExactly("candidate-asks-voters outdatedConfiguration");
+        assertThat(changedWithoutA(ABCD).elect("a", "c", 3, 2, 4).broken()).containsExactly("elected-by-quorum");
+        assertThat(electedByAll(changedWithoutA(ABCD), ABC).broken()).containsExactly("change-from-latest");
+        electedByAll(changedWithoutA(ABCD), ABCD)
                 .reports("a", 4, "a", "b", "c", "d")
                 .assertClean();
-    }
-
-    @ParameterizedTest
-    @CsvSource({"true, ignored", "false, configuration-matches"})
-    void appendAfterASnapshotTruncatesTheConflictingLogBehindIt(boolean installs, String broken) {
-        LogEntry[] change = {configuration(2, 3, ABCD, ABC), stable(2, 4, ABCD)};
-        RaftScript script = joint().elect("b", "c", 2, 1, 1).replicate("b", "c", 2, stable(2, 2, ABC));
-        for (LogEntry entry : change) {
-            script.replicate("b", "c", 2, entry).replicate("b", "d", 2, entry);
-        }
-        script.commit("b", 2, 4)
-                .passUnless(
-                        !installs,
-                        RaftMessage.of(MessageType.SNAPSHOT, "b", "a", 2).at(2, 2))
-                .pass(append("b", "a", 2, change));
-
-        assertThat(script.reports("a", 4, "a", "b", "c").broken()).containsExactly(broken);
-    }
-
-    @Test
-    void ignoredChangeCorruptsTheLogOnlyWhenALeaderUndoesIt() {
-        assertThat(electedByAll(changedWithoutA(ABCD, true), ABC).report().harms())
-                .extracting(Harm::deviation)
-                .containsExactly("ignored");
-        assertThat(changedWithoutA(ABCD, true)
-                        .reports("a", 4, "a", "b", "c")
-                        .report()
-                        .harms())
-                .isEmpty();
-        assertThat(electedByAll(changedWithoutA(ABCD, false), ABC).report().harms())
-                .isEmpty();
-    }
-
-    @Test
-    void undoingAnUncommittedChangeDoesNotEndTheCheck() {
-        RaftScript script = joint().elect("b", "c", 2, 1, 1)
-                .replicate("b", "c", 2, stable(2, 2, ABC))
-                .pass(append("b", "a", 2, stable(2, 2, ABC), configuration(2, 3, ABCD, ABC)))
-                .pass(vote("b", "a", 3))
-                .elect("a", "c", 3, 2, 3)
-                .send(append("a", "b", 3, stable(3, 4, ABC)));
-        assertThat(script.report().harms()).isEmpty();
-
-        assertThat(script.commit("a", 3, 4).broken()).containsExactlyInAnyOrder("ignored", "commit-by-quorum");
-    }
-
-    @Test
-    void changeThatIsIgnoredWithoutATruncationIsNew() {
-        assertThat(changedWithoutA(ABCD, false).reports("a", 4, "a", "b", "c").broken())
-                .containsExactly("configuration-matches");
-        assertThat(changedWithoutA(ABD, false).send(campaign("a", "c", 3, 2, 4)).broken())
-                .containsExactly("candidate-asks-voters");
-        assertThat(changedWithoutA(ABCD, false).elect("a", "c", 3, 2, 4).broken())
-                .containsExactly("elected-by-quorum");
-        assertThat(electedByAll(changedWithoutA(ABCD, false), ABC).broken()).containsExactly("change-from-latest");
-    }
-
-    @Test
-    void truncationExplainsNeitherARestartedMemberNorAnotherConfiguration() {
-        assertThat(changedWithoutA(ABCD, true)
-                        .start("a")
-                        .reports("a", 4, "a", "b", "c")
-                        .broken())
-                .containsExactly("configuration-matches");
-        assertThat(changedWithoutA(ABCD, true).reports("a", 4, "a", "b").broken())
-                .containsExactly("configuration-matches");
-        assertThat(changedWithoutA(ABCD, true)
-                        .send(campaign("a", "b", 3, 2, 4))
-                        .send(append("a", "b", 3))
-                        .broken())
-                .containsExactly("elected-by-quorum");
     }
 
     private static RaftScript electedByAll(RaftScript script, List<String> repeated) {
@@ -241,7 +76,7 @@ final class MembershipRulesTest {
     void recognizesANewLeaderThatSkipsJointConsensus() {
         RaftMessage leaves = append("b", "d", 2, stable(2, 3, ABD));
 
-        assertThat(electedDuringChange(false).send(leaves).broken()).containsExactly("skipped");
+        assertThat(electedDuringChange(false).send(leaves).facts()).containsExactly("joint-consensus firstEntry");
         electedDuringChange(true).send(leaves).assertClean();
     }
 
@@ -250,7 +85,7 @@ final class MembershipRulesTest {
         RaftScript repeated = electedDuringChange(false).send(append("b", "d", 2, configuration(2, 3, ABD, ABC)));
         repeated.assertClean();
 
-        assertThat(repeated.send(append("b", "d", 2, stable(2, 4, ABD))).broken())
+        assertThat(repeated.send(append("b", "d", 2, stable(2, 4, ABD))).facts())
                 .containsExactly("joint-consensus");
     }
 
@@ -263,7 +98,7 @@ final class MembershipRulesTest {
 
         script.send(append("a", "b", 2, configuration(1, 2, ABD, ABC), stable(2, 3, ABD)));
 
-        assertThat(script.broken()).containsExactly("skipped");
+        assertThat(script.facts()).containsExactly("joint-consensus firstEntry");
     }
 
     @Test

@@ -22,10 +22,8 @@ import io.schism.checkers.raft.RaftMessage;
 import io.schism.checkers.raft.RaftMessage.LogEntry;
 import io.schism.checkers.raft.RaftMessage.MessageType;
 import io.schism.checkers.raft.RaftRule;
-import io.schism.checkers.raft.RaftRule.Circumstance;
-import io.schism.checkers.raft.RaftRule.Deviation;
 import java.util.List;
-import java.util.function.Function;
+import java.util.Optional;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -116,7 +114,7 @@ final class RaftCheckerTest {
 
     @Test
     void restoredClusterMayRepeatTerms() {
-        script.add(new Bootstrapped(0, 1, List.of("a", "b", "c"), Quorums.majorities(Changes.ON_APPEND), List.of()))
+        script.add(new Bootstrapped(0, 1, List.of("a", "b", "c"), Quorums.majorities(Changes.ON_APPEND)))
                 .elect("c", "b", 1, 1, 50)
                 .commit("c", 1, 50)
                 .assertClean();
@@ -226,9 +224,7 @@ final class RaftCheckerTest {
 
     @Test
     void tellsTheStaleReadIndexesOfNewAndOldLeadersFromOthers() {
-        RaftScript reads = new RaftScript(
-                        new Deviation("new", RaftRule.READ_INDEX_CURRENT, Circumstance.NEW_LEADER),
-                        new Deviation("old", RaftRule.READ_INDEX_CURRENT, Circumstance.STALE_LEADER))
+        RaftScript reads = new RaftScript()
                 .firstTerm()
                 .replicate("a", "b", 1, entry(1, 3))
                 .commit("a", 1, 3)
@@ -239,11 +235,13 @@ final class RaftCheckerTest {
                 .commit("b", 2, 4)
                 .read("a", "b", 1, 3, true);
 
-        assertThat(reads.broken()).containsExactly("new", "read-index-current", "old");
+        assertThat(reads.facts())
+                .containsExactly(
+                        "read-index-current firstEntry", "read-index-current", "read-index-current staleLeader");
     }
 
-    private static RaftScript withUnsyncedEntry(Circumstance known) {
-        return new RaftScript(new Deviation("known", RaftRule.ACK_SYNCED, known))
+    private static RaftScript withUnsyncedEntry() {
+        return new RaftScript()
                 .firstTerm()
                 .write("b", 1, "a", 0)
                 .sync("b")
@@ -252,44 +250,31 @@ final class RaftCheckerTest {
     }
 
     @Test
-    void deviationInRecoveryHidesNoOtherUnsyncedAck() {
-        RaftScript restarted =
-                withUnsyncedEntry(Circumstance.RECOVERED).start("b").send(ack("b", "a", 1, 2));
-        assertThat(restarted.broken()).containsExactly("known");
+    void recoveryHidesNoOtherUnsyncedAck() {
+        RaftScript restarted = withUnsyncedEntry().start("b").send(ack("b", "a", 1, 2));
+        assertThat(restarted.facts()).containsExactly("ack-synced recovered");
 
-        assertThat(restarted.replicate("a", "b", 1, entry(1, 3)).broken()).containsExactly("known", "ack-synced");
+        assertThat(restarted.replicate("a", "b", 1, entry(1, 3)).facts())
+                .containsExactly("ack-synced recovered", "ack-synced");
     }
 
     @Test
-    void suspectedDeviationIsNamedButFailsTheRun() {
-        RaftScript read = new RaftScript(
-                        new Deviation("known", RaftRule.READ_INDEX_CONFIRMED, Circumstance.ANY).suspected())
-                .firstTerm()
-                .read("a", "b", 1, 1, false);
-
-        assertThat(verdicts(read)).containsExactly(Verdict.VALID, Verdict.INVALID, Verdict.INVALID, Verdict.INVALID);
-        assertThat(read.report().result(ProtocolMode.AUTO).reason())
-                .contains("as in known, which this run does not excuse");
-    }
-
-    @Test
-    void deviationInTruncationHidesNoOtherUnsyncedAck() {
-        RaftScript truncated = withUnsyncedEntry(Circumstance.TRUNCATED)
+    void truncationHidesNoOtherUnsyncedAck() {
+        RaftScript truncated = withUnsyncedEntry()
                 .elect("c", "a", 2, 1, 1)
                 .write("b", 2, "", 0)
                 .sync("b")
                 .replicate("c", "b", 2, entry(2, 2));
-        assertThat(truncated.broken()).containsExactly("known");
+        assertThat(truncated.facts()).containsExactly("ack-synced replacedEntry");
 
-        assertThat(truncated.replicate("c", "b", 2, entry(2, 3)).broken()).containsExactly("known", "ack-synced");
+        assertThat(truncated.replicate("c", "b", 2, entry(2, 3)).facts())
+                .containsExactly("ack-synced replacedEntry", "ack-synced");
     }
 
     @Test
     void countsAWriteThatMayHaveSurvivedAPowerFailureAsExcused() {
-        RaftScript trace = withUnsyncedEntry(Circumstance.RECOVERED)
-                .add(new PowerLost(0, "b"))
-                .start("b")
-                .send(ack("b", "a", 1, 2));
+        RaftScript trace =
+                withUnsyncedEntry().add(new PowerLost(0, "b")).start("b").send(ack("b", "a", 1, 2));
 
         trace.assertClean();
         assertThat(trace.report().excused()).isOne();
@@ -298,7 +283,7 @@ final class RaftCheckerTest {
 
     @Test
     void powerFailureDoesNotExcuseAnEntryThatIsWrittenAgain() {
-        RaftScript trace = withUnsyncedEntry(Circumstance.RECOVERED)
+        RaftScript trace = withUnsyncedEntry()
                 .add(new PowerLost(0, "b"))
                 .start("b")
                 .write("b", entry(1, 2))
@@ -306,18 +291,6 @@ final class RaftCheckerTest {
 
         assertThat(trace.broken()).containsExactly("ack-synced");
         assertThat(trace.report().excused()).isZero();
-    }
-
-    @Test
-    void onlyAMemberThatIsConfiguredNotToSyncMayLoseEntriesWithItsPower() {
-        Function<Circumstance, List<String>> broken = known -> withUnsyncedEntry(known)
-                .add(new PowerLost(0, "b"))
-                .start("b")
-                .send(ack("b", "a", 1, 1).withRejected(true))
-                .broken();
-
-        assertThat(broken.apply(Circumstance.ANY)).isEmpty();
-        assertThat(broken.apply(Circumstance.RECOVERED)).containsExactly("ack-survives-restart");
     }
 
     @Test
@@ -362,7 +335,9 @@ final class RaftCheckerTest {
                 .containsExactly(Verdict.VALID, Verdict.VALID, Verdict.UNKNOWN, Verdict.UNKNOWN);
         assertThat(verdicts(RaftRulesTest.script(RaftRule.ACK_SYNCED, true)))
                 .containsExactly(Verdict.VALID, Verdict.INVALID, Verdict.INVALID, Verdict.INVALID);
-        assertThat(verdicts(withDisks(withUnsyncedEntry(Circumstance.ANY).send(ack("b", "a", 1, 2)))))
+        assertThat(verdicts(withDisks(withUnsyncedEntry().send(ack("b", "a", 1, 2)))
+                        .report()
+                        .excusing(finding -> Optional.of("known"))))
                 .containsExactly(Verdict.VALID, Verdict.VALID, Verdict.VALID, Verdict.INVALID);
     }
 
@@ -387,8 +362,12 @@ final class RaftCheckerTest {
     }
 
     private static List<Verdict> verdicts(RaftScript trace) {
+        return verdicts(trace.report());
+    }
+
+    private static List<Verdict> verdicts(ProtocolReport report) {
         return Stream.of(ProtocolMode.ADVISORY, ProtocolMode.AUTO, ProtocolMode.ENFORCE, ProtocolMode.STRICT)
-                .map(mode -> trace.report().result(mode).verdict())
+                .map(mode -> report.result(mode).verdict())
                 .toList();
     }
 

@@ -17,7 +17,6 @@ import io.schism.checkers.raft.RaftMessage;
 import io.schism.checkers.raft.RaftMessage.Change;
 import io.schism.checkers.raft.RaftMessage.LogEntry;
 import io.schism.checkers.raft.RaftMessage.MessageType;
-import io.schism.checkers.raft.RaftRule.Deviation;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -25,12 +24,12 @@ import java.util.List;
 final class RaftScript {
     final List<RaftEvent> events = new ArrayList<>();
 
-    RaftScript(Deviation... deviations) {
-        this(Quorums.majorities(Changes.ON_APPEND), deviations);
+    RaftScript() {
+        this(Quorums.majorities(Changes.ON_APPEND));
     }
 
-    RaftScript(Quorums quorums, Deviation... deviations) {
-        add(new Bootstrapped(0, 0, List.of("a", "b", "c"), quorums, List.of(deviations)));
+    RaftScript(Quorums quorums) {
+        add(new Bootstrapped(0, 0, List.of("a", "b", "c"), quorums));
         start("a").start("b").start("c");
     }
 
@@ -155,10 +154,18 @@ final class RaftScript {
         return checker.report();
     }
 
-    /** Returns the broken rules; for a known deviation, its name. */
+    /** Returns the broken rules. */
     List<String> broken() {
         return report().findings().stream()
-                .map(finding -> finding.deviation().orElse(finding.rule()))
+                .map(ProtocolReport.Finding::rule)
+                .distinct()
+                .toList();
+    }
+
+    /** Returns the rule and the facts of each finding. */
+    List<String> facts() {
+        return report().findings().stream()
+                .map(finding -> (finding.rule() + " " + String.join(" ", finding.facts())).strip())
                 .toList();
     }
 

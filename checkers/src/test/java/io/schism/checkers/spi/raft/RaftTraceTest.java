@@ -13,8 +13,6 @@ import io.schism.checkers.raft.RaftEvent.PowerLost;
 import io.schism.checkers.raft.RaftEvent.Sent;
 import io.schism.checkers.raft.RaftEvent.Written;
 import io.schism.checkers.raft.RaftRule;
-import io.schism.checkers.raft.RaftRule.Circumstance;
-import io.schism.checkers.raft.RaftRule.Deviation;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -46,9 +44,7 @@ final class RaftTraceTest {
 
     @Test
     void readsWhatWasWritten() throws IOException {
-        List<RaftEvent> events = new RaftScript(
-                        new Quorums(Changes.ON_APPLY, Map.of(5, 4), Map.of(4, 2, 5, 2)),
-                        new Deviation("known", RaftRule.ACK_SYNCED, Circumstance.POWER_LOSS))
+        List<RaftEvent> events = new RaftScript(new Quorums(Changes.ON_APPLY, Map.of(5, 4), Map.of(4, 2, 5, 2)))
                 .add(new PowerLost(1, "a"))
                 .add(new DataLost(2, "b"))
                 .add(new Gap(3, "\"why\"\n"))

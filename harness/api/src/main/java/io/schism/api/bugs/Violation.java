@@ -3,6 +3,7 @@ package io.schism.api.bugs;
 import io.schism.checkers.Anomaly;
 import io.schism.checkers.Evidence;
 import io.schism.results.Cause;
+import io.schism.results.RecordedCall;
 import io.schism.results.RunRecord;
 import java.util.List;
 import java.util.Optional;
@@ -37,5 +38,16 @@ public record Violation(RunRecord run, Evidence evidence, Supplier<Optional<Caus
     /** Returns when the violation happened, in nanoseconds since the start of the run; 0 if that is unknown. */
     public long time() {
         return evidence.time().orElse(0);
+    }
+
+    /** Returns the call whose response showed the violation; empty if no call did. */
+    public Optional<RecordedCall> call() {
+        Optional<Long> failing = evidence.subject().failing();
+        return RecordedCall.of(evidence.operations(), run.history()).stream()
+                .filter(call -> call.completion() != null
+                        && (failing.isEmpty()
+                                ? call.end() == time()
+                                : call.completion().index() == failing.get()))
+                .findFirst();
     }
 }

@@ -2,7 +2,6 @@ package io.schism.api.system;
 
 import io.schism.checkers.Guarantee;
 import io.schism.checkers.raft.Quorums;
-import io.schism.checkers.raft.RaftRule.Deviation;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -63,11 +62,6 @@ public interface EmbeddedLibrary extends DatabaseProvider, LockStep {
     /** Returns how the library forms quorums. By default, they are majorities of the latest configuration in the log. */
     default Quorums quorums() {
         return Quorums.majorities(Quorums.Changes.ON_APPEND);
-    }
-
-    /** Returns the known ways in which the library breaks the rules. They are counted, and fail no run. */
-    default List<Deviation> raftDeviations() {
-        return List.of();
     }
 
     /**

@@ -3,7 +3,6 @@ package io.schism.api.system;
 import io.schism.api.system.LockStep.Request;
 import io.schism.checkers.raft.Quorums;
 import io.schism.checkers.raft.RaftMessage;
-import io.schism.checkers.raft.RaftRule.Deviation;
 import io.schism.nemesis.control.Node;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -25,7 +24,6 @@ final class LibraryServers implements EmbeddedServers, RaftProtocol.Decoder {
     private final Duration tick;
     private final Duration electionTimeout;
     private final Quorums quorums;
-    private final List<Deviation> deviations;
 
     LibraryServers(EmbeddedLibrary library, SystemOptions options) {
         this.library = library;
@@ -35,7 +33,6 @@ final class LibraryServers implements EmbeddedServers, RaftProtocol.Decoder {
             tick = library.heartbeatInterval();
             electionTimeout = library.electionTimeout();
             quorums = library.quorums();
-            deviations = List.copyOf(library.raftDeviations());
         }
         build = options.program().map(path -> LibraryBuild.of(Path.of(path), library.nodeClass()));
         build.ifPresent(other -> description.put("sha256", other.sha256()));
@@ -74,11 +71,6 @@ final class LibraryServers implements EmbeddedServers, RaftProtocol.Decoder {
     @Override
     public Duration electionTimeout() {
         return electionTimeout;
-    }
-
-    @Override
-    public List<Deviation> raftDeviations() {
-        return deviations;
     }
 
     @Override

@@ -6,7 +6,6 @@ import io.schism.checkers.raft.RaftEvent.Configured;
 import io.schism.checkers.raft.RaftEvent.HardState;
 import io.schism.checkers.raft.RaftMessage;
 import io.schism.checkers.raft.RaftMessage.LogEntry;
-import io.schism.checkers.raft.RaftRule.Deviation;
 import io.schism.nemesis.control.Node;
 import java.io.IOException;
 import java.util.List;
@@ -28,12 +27,9 @@ public interface RaftProtocol {
         return Optional.empty();
     }
 
-    /**
-     * Returns the known ways in which this release and its settings break the rules. Take them from the system's {@link
-     * io.schism.api.bugs.KnownBugs#raftDeviations known bugs}, so that a baseline can accept them.
-     */
-    default List<Deviation> raftDeviations() {
-        return List.of();
+    /** Returns whether the settings turn fsync off. A power failure then releases a member from what it has sent. */
+    default boolean raftSkipsSyncs() {
+        return false;
     }
 
     /**

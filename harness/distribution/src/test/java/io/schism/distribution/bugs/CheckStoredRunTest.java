@@ -16,6 +16,7 @@ import io.schism.core.spi.verdict.CheckedRun;
 import io.schism.core.spi.verdict.RunVerdict;
 import io.schism.results.RunInfo;
 import io.schism.results.RunRecord;
+import io.schism.results.spec.KnownBug;
 import io.schism.results.spi.store.Json;
 import io.schism.results.spi.store.RoleLog;
 import io.schism.results.spi.store.RunDirectory;
@@ -169,7 +170,7 @@ class CheckStoredRunTest extends RecognitionFixture {
     }
 
     private static Baseline baseline() {
-        return new Baseline(List.of(new Baseline.Entry(BUG, "reported", "", "", false)));
+        return new Baseline(List.of(KnownBug.of(BUG, "reported")));
     }
 
     private String baselineFile() throws IOException {

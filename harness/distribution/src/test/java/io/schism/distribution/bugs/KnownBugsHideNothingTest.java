@@ -3,7 +3,6 @@ package io.schism.distribution.bugs;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.schism.api.bugs.KnownBugs;
-import io.schism.api.bugs.KnownBugs.Recognizable;
 import io.schism.checkers.Budget;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Verdict;
@@ -11,11 +10,13 @@ import io.schism.checkers.catalog.CheckerOptions;
 import io.schism.checkers.history.History;
 import io.schism.checkers.history.HistoryArchive;
 import io.schism.core.internal.recognition.Recognition;
+import io.schism.nemesis.input.InputValue;
 import io.schism.results.Failure;
 import io.schism.results.NodeEvent;
 import io.schism.results.RecordedCall;
 import io.schism.results.RunInfo;
 import io.schism.results.RunRecord;
+import io.schism.results.spec.KnownBug;
 import io.schism.workloads.catalog.Workloads;
 import io.schism.workloads.memory.Bug;
 import io.schism.workloads.memory.MemoryCluster;
@@ -61,10 +62,14 @@ class KnownBugsHideNothingTest {
 
         Set<Object> circumstances = new HashSet<>();
         for (String system : List.of("ratis", "etcd", "kine")) {
-            for (Recognizable known :
-                    KnownBugs.of(RecognitionFixture.PLUGINS.system(system)).recognizableBugs()) {
+            for (KnownBug known : KnownBugs.listedBy(RecognitionFixture.PLUGINS.system(system))) {
+                if (known.matches().isEmpty()) {
+                    continue;
+                }
                 Scenario scenario = new Scenario(system, workload, known);
-                if (known.signature().symptom().allowsAnyRead()) {
+                if (KnownBugs.of(RecognitionFixture.PLUGINS.system(system))
+                        .weakReads(known)
+                        .isPresent()) {
                     assertBreaksWeakerGuarantee(scenario, seeded);
                     continue;
                 }
@@ -121,17 +126,22 @@ class KnownBugsHideNothingTest {
 
     /** The circumstances of one known bug. */
     private static final class Scenario extends RecognitionFixture {
-        private final Recognizable known;
+        private final KnownBug known;
         private final RunInfo info;
 
-        Scenario(String system, String workload, Recognizable known) {
+        Scenario(String system, String workload, KnownBug known) {
             super(ORIGIN);
             this.workload = workload;
             this.known = known;
-            Map<String, String> settings = new HashMap<>(known.signature().settings());
-            settings.replaceAll((name, values) -> values.replaceFirst(" or .*", ""));
+            Map<String, String> settings = new HashMap<>(Map.of(KnownBugs.BUILD, KnownBugs.RELEASE));
+            InputValue entry = InputValue.of(known.id(), known.toMap());
+            entry.find("settings")
+                    .ifPresent(all -> all.members()
+                            .forEach((name, values) ->
+                                    settings.put(name, values.oneOrMore().get(0).text())));
             settings.put(
-                    "version", known.signature().releases().stream().findFirst().orElse("3.4.23"));
+                    "version",
+                    entry.find("versions").map(all -> all.items().get(0).text()).orElse("3.4.23"));
             info = new RunInfo(
                     workload, system, "local", NODES, 3, 1, Instant.EPOCH, null, null, List.of(), Map.of(), settings);
             fault(known.id().contains("partition") ? "partition" : "pause", "");
@@ -142,11 +152,11 @@ class KnownBugsHideNothingTest {
         }
 
         List<String> bugs(History history, CheckResult result) {
-            KnownBugs catalog = KnownBugs.of(PLUGINS.system(info.system()));
+
             return Recognition.classify(
                             new RunRecord(info, history, faults, result, List.of(), roles).withEvents(events),
                             HistoryArchive.of(history),
-                            catalog,
+                            bugsOf(info),
                             Workloads.named(workload).checkers(CheckerOptions.ofDefaults()),
                             budget)
                     .failures()

@@ -18,8 +18,8 @@ class LeaseRecognitionTest extends RecognitionFixture {
         "3.4.23, disk,      10, 2, etcd-renewed-leases",
         // Leases expiring while the leader is blocked on fsync was fixed in etcd 3.5.13, so this would be a regression,
         // not the known bug.
-        "3.7.5,  disk,      10, 2, resembles etcd-leases-after-pause",
-        "3.8.0,  partition, 10, 2, resembles etcd-leases-after-partition",
+        "3.7.5,  disk,      10, 2, none",
+        "3.8.0,  partition, 10, 2, none",
         // The lease was granted after the leader change, so the old leader cannot have revoked it.
         "3.7.5,  pause,     20, 2, none",
         "3.7.5,  partition, 20, 2, none",
@@ -41,9 +41,9 @@ class LeaseRecognitionTest extends RecognitionFixture {
         renewRevokedLease();
 
         assertThat(outcome("etcd", ETCD)).isEqualTo(bug);
-        assertThat(outcome("etcd", Map.of("version", "3.6.18"))).isEqualTo("resembles " + bug);
+        assertThat(outcome("etcd", Map.of("version", "3.6.18"))).isEqualTo("none");
         assertThat(outcome("etcd", Map.of("version", "3.7.5", "flag", "--feature-gates=FastLeaseKeepAlive=false")))
-                .isEqualTo("resembles " + bug);
+                .isEqualTo("none");
     }
 
     @ParameterizedTest
@@ -102,17 +102,13 @@ class LeaseRecognitionTest extends RecognitionFixture {
     }
 
     @ParameterizedTest
-    @CsvSource({
-        "n3, REVOCATION_SKIPPED, ''",
-        "n2, REVOCATION_SKIPPED, 'resembles '",
-        "n3, REVOCATION_FAILED, 'resembles '"
-    })
-    void confirmsADiskStallOnlyIfTheNodeChecksItsLeadership(String node, NodeEvent.Kind kind, String prefix) {
+    @CsvSource({"n3, REVOCATION_SKIPPED, true", "n2, REVOCATION_SKIPPED, false", "n3, REVOCATION_FAILED, false"})
+    void confirmsADiskStallOnlyIfTheNodeChecksItsLeadership(String node, NodeEvent.Kind kind, boolean known) {
         fault("disk", "slow-fsync");
         logged(node, kind, 21);
         expiredLease("a", 10, 2, 22.5);
 
-        assertThat(outcome("etcd", ETCD)).isEqualTo(prefix + "etcd-leases-after-pause");
+        assertThat(outcome("etcd", ETCD)).isEqualTo(known ? "etcd-leases-after-pause" : "none");
     }
 
     @Test
@@ -122,25 +118,25 @@ class LeaseRecognitionTest extends RecognitionFixture {
         roles.add(role("n3", 29.5, Role.FOLLOWER, 4));
         roles.add(role("n3", 40, Role.LEADER, 5));
 
-        assertThat(reason("etcd", ETCD)).isEqualTo("the leader n2 had already applied the revocation");
+        assertThat(outcome("etcd", ETCD)).isEqualTo("none");
     }
 
     /** The revocation is acknowledged at second 31, while n1 leads. */
     @ParameterizedTest
     @CsvSource({
-        "32.9, n1, 0,  0,  ''",
-        "33.1, n1, 0,  0,  'resembles '",
-        "36,   n1, 30, 35, ''",
-        "38,   n1, 30, 35, 'resembles '",
-        "36,   n2, 30, 35, 'resembles '",
-        "36,   n1, 34, 37, 'resembles '"
+        "32.9, n1, 0,  0,  true",
+        "33.1, n1, 0,  0,  false",
+        "36,   n1, 30, 35, true",
+        "38,   n1, 30, 35, false",
+        "36,   n2, 30, 35, false",
+        "36,   n1, 34, 37, false"
     })
     void confirmsARenewalOnlyWhileTheLeaderCanBeBehind(
-            double renewed, String node, double from, double to, String prefix) {
+            double renewed, String node, double from, double to, boolean known) {
         fault("disk", "slow-db-fsync", node, from, to);
         renewRevokedLease(renewed);
 
-        assertThat(outcome("etcd", ETCD)).isEqualTo(prefix + "etcd-renewed-after-revocation");
+        assertThat(outcome("etcd", ETCD)).isEqualTo(known ? "etcd-renewed-after-revocation" : "none");
     }
 
     @Test
@@ -148,7 +144,7 @@ class LeaseRecognitionTest extends RecognitionFixture {
         renewRevokedLease();
         grant("later", 31.5, 31.6, 9, 3);
 
-        assertThat(reason("etcd", ETCD)).isEqualTo("the leader n1 had already applied the revocation");
+        assertThat(outcome("etcd", ETCD)).isEqualTo("none");
     }
 
     @Test
@@ -156,7 +152,7 @@ class LeaseRecognitionTest extends RecognitionFixture {
         renewRevokedLease();
         roles.clear();
 
-        assertThat(reason("etcd", ETCD)).isEqualTo("no leader was recorded");
+        assertThat(outcome("etcd", ETCD)).isEqualTo("none");
     }
 
     /** The lease is due between seconds 39 and 39.1. */
@@ -187,5 +183,19 @@ class LeaseRecognitionTest extends RecognitionFixture {
         renew("a", 41, 41.1, 9, 0);
 
         assertThat(outcome("etcd", ETCD)).isEqualTo(expected);
+    }
+
+    /** Without its leadership check, a build revokes leases after any stall, such as one that overlaps a partition. */
+    @ParameterizedTest
+    @CsvSource({"disk, partition", "disk, pause", "clock, clock"})
+    void anotherFaultDoesNotDisguiseAMissingLeadershipCheck(String first, String second) {
+        fault(first, "");
+        fault(second, "");
+        expiredLease("a", 10, 2, 22.5);
+
+        assertThat(outcome("etcd", Map.of("version", "3.7.5", "build", "custom")))
+                .isEqualTo("none");
+        assertThat(outcome("etcd", Map.of("version", "3.7.5", "build", "release")))
+                .isEqualTo("etcd-leases-after-pause");
     }
 }

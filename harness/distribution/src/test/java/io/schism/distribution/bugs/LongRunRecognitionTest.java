@@ -2,13 +2,13 @@ package io.schism.distribution.bugs;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.schism.api.bugs.KnownBugs;
 import io.schism.checkers.Anomaly;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Evidence;
 import io.schism.checkers.Verdict;
 import io.schism.checkers.history.History;
 import io.schism.checkers.history.HistoryArchive;
+import io.schism.core.internal.recognition.ApplicableBugs;
 import io.schism.core.internal.recognition.Excerpt;
 import io.schism.core.internal.recognition.Recognition;
 import io.schism.core.spi.verdict.Baseline;
@@ -98,7 +98,6 @@ class LongRunRecognitionTest extends RecognitionFixture {
         operations.replaceAll(each -> each.key() == null ? each.withKeyAndValue("c", null) : each);
 
         assertThat(failures("ratis", RATIS)).containsExactly("1 nonlinearizable/stale-leader", "1 nonlinearizable");
-        assertThat(reason("ratis", RATIS)).startsWith("the history is too long");
     }
 
     @Test
@@ -110,7 +109,7 @@ class LongRunRecognitionTest extends RecognitionFixture {
         RunRecord run = record("etcd", ETCD)
                 .with(CheckResult.compose("run", List.of(result)), List.of())
                 .withHistory(History.of(List.of()));
-        KnownBugs bugs = KnownBugs.of(PLUGINS.system("etcd"));
+        ApplicableBugs bugs = bugsOf(run.info());
 
         assertThat(Recognition.classify(run, HistoryArchive.of(history()), bugs, List.of(), budget)
                         .failures())

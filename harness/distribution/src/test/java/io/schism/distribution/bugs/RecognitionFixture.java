@@ -2,10 +2,10 @@ package io.schism.distribution.bugs;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.schism.api.bugs.KnownBugs;
 import io.schism.checkers.Budget;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Checker;
+import io.schism.checkers.Evidence;
 import io.schism.checkers.Verdict;
 import io.schism.checkers.history.FaultPeriod;
 import io.schism.checkers.history.History;
@@ -15,6 +15,7 @@ import io.schism.checkers.history.Operation.Type;
 import io.schism.checkers.linear.Linearizable;
 import io.schism.checkers.model.Models;
 import io.schism.checkers.store.StoreChecker;
+import io.schism.core.internal.recognition.ApplicableBugs;
 import io.schism.core.internal.recognition.Excerpt;
 import io.schism.core.internal.recognition.Recognition;
 import io.schism.core.spi.plugin.Plugins;
@@ -22,12 +23,14 @@ import io.schism.core.spi.verdict.Baseline;
 import io.schism.core.spi.verdict.CheckedRun;
 import io.schism.core.spi.verdict.RunVerdict;
 import io.schism.nightly.internal.campaign.BugCatalog;
+import io.schism.results.BugLabel;
 import io.schism.results.Classification;
 import io.schism.results.NodeEvent;
 import io.schism.results.RoleChange;
 import io.schism.results.RoleChange.Role;
 import io.schism.results.RunInfo;
 import io.schism.results.RunRecord;
+import io.schism.results.spec.KnownBug;
 import java.time.Instant;
 import java.time.LocalDate;
 import java.util.ArrayList;
@@ -55,6 +58,9 @@ abstract class RecognitionFixture {
     final List<RoleChange> roles = new ArrayList<>();
     final List<NodeEvent> events = new ArrayList<>();
     Budget budget = Budget.ofDefaults();
+
+    /** The bugs that the user has defined. */
+    List<KnownBug> defined = List.of();
     /** Wraps the archive from which a long run is read again. */
     UnaryOperator<HistoryArchive> storage = UnaryOperator.identity();
 
@@ -272,10 +278,12 @@ abstract class RecognitionFixture {
         operations.add(new Operation(0, time + 5, process, Type.OK, f, key, response, null));
     }
 
+    /** Returns the first bug of a run whose violations are all explained, and otherwise {@code none}. */
     String outcome(String system, Map<String, String> settings) {
         return classify(system, settings)
                 .label()
-                .map(found -> (found.confirmed() ? "" : "resembles ") + found.id())
+                .filter(BugLabel::confirmed)
+                .map(BugLabel::id)
                 .orElse("none");
     }
 
@@ -323,7 +331,7 @@ abstract class RecognitionFixture {
         return Recognition.classify(
                 excerpt ? run.withHistory(Excerpt.of(archive, run.history().size(), List.of(), run.result())) : run,
                 storage.apply(archive),
-                KnownBugs.of(PLUGINS.system(system)),
+                ApplicableBugs.of(PLUGINS.system(system), run.info(), defined),
                 List.of(checker),
                 budget);
     }
@@ -373,5 +381,28 @@ abstract class RecognitionFixture {
 
     final long nanos(double seconds) {
         return Math.round((origin + seconds) * 1e9);
+    }
+
+    static ApplicableBugs bugsOf(RunInfo run) {
+        return ApplicableBugs.of(PLUGINS.system(run.system()), run, List.of());
+    }
+
+    /** Returns a result with one violation. */
+    static CheckResult resultWith(Evidence evidence) {
+        return CheckResult.invalid("scripted", "", Map.of(), List.of(evidence))
+                .withDetails(new CheckResult.Counts(Map.of(evidence.anomaly().id(), 1L)));
+    }
+
+    /** Returns the bug to which the only violation of a run is attributed, or an empty string. */
+    static String bugOf(RunRecord run, Evidence evidence) {
+        return Recognition.classify(
+                        run.with(CheckResult.compose("run", List.of(resultWith(evidence))), List.of()),
+                        HistoryArchive.of(run.history()),
+                        bugsOf(run.info()),
+                        List.of(),
+                        Budget.ofDefaults())
+                .failures()
+                .get(0)
+                .bug();
     }
 }

@@ -3,9 +3,6 @@ package io.schism.distribution.bugs;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
 
-import io.schism.api.bugs.KnownBugs;
-import io.schism.api.bugs.Symptom;
-import io.schism.api.bugs.Violation;
 import io.schism.api.system.DatabaseProvider;
 import io.schism.checkers.Anomaly;
 import io.schism.checkers.Budget;
@@ -28,12 +25,12 @@ import io.schism.nightly.internal.campaign.BugCatalog;
 import io.schism.nightly.internal.report.CampaignRun;
 import io.schism.results.Assessment;
 import io.schism.results.BugLabel;
-import io.schism.results.Cause;
 import io.schism.results.Classification;
 import io.schism.results.Failure;
 import io.schism.results.Incident;
 import io.schism.results.RunRecord;
 import io.schism.results.logs.LogFormat;
+import io.schism.results.spec.KnownBug;
 import io.schism.results.spi.store.Json;
 import io.schism.results.spi.store.RoleLog;
 import io.schism.results.spi.store.RunDirectory;
@@ -66,14 +63,14 @@ class RecognitionTest extends RecognitionFixture {
         "ratis, 3.4.0-SNAPSHOT, linearizable, partition, ratis-linearizable-reads",
         "ratis, 3.3.0,  default,      partition, ratis-default-reads",
         "ratis, 3.3.0,  logged,       partition, none",
-        "ratis, 3.4.0,  linearizable, partition, resembles ratis-linearizable-reads",
-        "ratis, 3.4.0,  default,      partition, resembles ratis-default-reads",
+        "ratis, 3.4.0,  linearizable, partition, none",
+        "ratis, 3.4.0,  default,      partition, none",
         "etcd, 3.5.16, linearizable, packet,    etcd-stale-linearizable-reads",
-        "etcd, 3.5.16, linearizable, partition, resembles etcd-stale-linearizable-reads",
-        "etcd, 3.4.42, linearizable, packet,    resembles etcd-stale-linearizable-reads",
-        "etcd, 3.5.28, linearizable, packet,    resembles etcd-stale-linearizable-reads",
-        "etcd, 3.7.0,  linearizable, packet,    resembles etcd-stale-linearizable-reads",
-        "etcd, main,   linearizable, packet,    resembles etcd-stale-linearizable-reads"
+        "etcd, 3.5.16, linearizable, partition, none",
+        "etcd, 3.4.42, linearizable, packet,    none",
+        "etcd, 3.5.28, linearizable, packet,    none",
+        "etcd, 3.7.0,  linearizable, packet,    none",
+        "etcd, main,   linearizable, packet,    none"
     })
     void confirmsAStaleLeaderReadOnlyWithTheVersionSettingsAndFaultOfTheBug(
             String system, String version, String read, String fault, String expected) {
@@ -84,15 +81,12 @@ class RecognitionTest extends RecognitionFixture {
     }
 
     @ParameterizedTest
-    @CsvSource({
-        "3d7bc9aa4dd603beb4819c1d77d697ce3e5d4c86547e425edea04808119c933b, ratis-linearizable-reads",
-        "patched, resembles ratis-linearizable-reads"
-    })
-    void confirmsAStaleLeaseReadOnlyInTheBundledRatis(String sha256, String expected) {
+    @CsvSource({"release, ratis-linearizable-reads", "custom, none"})
+    void confirmsAStaleLeaseReadOnlyInARelease(String build, String expected) {
         fault("partition", "");
         staleRead("a", 2);
 
-        assertThat(outcome("ratis", Map.of("version", "3.3.0", "read", "lease", "sha256", sha256)))
+        assertThat(outcome("ratis", Map.of("version", "3.3.0", "read", "lease", "build", build)))
                 .isEqualTo(expected);
     }
 
@@ -116,7 +110,7 @@ class RecognitionTest extends RecognitionFixture {
         call(key, 0, 33, "read", null, 8L);
         call(key, 0, 34, "read", null, 7L);
 
-        assertThat(outcome("ratis", RATIS)).isIn("resembles ratis-linearizable-reads", "none");
+        assertThat(outcome("ratis", RATIS)).isEqualTo("none");
     }
 
     @Test
@@ -131,7 +125,7 @@ class RecognitionTest extends RecognitionFixture {
 
         call("a", 0, 31, "read", null, 4L);
 
-        assertThat(outcome("etcd", serializable)).isEqualTo("resembles etcd-serializable-reads");
+        assertThat(outcome("etcd", serializable)).isEqualTo("none");
     }
 
     @Test
@@ -141,7 +135,7 @@ class RecognitionTest extends RecognitionFixture {
 
         expiredLease("long after the pause", 12, 2, 50);
 
-        assertThat(outcome("etcd", ETCD)).isEqualTo("resembles etcd-leases-after-pause");
+        assertThat(outcome("etcd", ETCD)).isEqualTo("none");
     }
 
     @Test
@@ -224,7 +218,7 @@ class RecognitionTest extends RecognitionFixture {
                 Anomaly.of("ghost"), "never registered", history().operations().subList(0, 2), Map.of());
         others.add(ghosts.result(Map.of(), null, ""));
 
-        assertThat(outcome("etcd", ETCD)).isEqualTo("resembles etcd-leases-after-pause");
+        assertThat(outcome("etcd", ETCD)).isEqualTo("none");
         assertThat(failures("etcd", ETCD)).contains("12 lease-expired-early etcd-leases-after-pause", "1 ghost");
     }
 
@@ -263,7 +257,7 @@ class RecognitionTest extends RecognitionFixture {
     }
 
     @ParameterizedTest
-    @CsvSource({"13, etcd-lock-unfenced", "11, resembles etcd-lock-unfenced"})
+    @CsvSource({"13, etcd-lock-unfenced", "11, none"})
     void confirmsTwoLockHoldersOnlyAfterTheLeaseCanHaveExpired(double acquireSecond, String expected) {
         checker = CheckerCatalog.incremental("lock");
         workload = "lock";
@@ -289,7 +283,7 @@ class RecognitionTest extends RecognitionFixture {
         call(null, 0, 26, "add", 2L, 2L);
         call(null, 0, 27, "read", null, List.of());
 
-        assertThat(outcome(system, settings)).isEqualTo("resembles " + bug);
+        assertThat(outcome(system, settings)).isEqualTo("none");
     }
 
     @Test
@@ -305,28 +299,27 @@ class RecognitionTest extends RecognitionFixture {
         }
         call(null, 0, 5, "changes", Map.of("from", 1L), Map.of("at", 4L, "changes", List.of(x, y, z)));
         watch(1, 6, 3, List.of(y), List.of());
-        assertThat(outcome("etcd", ETCD)).as("no watch has prev_kv").isEqualTo("resembles " + bug);
 
         watch(2, 7, 3, List.of(y, z), List.of(x, y));
         assertThat(outcome("etcd", ETCD)).isEqualTo(bug);
         List<Operation> confirmed = List.copyOf(operations);
 
         watch(1, 8, 4, List.of(z), List.of());
-        assertThat(outcome("etcd", ETCD)).as("a later event").isEqualTo("resembles " + bug);
+        assertThat(outcome("etcd", ETCD)).as("a later event").isEqualTo("none");
 
         operations.retainAll(confirmed);
         watch(3, 8, 3, List.of(y, z), List.of(x));
-        assertThat(outcome("etcd", ETCD)).as("not the first event").isEqualTo("resembles " + bug);
+        assertThat(outcome("etcd", ETCD)).as("not the first event").isEqualTo("none");
 
         operations.retainAll(confirmed);
         watch(3, 8, 4, List.of(z), List.of(x));
-        assertThat(outcome("etcd", ETCD)).as("a wrong value").isEqualTo("resembles " + bug);
+        assertThat(outcome("etcd", ETCD)).as("a wrong value").isEqualTo("none");
 
         operations.retainAll(confirmed);
         watch(3, 8, 3, List.of(y), List.of());
         assertThat(outcome("etcd", ETCD)).as("two watches").isEqualTo(bug);
         watch(4, 9, 3, List.of(y), List.of());
-        assertThat(outcome("etcd", ETCD)).as("many watches").isEqualTo("resembles " + bug);
+        assertThat(outcome("etcd", ETCD)).as("many watches").isEqualTo("none");
     }
 
     @Test
@@ -362,79 +355,19 @@ class RecognitionTest extends RecognitionFixture {
     @Test
     void shippedBaselineHasOnlyBugsThatOccurWithDefaultSettings() {
         assertThat(BUGS.baseline())
-                .extracting(Baseline.Entry::id)
-                .containsExactlyInAnyOrder(
+                .noneMatch(KnownBug::documented)
+                .extracting(KnownBug::id)
+                .contains(
                         "ratis-linearizable-reads",
-                        "ratis-unsynced-snapshot",
-                        "ratis-closed-after-snapshot",
-                        "ratis-idle-leader",
-                        "ratis-ignored-listener",
-                        "ratis-failed-takeover",
-                        "ratis-refused-votes",
-                        "ratis-stuck-first-leader",
                         "ratis-unwritten-acks",
-                        "ratis-early-read-index",
-                        "ratis-unsynced-term",
-                        "ratis-ignored-configuration",
-                        "ratis-reverted-configuration",
-                        "ratis-append-after-vote",
-                        "ratis-stale-entries-after-snapshot",
-                        "ratis-skipped-joint-consensus",
-                        "ratis-forgotten-vote",
-                        "etcd-unsynced-recovery",
-                        "etcd-skipped-snapshot",
-                        "etcd-stale-linearizable-reads",
-                        "etcd-renewed-leases",
-                        "etcd-leases-after-partition",
                         "etcd-leases-after-pause",
-                        "etcd-renewed-after-revocation",
-                        "etcd-renewed-while-running-out",
-                        "etcd-first-event-lacks-previous-value",
-                        "etcd-resurrected-entries",
-                        "etcd-panic",
-                        "etcd-rejected-update-applied",
-                        "etcd-learner-limits-diverge",
-                        "etcd-false-corruption-alarm",
-                        "etcd-lease-ends-early-in-retune",
-                        "etcd-sorted-stream",
-                        "etcd-unpinned-stream",
-                        "etcd-negative-revision-in-txn",
-                        "kine-revision-reused",
-                        "kine-lost-put",
-                        "kine-unguarded-delete",
-                        "kine-panic",
-                        "kine-txn-wrong-key",
-                        "kine-stuck-progress",
-                        "kine-watch-filters-ignored",
-                        "kine-txn-prev-kv",
-                        "kine-delete-missing-key");
-    }
-
-    @Test
-    void everyBugIsTiedToVersions() {
-        assertThat(BUGS.recognizable())
-                .filteredOn(
-                        bug -> !bug.documented() && !bug.signature().settings().containsKey("jetcd"))
-                .filteredOn(bug -> bug.signature().releases().isEmpty()
-                        && bug.signature().fixed().isEmpty())
-                .isEmpty();
-    }
-
-    @Test
-    void everyLabelLinksToItsDocumentationAndCanBeAccepted() throws IOException {
-        List<String> page = Files.readAllLines(Path.of("../../docs/reference/bugs.md"));
-
-        assertThat(BUGS.recognizable()).isNotEmpty().allSatisfy(bug -> {
-            assertThat(page).contains((bug.documented() ? "### " : "## ") + bug.id());
-            assertThat(bug.workaround())
-                    .matches(
-                            "(run with|leave out) --.+|(after|add|ask|build|check|close|filter|give|keep|read|revoke|set|write) .+");
-        });
+                        "kine-revision-reused")
+                .doesNotContain("ratis-composed-appends", "grpc-proxy-lost-backlog", "jetcd-two-lock-holders");
     }
 
     @ParameterizedTest
-    @CsvSource({"12, ''", "11.9, 'resembles '"})
-    void measuresTheTtlOfALockFromTheRequestOfItsHolder(double acquired, String prefix) {
+    @CsvSource({"12, true", "11.9, false"})
+    void measuresTheTtlOfALockFromTheRequestOfItsHolder(double acquired, boolean known) {
         checker = CheckerCatalog.incremental("lock");
         workload = "lock";
         call(null, 2, 5, "acquire", null, 1L);
@@ -446,7 +379,7 @@ class RecognitionTest extends RecognitionFixture {
         call(null, 1, 13, "release", null, null);
         call(null, 0, 15, "release", null, null);
 
-        assertThat(outcome("etcd", ETCD)).isEqualTo(prefix + "etcd-lock-unfenced");
+        assertThat(outcome("etcd", ETCD)).isEqualTo(known ? "etcd-lock-unfenced" : "none");
     }
 
     @Test
@@ -455,7 +388,6 @@ class RecognitionTest extends RecognitionFixture {
         budget = budget.withTime(Duration.ofNanos(1));
 
         assertThat(failures("etcd", ETCD)).containsExactly("12 lease-expired-early");
-        assertThat(reason("etcd", ETCD)).startsWith("the time budget ran out");
     }
 
     @Test
@@ -465,15 +397,10 @@ class RecognitionTest extends RecognitionFixture {
         List<Evidence> listed = checker.check(history(), budget).evidence();
         CheckResult uncounted = CheckResult.invalid("lease", "some", Map.of(), listed);
         CheckResult limits = CheckResult.of(Assessment.LIMITS, Verdict.INVALID, "slow", Map.of());
-        CheckResult silent = CheckResult.of("silent", Verdict.INVALID, "something", Map.of());
 
         assertThat(classifyResults(limits, uncounted).failures())
                 .extracting(Failure::bug)
                 .containsExactly("", "");
-        assertThat(classifyResults(limits, uncounted).label().orElseThrow().reason())
-                .isEqualTo("not every violation could be examined");
-        assertThat(classifyResults(uncounted, silent).label().orElseThrow().reason())
-                .endsWith("of the silent checker");
     }
 
     @Test
@@ -535,22 +462,19 @@ class RecognitionTest extends RecognitionFixture {
         return CampaignRun.Explanation.of(run).cause();
     }
 
-    /** Key a is lost with revision 3. Key old was written before, and key new afterwards. */
-    @ParameterizedTest
-    @CsvSource({"a, false, ''", "a, true, 'resembles '", "old, false, 'resembles '", "new, false, 'resembles '"})
-    void attributesToARollbackOnlyTheKeysThatItChanged(String key, boolean rewritten, String prefix) {
+    @Test
+    void aRollbackIsNamedButNeverAccepted() {
         fault("power", "", "n1", 40, 41);
         create("old", 30, 2);
         reuseRevision(2);
-        create(rewritten ? "a" : "other", 43, 4);
-        create("new", 44, 5);
-        create("last", 45, 6);
+        create("other", 43, 4);
         Map<String, String> kine = Map.of("version", "0.17.8", "synchronous", "normal");
+
         assertThat(outcome("kine", kine)).isEqualTo("kine-revision-reused");
-
-        call(null, 0, 46, "get", Map.of("key", key), Map.of("at", 6L, "count", 0L));
-
-        assertThat(outcome("kine", kine)).isEqualTo(prefix + "kine-revision-reused");
+        assertThat(checkedRun("kine", kine)
+                        .verdict(shippedBaseline(), problem -> {})
+                        .verdict())
+                .isEqualTo(Verdict.UNKNOWN);
     }
 
     /** The fault lasts from second 17 to 22. */
@@ -576,10 +500,9 @@ class RecognitionTest extends RecognitionFixture {
                 "",
                 Incident.NodeFacts.NONE,
                 List.of());
-        Violation exit = new Violation(record("etcd", ETCD), incident.evidence(), Optional::empty);
-
-        assertThat(Symptom.causedBy(Cause.Rule.POWER_LOSS).resembles(exit)).isEqualTo(expected);
-        assertThat(Symptom.causedBy(Cause.Rule.STALE_LEADER).resembles(exit)).isFalse();
+        assertThat(bugOf(record("etcd", Map.of("version", "3.7.5", "unsafe-no-fsync", "on")), incident.evidence()))
+                .isEqualTo(expected ? "etcd-unsafe-no-fsync" : "");
+        assertThat(bugOf(record("etcd", ETCD), incident.evidence())).isEmpty();
     }
 
     @Test
@@ -591,7 +514,6 @@ class RecognitionTest extends RecognitionFixture {
         Map<String, String> unsafe = Map.of("version", "3.7.5", "unsafe-no-fsync", "on");
 
         assertThat(failures("etcd", unsafe)).containsExactly("1 nonlinearizable/power-loss");
-        assertThat(reason("etcd", unsafe)).startsWith("the history could not be verified");
     }
 
     @Test
@@ -632,7 +554,7 @@ class RecognitionTest extends RecognitionFixture {
         return Recognition.classify(
                 run,
                 HistoryArchive.of(run.history()),
-                KnownBugs.of(PLUGINS.system("etcd")),
+                bugsOf(run.info()),
                 List.of(new StoreChecker(), checker),
                 budget);
     }

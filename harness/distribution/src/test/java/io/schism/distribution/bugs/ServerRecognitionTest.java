@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.schism.api.bugs.KnownBugs;
 import io.schism.checkers.Budget;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Checker;
@@ -13,7 +12,6 @@ import io.schism.checkers.history.HistoryArchive;
 import io.schism.checkers.history.Operation;
 import io.schism.checkers.store.StoreChecker;
 import io.schism.core.internal.recognition.Recognition;
-import io.schism.core.spi.plugin.Plugins;
 import io.schism.results.Failure;
 import io.schism.results.RunInfo;
 import io.schism.results.RunRecord;
@@ -159,7 +157,7 @@ class ServerRecognitionTest {
         return Recognition.classify(
                         new RunRecord(info, history, List.of(), result, List.of(), List.of()),
                         HistoryArchive.of(history),
-                        KnownBugs.of(Plugins.installed().system(system)),
+                        RecognitionFixture.bugsOf(info),
                         List.of(checker),
                         Budget.ofDefaults())
                 .failures()

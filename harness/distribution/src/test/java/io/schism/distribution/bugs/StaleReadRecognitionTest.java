@@ -25,8 +25,7 @@ class StaleReadRecognitionTest extends RecognitionFixture {
         call("a", 2, 21.2, "read", null, 3L);
         call("a", 0, 25, "write", 5L, 5L);
         assertThat(failures("ratis", RATIS)).containsExactly(KNOWN);
-        assertThat(reason("ratis", RATIS))
-                .isEqualTo("ratis 3.3.0 with read=linearizable is affected, and the bug explains every violation");
+        assertThat(reason("ratis", RATIS)).isEqualTo("ratis 3.3.0 is affected, and the bug explains every violation");
 
         call("a", 2, 21.5, "read", null, value);
 
@@ -47,8 +46,8 @@ class StaleReadRecognitionTest extends RecognitionFixture {
     }
 
     @ParameterizedTest
-    @CsvSource({"18.95, ''", "18.8, 'resembles '"})
-    void allowsTheStateFromTheTimeOfTheElection(double overwritten, String prefix) {
+    @CsvSource({"18.95, true", "18.8, false"})
+    void allowsTheStateFromTheTimeOfTheElection(double overwritten, boolean known) {
         roles.add(role("n2", 15, Role.CANDIDATE, 3));
         call("a", 0, 9, "write", 2L, 2L);
         call("a", 0, overwritten, "write", 3L, 3L);
@@ -56,20 +55,20 @@ class StaleReadRecognitionTest extends RecognitionFixture {
         call("a", 2, 21, "read", null, 3L);
         call("a", 2, 21.5, "read", null, 2L);
 
-        assertThat(outcome("ratis", RATIS)).isEqualTo(prefix + "ratis-linearizable-reads");
+        assertThat(outcome("ratis", RATIS)).isEqualTo(known ? "ratis-linearizable-reads" : "none");
     }
 
     /** The stale read completes at second 21. */
     @ParameterizedTest
-    @CsvSource({"5, 11.1, ''", "5, 11, 'resembles '", "21, 25, 'resembles '"})
-    void requiresARecentDelayForALateReadIndex(double from, double to, String prefix) {
+    @CsvSource({"5, 11.1, true", "5, 10.9, false", "21.1, 25, false"})
+    void requiresARecentDelayForALateReadIndex(double from, double to, boolean known) {
         fault("packet", "", "n3", from, to);
         call("a", 0, 10, "write", 3L, 3L);
         call("a", 0, 20, "write", 4L, 4L);
         slowCall("a", 2, 20.9, 21, "read", 3L);
 
         assertThat(outcome("etcd", Map.of("version", "3.5.16", "read", "linearizable")))
-                .isEqualTo(prefix + "etcd-stale-linearizable-reads");
+                .isEqualTo(known ? "etcd-stale-linearizable-reads" : "none");
     }
 
     @Test
@@ -106,16 +105,6 @@ class StaleReadRecognitionTest extends RecognitionFixture {
                         .mapToLong(Failure::count)
                         .sum())
                 .isEqualTo(150);
-    }
-
-    @Test
-    void saysWhyTheRunOnlyResemblesABug() {
-        staleRead("a", 2);
-
-        assertThat(reason("ratis", Map.of("version", "3.4.0", "read", "default")))
-                .isEqualTo("ratis 3.4.0 with read=default is not known to be affected");
-        assertThat(reason("etcd", Map.of("version", "3.5.16", "read", "linearizable")))
-                .isEqualTo("no fault delayed the responses to the old leader");
     }
 
     @Test

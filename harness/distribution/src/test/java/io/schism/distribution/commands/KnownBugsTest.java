@@ -3,16 +3,17 @@ package io.schism.distribution.commands;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 
-import io.schism.api.bugs.KnownBug;
-import io.schism.api.bugs.KnownBugs;
 import io.schism.api.system.Settings;
 import io.schism.cli.Main;
 import io.schism.core.spi.plugin.Plugins;
 import io.schism.core.spi.run.Replayer;
 import io.schism.nemesis.catalog.FaultCatalog;
 import io.schism.nemesis.plan.Plan;
+import io.schism.nightly.internal.campaign.BaselineFile;
 import io.schism.nightly.internal.campaign.BugCatalog;
-import io.schism.results.BugLabel;
+import io.schism.results.spec.KnownBug;
+import io.schism.results.spec.TestKey;
+import io.schism.results.spec.TestSpec;
 import io.schism.workloads.catalog.Workloads;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -24,6 +25,7 @@ import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Checks the command-line arguments of every known bug without starting a run. */
@@ -32,23 +34,40 @@ class KnownBugsTest {
 
     @Test
     void namesAreUnique() {
-        assertThat(BUGS.all()).extracting(KnownBug::name).doesNotHaveDuplicates();
+        assertThat(BUGS.all()).extracting(KnownBug::id).doesNotHaveDuplicates();
     }
 
     @Test
-    void standaloneReproductionsExistAndBelongToRecognizableBugs() {
-        for (KnownBugs bugs :
-                Plugins.installed().systems().stream().map(KnownBugs::of).toList()) {
-            bugs.standaloneReproductions().forEach((path, names) -> {
-                assertThat(Path.of("../..", path)).exists();
-                assertThat(bugs.recognizableBugs())
-                        .extracting(KnownBugs.Recognizable::id)
-                        .containsAll(names);
-                assertThat(bugs.withStandaloneReproduction(new BugLabel(names.get(0), true, "", "", "", false))
-                                .standalone())
-                        .isEqualTo(path);
-            });
-        }
+    void entriesNameOnlyWhatExists() {
+        BUGS.recognizable().forEach(bug -> BaselineFile.requireKnownNames(Plugins.installed(), BUGS, bug));
+        assertThat(BUGS.all())
+                .allSatisfy(
+                        bug -> assertThat(Path.of("../..", bug.standalone())).exists());
+    }
+
+    @Test
+    void everyAcceptedBugIsTiedToVersions() {
+        assertThat(BUGS.baseline()).noneMatch(bug -> bug.affects("99.0.0"));
+    }
+
+    @Test
+    void noBugThatDisablesAServerHasAReproducer() {
+        assertThat(BUGS.all())
+                .filteredOn(bug -> !bug.documented()
+                        && bug.matches().stream()
+                                .anyMatch(match ->
+                                        match.anomaly().toString().matches(".*(crash|failed-restart|no-progress).*")))
+                .isNotEmpty()
+                .allMatch(bug ->
+                        bug.reproducer().isEmpty() && bug.reproducerFile().isEmpty());
+    }
+
+    @ParameterizedTest
+    @CsvSource({"sofajraft, jraft-store", "jgroups-raft, jgroups-store"})
+    void listsOfTheExamplesAreValid(String example, String system) throws IOException {
+        assertThat(KnownBug.parse(Files.readString(Path.of(
+                        "../../examples", example, "src/main/resources/META-INF/schism/bugs", system + ".yaml"))))
+                .isNotEmpty();
     }
 
     @ParameterizedTest
@@ -93,11 +112,14 @@ class KnownBugsTest {
 
     private static List<Object[]> commandLines() {
         List<Object[]> commandLines = new ArrayList<>();
-        BUGS.all().forEach(bug -> {
-            commandLines.add(new Object[] {bug.name(), bug.reproduction().arguments()});
-            commandLines.add(
-                    new Object[] {bug.name() + ", control", bug.control().arguments()});
-        });
+        BUGS.all()
+                .forEach(bug -> bug.reproducer().ifPresent(test -> {
+                    commandLines.add(new Object[] {bug.id(), withoutInlinePlan(test)});
+                    bug.control()
+                            .ifPresent(control -> commandLines.add(
+                                    new Object[] {bug.id() + ", control", withoutInlinePlan(test.overriddenBy(control))
+                                    }));
+                }));
         return commandLines;
     }
 
@@ -108,5 +130,9 @@ class KnownBugsTest {
                 .plan();
         assertThat(plan.faults()).isNotEmpty();
         FaultCatalog.standard().check(plan);
+    }
+
+    private static List<String> withoutInlinePlan(TestSpec test) {
+        return (test.inlinePlan().isPresent() ? test.without(TestKey.PLAN) : test).arguments();
     }
 }

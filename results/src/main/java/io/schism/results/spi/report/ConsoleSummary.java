@@ -212,7 +212,7 @@ public final class ConsoleSummary {
         blankLine();
     }
 
-    /** Known deviations may be cut short, but neither a new violation nor a gap in the check. */
+    /** Known bugs may be cut short, but neither a new violation nor a gap in the check. */
     private void protocol(CheckResult result) {
         boolean routine = result.details(ProtocolReport.class)
                 .filter(report -> report.notChecked().isEmpty())

@@ -24,7 +24,7 @@ record ProtocolSection(
         return new ProtocolSection(
                 finding.rule(),
                 finding.excused(),
-                finding.excused() ? "known: " + finding.deviation().orElseThrow() : "advisory",
+                finding.knownBug().map(bug -> "known: " + bug).orElse("advisory"),
                 Formats.count(finding.count(), "violation"),
                 finding.describe(),
                 finding.statement(),

@@ -231,10 +231,10 @@ class ConsoleSummaryTest {
     }
 
     @Test
-    void shortensKnownRaftDeviationsButNoNewViolation() {
+    void shortensKnownRaftBugsButNoNewViolation() {
         List<Finding> findings = new ArrayList<>();
         for (int i = 0; i < 30; i++) {
-            findings.add(finding(Optional.of("a-well-known-deviation-" + i)));
+            findings.add(finding(Optional.of("a-well-known-bug-" + i)));
         }
         assertThat(summaryWith(findings).lines())
                 .hasSizeLessThanOrEqualTo(15)
@@ -244,17 +244,18 @@ class ConsoleSummaryTest {
         assertThat(summaryWith(findings)).contains("n1 voted twice", "--protocol advisory");
     }
 
-    private static Finding finding(Optional<String> deviation) {
+    private static Finding finding(Optional<String> bug) {
         Map<String, Object> stored = new HashMap<>(Map.of("rule", "one-vote-per-term", "statement", "", "count", 1L));
         stored.put("message", "n1 voted twice");
-        stored.put("excused", deviation.isPresent());
+        stored.put("facts", List.of());
+        stored.put("occurrences", List.of());
         stored.put("steps", List.of(Map.of("time", 1L, "from", "n1", "to", "n2", "label", "vote")));
-        deviation.ifPresent(name -> stored.put("deviation", name));
+        bug.ifPresent(name -> stored.put("knownBug", name));
         return Records.fromJson(stored, Finding.class).orElseThrow();
     }
 
     private static String summaryWith(List<Finding> findings) {
-        ProtocolReport report = new ProtocolReport(9, 9, 1, 0, Map.of(), 0, findings, List.of(), List.of(), List.of());
+        ProtocolReport report = new ProtocolReport(9, 9, 1, 0, Map.of(), 0, findings, List.of(), List.of());
         CheckResult result = CheckResult.compose(
                 "run",
                 List.of(CheckResult.of("set", Verdict.VALID, "fine", Map.of()), report.result(ProtocolMode.ADVISORY)));

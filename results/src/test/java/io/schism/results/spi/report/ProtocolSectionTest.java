@@ -9,21 +9,18 @@ import io.schism.checkers.raft.RaftEvent.Bootstrapped;
 import io.schism.checkers.raft.RaftEvent.Sent;
 import io.schism.checkers.raft.RaftMessage;
 import io.schism.checkers.raft.RaftMessage.MessageType;
-import io.schism.checkers.raft.RaftRule;
-import io.schism.checkers.raft.RaftRule.Circumstance;
-import io.schism.checkers.raft.RaftRule.Deviation;
 import io.schism.checkers.spi.raft.ProtocolMode;
 import io.schism.checkers.spi.raft.ProtocolReport;
 import io.schism.checkers.spi.raft.RaftChecker;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 final class ProtocolSectionTest {
-    private static ProtocolReport doubleVote(Deviation... deviations) {
+    private static ProtocolReport doubleVote() {
         RaftChecker checker = new RaftChecker();
-        checker.accept(new Bootstrapped(
-                0, 0, List.of("a", "b", "c"), Quorums.majorities(Changes.ON_APPEND), List.of(deviations)));
+        checker.accept(new Bootstrapped(0, 0, List.of("a", "b", "c"), Quorums.majorities(Changes.ON_APPEND)));
         checker.accept(new Sent(1, RaftMessage.of(MessageType.VOTE_RESPONSE, "b", "a", 1), 0));
         checker.accept(new Sent(2, RaftMessage.of(MessageType.VOTE_RESPONSE, "b", "<c>", 1), 0));
         return checker.report();
@@ -39,10 +36,10 @@ final class ProtocolSectionTest {
     }
 
     @Test
-    void callsADeviationKnownOnlyIfItIsExcusedForTheBuild() {
-        Deviation known = new Deviation("forgotten-vote", RaftRule.ONE_VOTE_PER_TERM, Circumstance.ANY);
-        List<CheckResult> results = Stream.of(known, known.suspected())
-                .map(deviation -> doubleVote(deviation).result(ProtocolMode.ADVISORY))
+    void callsAViolationKnownOnlyIfItIsExcusedForTheBuild() {
+        List<CheckResult> results = Stream.of(
+                        doubleVote().excusing(finding -> Optional.of("forgotten-vote")), doubleVote())
+                .map(report -> report.result(ProtocolMode.ADVISORY))
                 .toList();
 
         assertThat(ProtocolSection.of(results))

@@ -73,8 +73,7 @@ class TraceExcerptTest {
     private ViewerRecording recordVotes(int terms, int twice, long nanosPerTerm) throws IOException {
         Path file = directory.resolve(RaftTraceReader.FILE);
         try (RaftTraceWriter trace = new RaftTraceWriter(Files.newOutputStream(file))) {
-            trace.write(
-                    new RaftEvent.Bootstrapped(0, 0, NODES, Quorums.majorities(Quorums.Changes.ON_APPEND), List.of()));
+            trace.write(new RaftEvent.Bootstrapped(0, 0, NODES, Quorums.majorities(Quorums.Changes.ON_APPEND)));
             for (int term = 1; term <= terms; term++) {
                 for (String candidate : term == twice ? List.of("n2", "n3") : List.of("n2")) {
                     long time = term * nanosPerTerm + (candidate.equals("n3") ? nanosPerTerm / 2 : 0);

@@ -7,9 +7,12 @@ import io.schism.checkers.Evidence;
 import io.schism.checkers.history.HistoryArchive;
 import io.schism.checkers.history.Operation;
 import io.schism.core.internal.cause.Causes;
+import io.schism.results.Cause;
 import io.schism.results.RunRecord;
 import io.schism.results.spi.cluster.LeaseRenewal;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * Pairs each violation with the operations that led to it. The record of a long run holds little of what precedes any
@@ -64,6 +67,13 @@ final class Surroundings {
 
     /** Pairs a violation with a record as it is. */
     Violation violation(RunRecord record, Evidence evidence) {
-        return new Violation(record, evidence, () -> Causes.of(record, evidence, system));
+        // Several bugs ask for the cause, which takes a pass over the history.
+        List<Optional<Cause>> found = new ArrayList<>();
+        return new Violation(record, evidence, () -> {
+            if (found.isEmpty()) {
+                found.add(Causes.of(record, evidence, system));
+            }
+            return found.get(0);
+        });
     }
 }

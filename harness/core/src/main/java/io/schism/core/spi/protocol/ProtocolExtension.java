@@ -25,6 +25,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.Function;
 
 /**
  * Adds the result {@code protocol} to a run. Decodes and checks on a thread of its own, because its events are
@@ -41,6 +42,7 @@ public final class ProtocolExtension implements RunExtension {
     private final long diskBudget;
     private final MessageGate gate;
     private final Consumer<RaftEvent> observer;
+    private final Function<ProtocolReport.Finding, Optional<String>> knownBug;
     private Runnable onDetach = () -> {};
     private volatile BooleanSupplier behind = () -> false;
     private volatile ProtocolReport report = ProtocolReport.notChecked("the system supplies no Raft events");
@@ -52,9 +54,16 @@ public final class ProtocolExtension implements RunExtension {
      * @param diskBudget limits the stored trace, in bytes
      * @param gate the run's {@link #gate}
      * @param observer receives each decoded event after the checker
+     * @param knownBug names the bug that excuses a broken rule
      */
-    public ProtocolExtension(ProtocolMode mode, long diskBudget, MessageGate gate, Consumer<RaftEvent> observer) {
+    public ProtocolExtension(
+            ProtocolMode mode,
+            long diskBudget,
+            MessageGate gate,
+            Consumer<RaftEvent> observer,
+            Function<ProtocolReport.Finding, Optional<String>> knownBug) {
         this.observer = observer;
+        this.knownBug = knownBug;
         this.mode = mode;
         this.diskBudget = diskBudget;
         this.gate = gate;
@@ -120,7 +129,7 @@ public final class ProtocolExtension implements RunExtension {
             environment.tap(trace);
             onDetach = () -> {
                 if (trace.exists()) {
-                    report = trace.check();
+                    report = trace.check().excusing(knownBug);
                     if (!expected) {
                         addResult(run);
                     }
@@ -189,7 +198,7 @@ public final class ProtocolExtension implements RunExtension {
             last = detached;
             tap.drain();
             if (last || System.nanoTime() - reported >= INTERVAL.toNanos()) {
-                report = checker.report();
+                report = checker.report().excusing(knownBug);
                 reported = System.nanoTime();
             }
         } while (!last);

@@ -90,8 +90,8 @@ final class TraceAssembler {
     }
 
     private void bootstrap(long time) {
-        events.accept(new Bootstrapped(
-                time, epoch, voters.stream().map(Node::name).toList(), decoder.quorums(), protocol.raftDeviations()));
+        events.accept(
+                new Bootstrapped(time, epoch, voters.stream().map(Node::name).toList(), decoder.quorums()));
     }
 
     void changed(long time, Node node, NodeChange change) {
@@ -102,7 +102,12 @@ final class TraceAssembler {
                 disks.restarted(node);
                 events.accept(new Started(time, decoder.member(node)));
             }
-            case POWER_LOST -> events.accept(new PowerLost(time, decoder.member(node)));
+            case POWER_LOST -> {
+                events.accept(new PowerLost(time, decoder.member(node)));
+                if (protocol.raftSkipsSyncs()) {
+                    events.accept(new DataLost(time, decoder.member(node)));
+                }
+            }
             case DATA_LOST -> events.accept(new DataLost(time, decoder.member(node)));
             case RESTORED -> {
                 if (!unrestored.contains(node)) {

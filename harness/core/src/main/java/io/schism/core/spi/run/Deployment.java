@@ -18,6 +18,7 @@ import io.schism.checkers.raft.RaftEvent;
 import io.schism.checkers.spi.Formats;
 import io.schism.core.internal.event.EventBus;
 import io.schism.core.internal.faults.FaultPlanning;
+import io.schism.core.internal.recognition.ApplicableBugs;
 import io.schism.core.internal.replica.ReplicaWatch;
 import io.schism.core.internal.replica.RoleWatch;
 import io.schism.core.internal.supervisor.IncidentLog;
@@ -97,7 +98,11 @@ final class Deployment implements AutoCloseable {
                 .map(RunExtension.class::cast)
                 .forEach(this::attach);
         ProtocolExtension protocol = new ProtocolExtension(
-                configuration.protocol(), configuration.get(TestKey.DISK_BUDGET), messages, raftObserver);
+                configuration.protocol(),
+                configuration.get(TestKey.DISK_BUDGET),
+                messages,
+                raftObserver,
+                ApplicableBugs.excusable(configuration.system(), system.description())::explaining);
         attach(protocol);
         run.events().addBacklog(protocol::behind);
         configuration.plugins().services(RunExtension.class).forEach(this::attach);

@@ -5,6 +5,7 @@ import io.schism.checkers.spi.Formats;
 import io.schism.nemesis.plan.FaultLabel;
 import io.schism.results.Failure;
 import io.schism.results.ReferenceComparison;
+import io.schism.results.spec.KnownBug;
 import java.time.LocalDate;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -20,7 +21,7 @@ import java.util.stream.Stream;
  *
  * @param entries the accepted failures; of several entries with one id, the first counts
  */
-public record Baseline(List<Entry> entries) {
+public record Baseline(List<KnownBug> entries) {
     public static final Baseline EMPTY = new Baseline(List.of());
 
     public Baseline {
@@ -29,64 +30,27 @@ public record Baseline(List<Entry> entries) {
     }
 
     /**
-     * An accepted failure.
+     * Returns the bound of an entry that a run is outside of, such as {@code until 2027-01-31}; empty if none.
      *
-     * @param id the failure's {@link Fingerprint}
-     * @param reason why it is accepted
-     * @param issue the URL of its bug report; may be empty
-     * @param until the last day on which the entry applies, as {@code 2027-01-31}; empty if it never expires
-     * @param faults the fault families or variants of which a run must have had at least one; empty for any run
-     * @param maxViolations the most violations that are accepted in one run; 0 for any number
-     * @param builtin whether the entry ships with Schism; such an entry is not reported if its failure does not occur
+     * @param verifiedFaults the labels of the faults that took effect in the run
+     * @param violations the number of the run's violations that have the entry's id
      */
-    public record Entry(
-            String id,
-            String reason,
-            String issue,
-            String until,
-            List<String> faults,
-            long maxViolations,
-            boolean builtin) {
-        public Entry {
-            faults = List.copyOf(faults);
+    static Optional<String> exceededBound(
+            KnownBug entry, LocalDate today, List<String> verifiedFaults, long violations) {
+        if (entry.expired(today)) {
+            return Optional.of("until " + entry.until());
         }
-
-        /** Creates an entry that accepts any number of violations, under any faults. */
-        public Entry(String id, String reason, String issue, String until, boolean builtin) {
-            this(id, reason, issue, until, List.of(), 0, builtin);
+        List<String> faults = entry.faults();
+        if (!faults.isEmpty()
+                && verifiedFaults.stream()
+                        .noneMatch(fault -> faults.contains(fault)
+                                || faults.contains(FaultLabel.parse(fault).fault()))) {
+            return Optional.of("in runs with " + String.join(" or ", faults));
         }
-
-        /**
-         * Returns the bound of this entry that a run is outside of, such as {@code until 2027-01-31}; empty if none.
-         *
-         * @param verifiedFaults the labels of the faults that took effect in the run
-         * @param violations the number of the run's violations that have this id
-         */
-        Optional<String> exceededBound(LocalDate today, List<String> verifiedFaults, long violations) {
-            if (expired(today)) {
-                return Optional.of("until " + until);
-            }
-            if (!faults.isEmpty()
-                    && verifiedFaults.stream()
-                            .noneMatch(fault -> faults.contains(fault)
-                                    || faults.contains(FaultLabel.parse(fault).fault()))) {
-                return Optional.of("in runs with " + String.join(" or ", faults));
-            }
-            if (maxViolations > 0 && violations > maxViolations) {
-                return Optional.of("up to " + Formats.count(maxViolations, "violation") + " per run");
-            }
-            return Optional.empty();
+        if (violations > entry.maxViolations()) {
+            return Optional.of("up to " + Formats.count(entry.maxViolations(), "violation") + " per run");
         }
-
-        /** Returns whether the entry no longer applies on the given day. */
-        public boolean expired(LocalDate today) {
-            return !until.isEmpty() && today.isAfter(LocalDate.parse(until));
-        }
-
-        /** Returns the issue if it is safe to link to, and otherwise an empty string. */
-        public String link() {
-            return issue.matches("https?://\\S+") ? issue : "";
-        }
+        return Optional.empty();
     }
 
     /**
@@ -134,12 +98,11 @@ public record Baseline(List<Entry> entries) {
         if (id.equals(ReferenceComparison.OLD)) {
             return new Decision(id, failure, true, "the reference build has it too");
         }
-        Optional<Entry> entry = find(id);
+        Optional<KnownBug> entry = find(id);
         if (entry.isEmpty()) {
             return new Decision(id, failure, false, "not in the baseline");
         }
-        return entry.get()
-                .exceededBound(today, faults, failure.count())
+        return exceededBound(entry.get(), today, faults, failure.count())
                 .map(bound -> new Decision(id, failure, false, "the baseline accepts this only " + bound))
                 .orElseGet(() -> new Decision(id, failure, true, entry.get().reason()));
     }
@@ -154,12 +117,12 @@ public record Baseline(List<Entry> entries) {
     }
 
     /** Returns a baseline with further entries, which do not override the present ones. */
-    public Baseline plus(List<Entry> others) {
+    public Baseline plus(List<KnownBug> others) {
         return new Baseline(Stream.concat(entries.stream(), others.stream()).toList());
     }
 
     /** Returns the entry for a fingerprint. */
-    public Optional<Entry> find(String id) {
+    public Optional<KnownBug> find(String id) {
         return entries.stream().filter(entry -> entry.id().equals(id)).findFirst();
     }
 }

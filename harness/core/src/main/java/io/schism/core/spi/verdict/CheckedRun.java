@@ -1,6 +1,5 @@
 package io.schism.core.spi.verdict;
 
-import io.schism.api.bugs.KnownBugs;
 import io.schism.api.system.DatabaseProvider;
 import io.schism.api.system.TestDefaults;
 import io.schism.checkers.Budget;
@@ -8,9 +7,7 @@ import io.schism.checkers.CheckResult;
 import io.schism.checkers.Checker;
 import io.schism.checkers.Verdict;
 import io.schism.checkers.history.HistoryArchive;
-import io.schism.checkers.spi.Formats;
-import io.schism.checkers.spi.raft.ProtocolReport;
-import io.schism.checkers.spi.raft.ProtocolReport.Harm;
+import io.schism.core.internal.recognition.ApplicableBugs;
 import io.schism.core.internal.recognition.Recognition;
 import io.schism.core.spi.jvm.Heap;
 import io.schism.results.BugLabel;
@@ -19,6 +16,7 @@ import io.schism.results.Failure;
 import io.schism.results.ReferenceComparison;
 import io.schism.results.RunRecord;
 import io.schism.results.logs.LogFormat;
+import io.schism.results.spec.KnownBug;
 import io.schism.results.spi.report.Report;
 import io.schism.results.spi.store.RunDirectory;
 import java.time.LocalDate;
@@ -55,16 +53,16 @@ public record CheckedRun(
      * @param onProblem receives the reason if the violations cannot be attributed; they then count as new
      */
     public RunVerdict verdict(Baseline baseline, Consumer<String> onProblem) {
+        ApplicableBugs bugs = ApplicableBugs.NONE;
         Classification classification;
         try {
-            classification = Recognition.classify(
-                    record,
-                    archive,
-                    system.filter(any -> !record.info().inLockStep())
-                            .map(KnownBugs::of)
-                            .orElse(List::of),
-                    checkers,
-                    budget);
+            // In lock-step, a reference build tells old failures from new ones.
+            if (system.isPresent()
+                    && result().verdict() == Verdict.INVALID
+                    && !record.info().inLockStep()) {
+                bugs = ApplicableBugs.of(system.get(), record.info(), baseline.entries());
+            }
+            classification = Recognition.classify(record, archive, bugs, checkers, budget);
         } catch (RuntimeException | OutOfMemoryError e) {
             onProblem.accept("the run could not be compared with the known bugs: " + describe(e));
             classification = Classification.of(Failure.in(result()));
@@ -76,29 +74,21 @@ public record CheckedRun(
                 Baseline.verifiedLabels(record.faults()),
                 Failure.chronological(classification.failures()),
                 LocalDate.now(ZoneId.systemDefault()));
-        return new RunVerdict(withHidden(classification.failures()), classification, decisions, failedFast);
+        return new RunVerdict(withHidden(bugs, classification.failures()), classification, decisions, failedFast);
     }
 
-    /**
-     * Returns the result with a gap in each check whose violations go to a bug that decided an election. That
-     * attribution has no bound in nodes or time, so it can hide a new bug. In lock-step, it ends with the episode. A
-     * bug that corrupted a member leaves a gap too, because the responses of that member were disregarded.
-     */
-    private CheckResult withHidden(List<Failure> failures) {
+    /** Returns the result with a gap in each check that met a bug whose lasting damage can hide another. */
+    private CheckResult withHidden(ApplicableBugs bugs, List<Failure> failures) {
         CheckResult result = result();
-        if (record.info().inLockStep()) {
-            return result;
-        }
-        List<Harm> elections =
-                result.find(ProtocolReport.NAME).flatMap(part -> part.details(ProtocolReport.class)).stream()
-                        .flatMap(report -> report.harms().stream())
-                        .filter(harm -> harm.member().isEmpty())
-                        .toList();
         List<CheckResult> parts = result.parts().stream()
-                .map(part -> part.checker().equals(ProtocolReport.NAME)
-                        ? part
-                        : part.withUnchecked(hiddenIn(part, elections, failures))
-                                .withUnchecked(disregardedIn(part, failures)))
+                .map(part -> part.withUnchecked(failures.stream()
+                        .filter(failure -> failure.checker().equals(part.checker()))
+                        .flatMap(failure -> bugs.behind(failure).stream())
+                        .filter(KnownBug::corrupts)
+                        .map(bug -> bug.id()
+                                + " corrupted data, after which a new bug cannot be told from its consequences")
+                        .distinct()
+                        .toList()))
                 .toList();
         return new CheckResult(
                 result.checker(),
@@ -111,32 +101,8 @@ public record CheckedRun(
                 result.unchecked());
     }
 
-    private List<String> disregardedIn(CheckResult part, List<Failure> failures) {
-        return system.stream()
-                .flatMap(provider -> KnownBugs.of(provider).recognizableBugs().stream())
-                .filter(bug -> blames(failures, part, bug.id()))
-                .filter(bug -> bug.signature().symptom().corruptedCalls(record).isPresent())
-                .map(bug -> bug.id() + " corrupted a member, whose responses could then not be checked")
-                .toList();
-    }
-
-    private static boolean blames(List<Failure> failures, CheckResult part, String bug) {
-        return failures.stream()
-                .anyMatch(failure -> failure.checker().equals(part.checker())
-                        && failure.bug().equals(bug));
-    }
-
-    private static List<String> hiddenIn(CheckResult part, List<Harm> elections, List<Failure> failures) {
-        return elections.stream()
-                .filter(election -> blames(failures, part, election.deviation()))
-                .map(election -> election.deviation() + " decided an election or corrupted a log at "
-                        + Formats.timestamp(election.from())
-                        + ", after which a new bug cannot be told from its consequences")
-                .toList();
-    }
-
     /**
-     * Reaches the {@link #verdict}, and writes it and the report. What is stored does not depend on the baseline. The
+     * Reaches the {@link #verdict}, and writes it and the report. The stored verdict ignores the baseline. The
      * verdict remains even if the report cannot be written.
      *
      * @param progressLog receives one-line progress messages

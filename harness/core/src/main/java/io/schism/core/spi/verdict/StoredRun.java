@@ -16,6 +16,7 @@ import io.schism.checkers.spi.raft.RaftTraceReader;
 import io.schism.checkers.spi.replica.ReplicaConsistency;
 import io.schism.core.internal.coverage.CoverageChecker;
 import io.schism.core.internal.logs.NodeLogScan;
+import io.schism.core.internal.recognition.ApplicableBugs;
 import io.schism.core.internal.recognition.Excerpt;
 import io.schism.core.internal.supervisor.IncidentLog;
 import io.schism.results.Activity;
@@ -79,11 +80,14 @@ public record StoredRun(RunDirectory directory, RunInfo info, Optional<DatabaseP
     }
 
     private Optional<ProtocolReport> checkTrace() {
+        ApplicableBugs excusable = system.filter(provider -> !info.inLockStep())
+                .map(provider -> ApplicableBugs.excusable(provider, info.versions()))
+                .orElse(ApplicableBugs.NONE);
         return Stream.of(RaftTraceReader.COMPRESSED_FILE, RaftTraceReader.FILE)
                 .map(directory.path()::resolve)
                 .filter(Files::exists)
                 .findFirst()
-                .map(RaftTraceReader::check);
+                .map(trace -> RaftTraceReader.check(trace).excusing(excusable::explaining));
     }
 
     /**

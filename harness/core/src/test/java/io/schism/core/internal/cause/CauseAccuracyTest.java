@@ -2,6 +2,7 @@ package io.schism.core.internal.cause;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.schism.api.bugs.KnownBugs;
 import io.schism.checkers.Budget;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Evidence;
@@ -143,7 +144,7 @@ class CauseAccuracyTest {
             RunRecord run =
                     new Cluster(RandomGeneratorFactory.of("L64X128MixRandom").create(seed), read).run();
             for (Evidence violation : run.result().allEvidence().toList()) {
-                Causes.of(run, violation, List::of).ifPresent(each -> {
+                Causes.of(run, violation, new KnownBugs() {}).ifPresent(each -> {
                     for (String clause :
                             each.description().replaceFirst("\\.$", "").split("; |, (?=n\\d (?!and))| and then(?= )")) {
                         verifyClause(

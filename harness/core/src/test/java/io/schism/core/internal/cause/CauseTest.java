@@ -2,6 +2,7 @@ package io.schism.core.internal.cause;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.schism.api.bugs.KnownBugs;
 import io.schism.checkers.Anomaly;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Evidence;
@@ -383,7 +384,7 @@ class CauseTest {
                 List.of(),
                 roles);
         RunRecord logged = run.withEvents(events);
-        return Explained.of(logged.withCause(Causes.ofFirst(logged, List::of)));
+        return Explained.of(logged.withCause(Causes.ofFirst(logged, new KnownBugs() {})));
     }
 
     private static RoleChange role(String node, double time, Role role, long term) {

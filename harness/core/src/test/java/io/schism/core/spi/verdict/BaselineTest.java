@@ -7,9 +7,9 @@ import io.schism.checkers.Anomaly;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Verdict;
 import io.schism.core.spi.verdict.Baseline.Decision;
-import io.schism.core.spi.verdict.Baseline.Entry;
 import io.schism.results.Classification;
 import io.schism.results.Failure;
+import io.schism.results.spec.KnownBug;
 import java.time.LocalDate;
 import java.util.List;
 import java.util.Map;
@@ -20,10 +20,11 @@ class BaselineTest {
 
     @Test
     void firstEntryWithAnIdWins() {
-        Entry first = new Entry("a", "first", "", "", false);
-        Entry other = new Entry("b", "other", "", "", false);
+        KnownBug first = KnownBug.of("a", "first");
+        KnownBug other = KnownBug.of("b", "other");
 
-        Baseline baseline = new Baseline(List.of(first)).plus(List.of(new Entry("a", "later", "", "", true), other));
+        Baseline baseline = new Baseline(List.of(first))
+                .plus(List.of(KnownBug.of("a", "later").with("builtin", true), other));
 
         assertThat(baseline.entries()).containsExactly(first, other);
         assertThat(baseline.find("b")).contains(other);
@@ -35,7 +36,7 @@ class BaselineTest {
         Failure diverged = new Failure("replica-consistency", Anomaly.REPLICAS_DIVERGED, "", 1, "");
         Failure lost = new Failure("replay", Anomaly.LOST_WRITE, "", 1, "");
         String id = Fingerprint.of("etcd", diverged);
-        Baseline baseline = new Baseline(List.of(new Entry(id, "reported", "", "", false)));
+        Baseline baseline = new Baseline(List.of(KnownBug.of(id, "reported")));
 
         assertThat(Baseline.EMPTY.decide("etcd", List.of(), List.of(lost, diverged), DAY))
                 .extracting(Decision::id)
@@ -61,41 +62,35 @@ class BaselineTest {
 
     @Test
     void entryWithoutBoundsAlwaysApplies() {
-        assertThat(new Entry("a", "", "", "", false).exceededBound(LocalDate.MAX, List.of(), Long.MAX_VALUE))
+        assertThat(Baseline.exceededBound(KnownBug.of("a", "r"), LocalDate.MAX, List.of(), Long.MAX_VALUE))
                 .isEmpty();
     }
 
     @Test
     void entryExpiresAfterItsLastDay() {
-        Entry entry = new Entry("a", "", "", "2027-01-31", false);
+        KnownBug entry = KnownBug.of("a", "r").with("until", "2027-01-31");
 
-        assertThat(entry.exceededBound(DAY, List.of(), 1)).isEmpty();
-        assertThat(entry.exceededBound(DAY.plusDays(1), List.of(), 1)).contains("until 2027-01-31");
+        assertThat(Baseline.exceededBound(entry, DAY, List.of(), 1)).isEmpty();
+        assertThat(Baseline.exceededBound(entry, DAY.plusDays(1), List.of(), 1)).contains("until 2027-01-31");
     }
 
     @Test
     void entryNeedsOneOfItsFaults() {
-        Entry entry = new Entry("a", "", "", "", List.of("power", "kill@all"), 0, false);
+        KnownBug entry = KnownBug.of("a", "r").with("faults", "power,kill@all");
 
-        assertThat(entry.exceededBound(DAY, List.of("pause@one", "power@one"), 1))
+        assertThat(Baseline.exceededBound(entry, DAY, List.of("pause@one", "power@one"), 1))
                 .isEmpty();
-        assertThat(entry.exceededBound(DAY, List.of("kill@all"), 1)).isEmpty();
-        assertThat(entry.exceededBound(DAY, List.of("kill@one"), 1)).contains("in runs with power or kill@all");
-        assertThat(entry.exceededBound(DAY, List.of(), 1)).isPresent();
+        assertThat(Baseline.exceededBound(entry, DAY, List.of("kill@all"), 1)).isEmpty();
+        assertThat(Baseline.exceededBound(entry, DAY, List.of("kill@one"), 1))
+                .contains("in runs with power or kill@all");
+        assertThat(Baseline.exceededBound(entry, DAY, List.of(), 1)).isPresent();
     }
 
     @Test
     void entryAcceptsUpToItsMaximum() {
-        Entry entry = new Entry("a", "", "", "", List.of(), 3, false);
+        KnownBug entry = KnownBug.of("a", "r").with("max-violations", 3);
 
-        assertThat(entry.exceededBound(DAY, List.of(), 3)).isEmpty();
-        assertThat(entry.exceededBound(DAY, List.of(), 4)).contains("up to 3 violations per run");
-    }
-
-    @Test
-    void linksOnlyToWebPages() {
-        assertThat(new Entry("a", "", "https://example.com/7", "", false).link())
-                .isEqualTo("https://example.com/7");
-        assertThat(new Entry("a", "", "javascript:x", "", false).link()).isEmpty();
+        assertThat(Baseline.exceededBound(entry, DAY, List.of(), 3)).isEmpty();
+        assertThat(Baseline.exceededBound(entry, DAY, List.of(), 4)).contains("up to 3 violations per run");
     }
 }

@@ -22,6 +22,7 @@ import io.schism.core.spi.verdict.RunOutcome;
 import io.schism.core.spi.verdict.RunVerdict;
 import io.schism.local.solo.SoloProvider;
 import io.schism.results.Resources;
+import io.schism.results.spec.KnownBug;
 import io.schism.workloads.client.KeyValue;
 import io.schism.workloads.client.Session;
 import java.io.IOException;
@@ -113,7 +114,7 @@ class FailFastIT {
     }
 
     private static Baseline baseline(String id) {
-        return new Baseline(List.of(new Baseline.Entry(id, "known", "", "", false)));
+        return new Baseline(List.of(KnownBug.of(id, "known")));
     }
 
     private RunOutcome run(Duration timeLimit, long bugIndex) {

@@ -1,7 +1,7 @@
 package io.schism.etcd.internal;
 
-import io.schism.api.bugs.KnownBug;
 import io.schism.api.bugs.KnownBugs;
+import io.schism.api.bugs.Violation;
 import io.schism.api.environment.DoctorCheck;
 import io.schism.api.environment.Endpoint;
 import io.schism.api.environment.EnvironmentException;
@@ -20,10 +20,9 @@ import io.schism.api.system.TestDefaults;
 import io.schism.api.system.timeouts.TimeoutModel;
 import io.schism.api.system.timeouts.Tunable;
 import io.schism.checkers.Evidence;
-import io.schism.etcd.internal.bugs.EtcdBugs;
-import io.schism.etcd.internal.bugs.JetcdBugs;
+import io.schism.etcd.internal.bugs.EtcdMatchers;
 import io.schism.etcd.internal.bugs.LeaseExpiryCause;
-import io.schism.etcd.internal.bugs.ServerBugs;
+import io.schism.etcd.internal.bugs.SerializableReads;
 import io.schism.etcd.internal.external.ExternalEtcd;
 import io.schism.etcd.internal.release.EtcdRelease;
 import io.schism.etcd.internal.release.EtcdReleases;
@@ -32,10 +31,11 @@ import io.schism.etcd.internal.settings.EtcdSettings;
 import io.schism.nemesis.plan.Parameter;
 import io.schism.results.Cause;
 import io.schism.results.NodeEvent;
+import io.schism.results.RecordedCall;
 import io.schism.results.RunRecord;
 import io.schism.results.logs.LogFormat;
 import io.schism.results.logs.LogLine;
-import io.schism.results.spec.TestSpec;
+import io.schism.results.spec.KnownBug;
 import io.schism.workloads.SessionWorkload;
 import io.schism.workloads.Workload;
 import java.nio.file.Files;
@@ -50,6 +50,9 @@ import java.util.OptionalInt;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.function.ToLongFunction;
 import java.util.stream.Stream;
 
 /** Provides {@code --system etcd}. Supports etcd 3.4 and later, as a local binary or a container image. */
@@ -359,55 +362,19 @@ public final class EtcdProvider
     }
 
     @Override
-    public Map<String, List<String>> standaloneReproductions() {
-        Map<String, List<String>> programs = new TreeMap<>(Map.of(
-                "docs/found/etcd/leases.py",
-                List.of("etcd-leases-after-partition", "etcd-leases-after-pause", "etcd-renewed-after-revocation"),
-                "findings/etcd-first-event-lacks-previous-value.sh",
-                List.of("etcd-first-event-lacks-previous-value"),
-                "findings/etcd-proxy-skips-watch-backlog.sh",
-                List.of("grpc-proxy-lost-backlog"),
-                "findings/jetcd-breaks-locks-and-watches.sh",
-                List.of(
-                        "jetcd-two-lock-holders",
-                        "jetcd-orphaned-lock-key",
-                        "jetcd-watch-loses-backlog",
-                        "jetcd-watch-early-event")));
-        EtcdBugs.OF_LONG_RUNS.forEach(bug -> programs.put("findings/" + bug.id() + ".sh", List.of(bug.id())));
-        return programs;
-    }
-
-    @Override
     public Optional<Cause> causeOf(RunRecord run, Evidence evidence) {
         return LeaseExpiryCause.of(run, evidence);
     }
 
     @Override
-    public List<KnownBug> knownBugs() {
-        return Stream.of(EtcdBugs.ALL, JetcdBugs.ALL, ServerBugs.OF_PROXY)
-                .flatMap(List::stream)
-                .toList();
+    public Map<String, Predicate<Violation>> matchers() {
+        return EtcdMatchers.OF_ETCD;
     }
 
     @Override
-    public Optional<Canary> canary() {
-        String arguments = "--system etcd --nodes 3 --set read=serializable --workload register"
-                + " --faults partition@one --fault-interval 3s --time-limit 12s";
-        return Optional.of(new Canary("etcd with read=serializable", "register", TestSpec.parse(arguments)));
-    }
-
-    @Override
-    public List<Recognizable> recognizableBugs() {
-        return Stream.of(
-                        KnownBugs.super.recognizableBugs(),
-                        List.of(
-                                EtcdBugs.MISSING_PREV_KV,
-                                EtcdBugs.RENEWED_WHILE_EXPIRING,
-                                EtcdBugs.RESURRECTED_ENTRIES,
-                                EtcdBugs.PANIC),
-                        EtcdBugs.OF_LONG_RUNS)
-                .flatMap(List::stream)
-                .map(JetcdBugs::withWorkaround)
-                .toList();
+    public Optional<Function<RunRecord, ToLongFunction<RecordedCall>>> weakReads(KnownBug bug) {
+        return bug.id().equals("etcd-serializable-reads")
+                ? Optional.of(run -> new SerializableReads(run)::oldestState)
+                : Optional.empty();
     }
 }

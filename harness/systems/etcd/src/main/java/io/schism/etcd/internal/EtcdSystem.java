@@ -2,6 +2,7 @@ package io.schism.etcd.internal;
 
 import io.etcd.jetcd.api.StatusResponse;
 import io.grpc.ClientInterceptor;
+import io.schism.api.bugs.KnownBugs;
 import io.schism.api.environment.Environment;
 import io.schism.api.environment.EnvironmentException;
 import io.schism.api.environment.LaunchSpec;
@@ -34,7 +35,6 @@ import io.schism.api.system.StoreFeatures;
 import io.schism.api.system.Upgrades;
 import io.schism.checkers.Checker;
 import io.schism.checkers.Guarantee;
-import io.schism.checkers.raft.RaftRule.Deviation;
 import io.schism.etcd.internal.admin.EtcdMaintenance;
 import io.schism.etcd.internal.admin.EtcdMembership;
 import io.schism.etcd.internal.admin.EtcdReplica;
@@ -218,7 +218,11 @@ public final class EtcdSystem
         description.put(
                 release.image().isPresent() ? "image" : "binary",
                 release.image().orElse(release.program()));
+        boolean released =
+                Stream.concat(Stream.of(release), upgradeTarget.stream()).allMatch(EtcdRelease::isUnmodified);
+        description.put(KnownBugs.BUILD, released ? KnownBugs.RELEASE : KnownBugs.CUSTOM);
         description.putAll(settings.all());
+        description.put(EtcdSettings.UNSAFE_NO_FSYNC.name(), raftSkipsSyncs() ? "on" : "off");
         description.remove(EtcdSettings.PREFIX.name());
         jetcd.ifPresent(client -> description.put("jetcd", client.version()));
         description.put("pre-vote", EtcdFlags.preVote(release.version(), settings) ? "on" : "off");
@@ -316,16 +320,9 @@ public final class EtcdSystem
     }
 
     @Override
-    public List<Deviation> raftDeviations() {
-        Map<String, String> description = new LinkedHashMap<>(description());
-        if (settings.get(EtcdSettings.FLAG).matches(".*--unsafe-no-fsync(=true)?( .*)?")) {
-            description.put(EtcdSettings.UNSAFE_NO_FSYNC.name(), "on");
-        }
-        // An upgrade may have fixed the bugs, and a regression must then be noticed.
-        description.put("version", newest.text());
-        boolean released =
-                Stream.concat(Stream.of(release), upgradeTarget.stream()).allMatch(EtcdRelease::isUnmodified);
-        return new EtcdProvider().raftDeviations(description, released);
+    public boolean raftSkipsSyncs() {
+        return "on".equals(settings.all().get(EtcdSettings.UNSAFE_NO_FSYNC.name()))
+                || settings.get(EtcdSettings.FLAG).matches(".*--unsafe-no-fsync(=true)?( .*)?");
     }
 
     @Override

@@ -4,7 +4,6 @@ import io.schism.api.system.LockStep;
 import io.schism.api.system.SettingSpace;
 import io.schism.api.system.Settings;
 import io.schism.api.system.SteppedStore;
-import io.schism.checkers.raft.RaftRule.Deviation;
 import io.schism.etcd.internal.client.EtcdStore;
 import io.schism.etcd.internal.raft.EtcdDriver;
 import io.schism.etcd.internal.release.EtcdRelease;
@@ -90,11 +89,6 @@ final class SteppedEtcd implements LockStep.Servers {
     @Override
     public Duration electionTimeout() {
         return system.electionTimeout();
-    }
-
-    @Override
-    public List<Deviation> raftDeviations() {
-        return new EtcdProvider().inLockStep(system.raftDeviations());
     }
 
     @Override

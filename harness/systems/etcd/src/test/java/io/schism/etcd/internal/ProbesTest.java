@@ -13,7 +13,6 @@ import io.grpc.stub.StreamObserver;
 import io.schism.api.environment.Endpoint;
 import io.schism.api.environment.EnvironmentException;
 import io.schism.api.system.Settings;
-import io.schism.checkers.raft.RaftRule.Deviation;
 import io.schism.etcd.internal.client.Bytes;
 import io.schism.etcd.internal.client.OptionalApi;
 import io.schism.etcd.internal.external.EtcdEndpoints;
@@ -74,42 +73,23 @@ class ProbesTest {
     }
 
     @Test
-    void excusesNoDeviationIfTheRunUpgradesToAnUnknownBuild() throws IOException {
+    void isNoReleaseIfTheRunUpgradesToAnUnknownBuild() throws IOException {
         EtcdRelease packaged = new EtcdRelease("/usr/bin/env", new EtcdVersion(3, 6, "3.6.18"), Optional.empty());
         Settings upgrade = EtcdSettings.of(Map.of(EtcdSettings.UPGRADE_TO.name(), program("3.7.5")));
 
-        assertExcusesAllButStaleReads(new EtcdSystem(packaged, upgrade, false).raftDeviations());
-        assertThat(new EtcdSystem(packaged, upgrade, true).raftDeviations())
-                .isNotEmpty()
-                .noneMatch(Deviation::excused);
+        assertThat(new EtcdSystem(packaged, upgrade, false).description()).containsEntry("build", "release");
+        assertThat(new EtcdSystem(packaged, upgrade, true).description()).containsEntry("build", "custom");
     }
 
     @Test
-    void excusesDeviationsOfTheDefaultImageOnly() {
-        assertExcusesAllButStaleReads(deviationsOfImage(EtcdRelease.OFFICIAL_IMAGE));
-        assertThat(deviationsOfImage("patched/etcd:v3.5.30")).isNotEmpty().noneMatch(Deviation::excused);
+    void onlyTheDefaultImageIsARelease() {
+        assertThat(describeImage(EtcdRelease.OFFICIAL_IMAGE)).containsEntry("build", "release");
+        assertThat(describeImage("patched/etcd:v3.5.30")).containsEntry("build", "custom");
     }
 
-    @Test
-    void lockStepReportsTheStaleReadsOfAReleaseThatARealTimeRunExcuses() {
-        EtcdRelease packaged = new EtcdRelease("/usr/bin/env", new EtcdVersion(3, 4, "3.4.23"), Optional.empty());
-
-        assertThat(new EtcdSystem(packaged, EtcdSettings.of(Map.of()), false).raftDeviations())
-                .allMatch(Deviation::excused);
-        assertExcusesAllButStaleReads(new SteppedEtcd(packaged, Map.of()).raftDeviations());
-    }
-
-    private static void assertExcusesAllButStaleReads(List<Deviation> deviations) {
-        assertThat(deviations)
-                .anyMatch(Deviation::excused)
-                .filteredOn(deviation -> !deviation.excused())
-                .extracting(Deviation::name)
-                .containsOnly("etcd-stale-linearizable-reads");
-    }
-
-    private static List<Deviation> deviationsOfImage(String image) {
+    private static Map<String, String> describeImage(String image) {
         EtcdRelease release = new EtcdRelease("/usr/bin/env", new EtcdVersion(3, 5, "3.5.30"), Optional.of(image));
-        return new EtcdSystem(release, EtcdSettings.of(Map.of()), false).raftDeviations();
+        return new EtcdSystem(release, EtcdSettings.of(Map.of()), false).description();
     }
 
     private EtcdSystem etcd(Map<String, String> settings, boolean versionsChange) throws IOException {

@@ -41,7 +41,7 @@ import org.jspecify.annotations.Nullable;
  * @param classPath the class path of a node
  */
 record RatisBuild(String version, String sha256, boolean isRelease, List<Path> jars, String classPath) {
-    /** Ratis 3.3.0. Before changing this, check which {@linkplain RatisBugs known bugs} are fixed. */
+    /** Ratis 3.3.0. Before changing this, check which bugs in {@code ratis.yaml} are fixed. */
     static final String RELEASE = "3d7bc9aa4dd603beb4819c1d77d697ce3e5d4c86547e425edea04808119c933b";
 
     private static final Duration LINK_TIMEOUT = Duration.ofMinutes(2);

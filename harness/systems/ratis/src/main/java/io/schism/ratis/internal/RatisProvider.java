@@ -1,7 +1,7 @@
 package io.schism.ratis.internal;
 
-import io.schism.api.bugs.KnownBug;
 import io.schism.api.bugs.KnownBugs;
+import io.schism.api.bugs.Violation;
 import io.schism.api.system.Binaries;
 import io.schism.api.system.Database;
 import io.schism.api.system.DatabaseProvider;
@@ -14,7 +14,6 @@ import io.schism.api.system.SystemOptions;
 import io.schism.api.system.TestDefaults;
 import io.schism.api.system.timeouts.TimeoutModel;
 import io.schism.api.system.timeouts.Tunable;
-import io.schism.checkers.raft.RaftRule.Deviation;
 import io.schism.nemesis.plan.Parameter;
 import io.schism.ratis.internal.node.LibraryUsage;
 import io.schism.results.NodeEvent;
@@ -27,6 +26,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -153,34 +153,12 @@ public final class RatisProvider
     }
 
     @Override
-    public Map<String, List<String>> standaloneReproductions() {
-        return Map.of("docs/found/ratis", List.of("ratis-linearizable-reads"));
-    }
-
-    @Override
-    public List<KnownBug> knownBugs() {
-        return RatisBugs.ALL;
-    }
-
-    @Override
-    public List<Recognizable> recognizableBugs() {
-        return Stream.of(KnownBugs.super.recognizableBugs(), RatisBugs.STUCK_SERVERS, RatisBugs.PROTOCOL)
-                .flatMap(List::stream)
-                .toList();
-    }
-
-    /** Does not name {@link UnconfirmedRead} in a modified build that uses a lease, so that no baseline accepts a lease bug. */
-    @Override
-    public List<Deviation> raftDeviations(Map<String, String> description, boolean release) {
-        boolean ambiguous = !release && UnconfirmedRead.mayBeLeaseBug(description);
-        return KnownBugs.super.raftDeviations(description, release).stream()
-                .filter(deviation -> !ambiguous || !deviation.name().equals(UnconfirmedRead.BUG))
-                .toList();
-    }
-
-    @Override
-    public Optional<Canary> canary() {
-        return Optional.of(RatisBugs.CANARY);
+    public Map<String, Predicate<Violation>> matchers() {
+        return Map.of(
+                "elected-in-flight",
+                RetriedWrites::electedInFlight,
+                "elected-from-snapshot",
+                RetriedWrites::electedFromSnapshot);
     }
 
     @Override

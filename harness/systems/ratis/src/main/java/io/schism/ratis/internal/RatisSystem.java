@@ -1,5 +1,6 @@
 package io.schism.ratis.internal;
 
+import io.schism.api.bugs.KnownBugs;
 import io.schism.api.environment.Environment;
 import io.schism.api.environment.LaunchSpec;
 import io.schism.api.environment.NodeConfig;
@@ -24,7 +25,6 @@ import io.schism.api.system.RaftProtocol;
 import io.schism.api.system.Settings;
 import io.schism.api.system.Snapshots;
 import io.schism.checkers.raft.RaftEvent.Configured;
-import io.schism.checkers.raft.RaftRule.Deviation;
 import io.schism.grpc.spi.PinnedChannel;
 import io.schism.nemesis.control.AdminControl;
 import io.schism.nemesis.control.MembershipControl;
@@ -124,6 +124,7 @@ final class RatisSystem
         description.put("software", "Apache Ratis");
         description.put("version", build.version());
         description.put("sha256", build.sha256());
+        description.put(KnownBugs.BUILD, build.isRelease() ? KnownBugs.RELEASE : KnownBugs.CUSTOM);
         if (!build.jars().isEmpty()) {
             description.put("jars", build.jars().stream().map(Path::toString).collect(Collectors.joining(" ")));
         }
@@ -211,8 +212,8 @@ final class RatisSystem
     }
 
     @Override
-    public List<Deviation> raftDeviations() {
-        return new RatisProvider().raftDeviations(description(), build.isRelease());
+    public boolean raftSkipsSyncs() {
+        return settings.get(RatisSettings.FLUSH) == RatisSettings.Flush.UNSAFE;
     }
 
     @Override

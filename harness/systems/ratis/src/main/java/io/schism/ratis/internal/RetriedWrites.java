@@ -1,45 +1,37 @@
 package io.schism.ratis.internal;
 
-import io.schism.api.bugs.Symptom;
 import io.schism.api.bugs.Violation;
-import io.schism.checkers.Anomaly;
 import io.schism.checkers.history.FaultPeriod.Family;
 import io.schism.results.NodeEvent;
 import io.schism.results.RoleChange;
 import io.schism.results.RunRecord;
-import io.schism.workloads.spi.LibraryAnomalies;
 import io.schism.workloads.spi.LibraryAnomalies.InFlight;
+import java.util.function.BiPredicate;
 
 /** The ways in which the retries of {@code RaftClient} are known to go wrong at a leader that is elected meanwhile. */
-enum RetriedWrites implements Symptom {
-    /** The new leader restarted or installed a snapshot after the first attempt, so its retry cache may lack it. */
-    APPLIED_TWICE(LibraryAnomalies.DUPLICATE_WRITE),
-    /** Any new leader rejects writes until it is ready. */
-    REORDERED(LibraryAnomalies.REORDERED_WRITES);
+final class RetriedWrites {
+    private RetriedWrites() {}
 
-    @SuppressWarnings("ImmutableEnumChecker") // immutable, but not annotated
-    private final Anomaly anomaly;
-
-    RetriedWrites(Anomaly anomaly) {
-        this.anomaly = anomaly;
+    /** Returns whether a leader was elected while the writes were in flight. It rejects writes until it is ready. */
+    static boolean electedInFlight(Violation violation) {
+        return elected(violation, (writes, election) -> true);
     }
 
-    @Override
-    public boolean resembles(Violation violation) {
-        return violation.anomaly().equals(anomaly)
-                && violation
-                        .evidence()
-                        .details(InFlight.class)
-                        .filter(writes -> explains(violation.run(), writes))
-                        .isPresent();
+    /** Returns whether that leader had loaded a snapshot since the first attempt, so that its retry cache may lack it. */
+    static boolean electedFromSnapshot(Violation violation) {
+        return elected(
+                violation,
+                (writes, election) ->
+                        loadedSnapshot(violation.run(), election.node(), writes.fromNanos(), election.time()));
     }
 
-    private boolean explains(RunRecord run, InFlight writes) {
-        return run.roles().stream()
-                .filter(change -> change.role() == RoleChange.Role.LEADER)
-                .filter(elected -> writes.fromNanos() <= elected.time() && elected.since() <= writes.toNanos())
-                .anyMatch(elected ->
-                        this == REORDERED || loadedSnapshot(run, elected.node(), writes.fromNanos(), elected.time()));
+    private static boolean elected(Violation violation, BiPredicate<InFlight, RoleChange> explains) {
+        return violation.evidence().details(InFlight.class).stream()
+                .anyMatch(writes -> violation.run().roles().stream()
+                        .filter(change -> change.role() == RoleChange.Role.LEADER)
+                        .filter(election ->
+                                writes.fromNanos() <= election.time() && election.since() <= writes.toNanos())
+                        .anyMatch(election -> explains.test(writes, election)));
     }
 
     private static boolean loadedSnapshot(RunRecord run, String node, long from, long to) {

@@ -7,7 +7,6 @@ import io.schism.api.system.LockStep;
 import io.schism.api.system.LockStep.Request;
 import io.schism.api.system.NodeIsolation;
 import io.schism.api.system.Settings;
-import io.schism.checkers.raft.RaftRule.Deviation;
 import io.schism.nemesis.control.Node;
 import io.schism.ratis.internal.node.EmbeddedRatis;
 import java.nio.file.Path;
@@ -137,11 +136,6 @@ final class SteppedRatis implements EmbeddedServers {
     public Duration electionTimeout() {
         return Collections.max(List.of(
                 tick().multipliedBy(2), system.electionTimeout().multipliedBy(2).dividedBy(3)));
-    }
-
-    @Override
-    public List<Deviation> raftDeviations() {
-        return new RatisProvider().inLockStep(system.raftDeviations());
     }
 
     @Override

@@ -3,27 +3,22 @@ package io.schism.ratis.internal;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
-import io.schism.checkers.raft.RaftRule.Deviation;
 import java.io.IOException;
 import java.net.URL;
 import java.net.URLClassLoader;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.HashMap;
-import java.util.List;
-import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 final class RatisBuildTest {
     @Test
-    void excusesTheKnownBugsOfTheBundledRelease() {
+    void bundledBuildIsARelease() {
         assertThat(RatisBuild.current().isRelease()).isTrue();
-        assertThat(deviations(Map.of(), RatisBuild.current())).isNotEmpty().allMatch(Deviation::excused);
     }
 
     @Test
-    void excusesOnlyTheSettingsOfAPatchedBuild(@TempDir Path classes) throws IOException {
+    void patchedBuildIsNoRelease(@TempDir Path classes) throws IOException {
         Files.writeString(
                 Files.createDirectories(classes.resolve("org/apache/ratis/server"))
                         .resolve("Patched.class"),
@@ -32,23 +27,8 @@ final class RatisBuildTest {
                 new URL[] {classes.toUri().toURL()}, getClass().getClassLoader())) {
             RatisBuild patched = RatisBuild.of(loader);
 
-            assertThat(deviations(Map.of("flush", "unsafe"), patched))
-                    .filteredOn(Deviation::excused)
-                    .extracting(Deviation::name)
-                    .containsOnly("ratis-unsafe-flush");
+            assertThat(patched.isRelease()).isFalse();
         }
-    }
-
-    @Test
-    void attributesAStaleLeaseReadOnlyInARelease() {
-        Map<String, String> lease = Map.of("version", "3.3.0", "read", "lease");
-
-        assertThat(new RatisProvider().raftDeviations(lease, true))
-                .extracting(Deviation::name)
-                .contains("ratis-linearizable-reads");
-        assertThat(new RatisProvider().raftDeviations(lease, false))
-                .extracting(Deviation::name)
-                .doesNotContain("ratis-linearizable-reads");
     }
 
     private static Path jars(Path directory, String version, String... modules) throws IOException {
@@ -104,12 +84,5 @@ final class RatisBuildTest {
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> RatisJars.below(tree))
                 .withMessageContainingAll("mixes versions", "ratis-grpc-3.2.1.jar");
-    }
-
-    private static List<Deviation> deviations(Map<String, String> settings, RatisBuild build) {
-        Map<String, String> description =
-                new HashMap<>(RatisSettings.of(settings).all());
-        description.put("version", "3.3.0");
-        return new RatisProvider().raftDeviations(description, build.isRelease());
     }
 }

@@ -175,6 +175,10 @@ public final class LeaseExpiryCause {
 
     /** Returns what kept the leader from serving keep-alives. Without a fault, the machine stalled it. */
     private Rule rule(Suspect suspect, List<FaultPeriod> atNode) {
+        // A stalled disk comes first, so that an overlapping fault cannot disguise a regression of etcd-io/etcd#15247.
+        if (atNode.stream().anyMatch(fault -> fault.is(Family.DISK))) {
+            return Rule.LEASES_AFTER_DISK_STALL;
+        }
         if (atNode.stream().anyMatch(LeaseExpiryCause::stalls)) {
             return Rule.LEASES_AFTER_PAUSE;
         }
@@ -183,12 +187,7 @@ public final class LeaseExpiryCause {
                 .anyMatch(fault -> fault.cutsLinkOf(node)
                         || (fault.is(Family.PACKET, Family.MESSAGE)
                                 && fault.targets().contains(node)));
-        if (partitioned) {
-            return Rule.LEASES_AFTER_PARTITION;
-        }
-        return atNode.stream().anyMatch(fault -> fault.is(Family.DISK))
-                ? Rule.LEASES_AFTER_DISK_STALL
-                : Rule.LEASES_AFTER_PAUSE;
+        return partitioned ? Rule.LEASES_AFTER_PARTITION : Rule.LEASES_AFTER_PAUSE;
     }
 
     /** Returns the verified faults that targeted a node at some point of an interval. */

@@ -18,7 +18,7 @@ import java.util.concurrent.TimeUnit;
  * entries in order and acknowledges a write only after applying it, so it never returns a state from before a write
  * that it has acknowledged. It also catches up once all faults have healed. Times are in nanoseconds. Immutable.
  */
-final class SerializableReads {
+public final class SerializableReads {
     /** How far a member may lag when no fault is active. */
     private static final long MAX_LAG = TimeUnit.SECONDS.toNanos(10);
 
@@ -35,7 +35,7 @@ final class SerializableReads {
     /** Whether only the final reads follow the last fault. The run waits for every member before it does those. */
     private final boolean healedAtEnd;
 
-    SerializableReads(RunRecord run) {
+    public SerializableReads(RunRecord run) {
         info = run.info();
         healed = run.faults().stream()
                 .filter(fault -> fault.begun() != null)
@@ -59,7 +59,7 @@ final class SerializableReads {
     }
 
     /** Returns the earliest time whose state a read may return. */
-    long oldestState(RecordedCall read) {
+    public long oldestState(RecordedCall read) {
         long start = read.start();
         NavigableMap<Long, Long> writes =
                 acknowledged.get(info.nodeOf(read.invocation().process()));

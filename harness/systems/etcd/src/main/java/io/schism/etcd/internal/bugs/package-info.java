@@ -1,4 +1,4 @@
-/** The known bugs of etcd, jetcd and compatible servers, and their symptoms. */
+/** What the known bugs of etcd, jetcd and compatible servers need beyond their entries. */
 @NullMarked
 package io.schism.etcd.internal.bugs;
 

@@ -1,13 +1,13 @@
 package io.schism.etcd.internal.compatible;
 
-import io.schism.api.bugs.KnownBug;
 import io.schism.api.bugs.KnownBugs;
+import io.schism.api.bugs.Violation;
 import io.schism.api.environment.ContainerImages;
 import io.schism.api.environment.NodeConfig;
 import io.schism.api.system.Database;
 import io.schism.api.system.Settings;
 import io.schism.api.system.SystemOptions;
-import io.schism.etcd.internal.bugs.ServerBugs;
+import io.schism.etcd.internal.bugs.EtcdMatchers;
 import io.schism.etcd.internal.client.OptionalApi;
 import io.schism.etcd.internal.release.KineReleases;
 import io.schism.nemesis.plan.Parameter;
@@ -17,8 +17,8 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.regex.Matcher;
-import java.util.stream.Stream;
 
 /** Provides {@code --system kine}: kine on SQLite, which k3s uses in place of etcd. */
 public final class KineProvider extends CompatibleProvider implements KnownBugs {
@@ -92,29 +92,8 @@ public final class KineProvider extends CompatibleProvider implements KnownBugs 
     }
 
     @Override
-    public Map<String, List<String>> standaloneReproductions() {
-        return Map.of(
-                "findings/kine-breaks-etcd-guarantees.sh",
-                List.of(
-                        "kine-lost-put",
-                        "kine-unguarded-delete",
-                        "kine-txn-wrong-key",
-                        "kine-watch-filters-ignored",
-                        "kine-txn-prev-kv",
-                        "kine-delete-missing-key"));
-    }
-
-    @Override
-    public List<KnownBug> knownBugs() {
-        return ServerBugs.OF_KINE;
-    }
-
-    @Override
-    public List<Recognizable> recognizableBugs() {
-        return Stream.concat(
-                        KnownBugs.super.recognizableBugs().stream().map(ServerBugs::withKineWorkaround),
-                        Stream.of(ServerBugs.KINE_PANIC))
-                .toList();
+    public Map<String, Predicate<Violation>> matchers() {
+        return EtcdMatchers.OF_KINE;
     }
 
     private static List<String> command(String program, Settings settings, NodeConfig node, int nodes) {

@@ -182,8 +182,8 @@ public final class OperatorCheck implements EventChecker<RunEvent> {
                         found.anomaly(),
                         found.message(),
                         List.copyOf(found.states().keySet()),
-                        details);
-                collector.observedAt(time);
+                        details,
+                        time);
             }
         }
         long cases = passed.values().stream().mapToLong(Long::longValue).sum();

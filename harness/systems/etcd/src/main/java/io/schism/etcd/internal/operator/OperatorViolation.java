@@ -1,10 +1,7 @@
 package io.schism.etcd.internal.operator;
 
-import io.schism.api.bugs.Violation;
 import io.schism.checkers.Anomaly;
-import io.schism.checkers.Evidence;
 import java.util.Map;
-import java.util.Optional;
 
 /**
  * A violation that the {@link OperatorCheck} reports.
@@ -26,11 +23,5 @@ public record OperatorViolation(Anomaly anomaly, String message, String subject,
     /** Returns whether the {@link #states} are those of one item in the members' views. */
     boolean isOfViews() {
         return anomaly.equals(VIEWS_DIVERGED) || anomaly.equals(REJECTED_REQUEST_APPLIED);
-    }
-
-    /** Returns the details of a recorded violation, if it has this anomaly. */
-    public static Optional<Details> details(Violation violation, Anomaly anomaly) {
-        Evidence evidence = violation.evidence();
-        return evidence.anomaly().equals(anomaly) ? evidence.details(Details.class) : Optional.empty();
     }
 }

@@ -2,7 +2,6 @@ package io.schism.etcd.internal.bugs;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.schism.api.bugs.Symptom;
 import io.schism.api.bugs.Violation;
 import io.schism.checkers.Anomaly;
 import io.schism.checkers.CheckResult;
@@ -11,8 +10,6 @@ import io.schism.checkers.SystemFailure;
 import io.schism.checkers.history.FaultPeriod;
 import io.schism.checkers.history.History;
 import io.schism.checkers.history.Operation;
-import io.schism.etcd.internal.compatible.KineProvider;
-import io.schism.results.Cause;
 import io.schism.results.Incident;
 import io.schism.results.RunInfo;
 import io.schism.results.RunRecord;
@@ -21,19 +18,19 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Tests what a known crash or a power failure does and does not explain. */
+/** Tests what a known crash  does and does not explain. */
 class ServerCrashesTest {
     @ParameterizedTest
     @CsvSource({"nil map in toy.Read, true", "nil map in toy.Write, false", "bad index in toy.Read, false"})
     void recognizesACrashByItsErrorAndItsFunction(String signature, boolean expected) {
-        Symptom symptom = new CrashSymptom("nil map in toy.Read".hashCode(), Set.of());
+        Predicate<Violation> matcher = EtcdMatchers.crash("nil map in toy.Read".hashCode(), Set.of());
 
-        assertThat(symptom.resembles(afterPowerFailure(crash(signature, "n1", 11))))
-                .isEqualTo(expected);
+        assertThat(matcher.test(afterPowerFailure(crash(signature, "n1", 11)))).isEqualTo(expected);
     }
 
     @ParameterizedTest
@@ -45,10 +42,10 @@ class ServerCrashesTest {
                 "toy.(*Cache).Drop(0x1f) | false"
             })
     void tellsTheCallersOfAFunctionApart(String frame, boolean expected) {
-        Symptom symptom = new CrashSymptom(
+        Predicate<Violation> matcher = EtcdMatchers.crash(
                 "nil map in toy.Read".hashCode(), Set.of("toy.Fill".hashCode(), "toy.(*Cache).Fill".hashCode()));
 
-        assertThat(symptom.resembles(afterPowerFailure(crash("nil map in toy.Read", "n1", 11, "toy.Read(...)", frame))))
+        assertThat(matcher.test(afterPowerFailure(crash("nil map in toy.Read", "n1", 11, "toy.Read(...)", frame))))
                 .isEqualTo(expected);
     }
 
@@ -57,28 +54,13 @@ class ServerCrashesTest {
         Violation crash = afterPowerFailure(
                 crash("panic: runtime error: invalid memory address or nil pointer dereference in toy.Read", "n1", 11));
 
-        assertThat(new KineProvider().recognizableBugs())
-                .noneMatch(bug -> bug.signature().symptom().resembles(crash));
-    }
-
-    @ParameterizedTest
-    @CsvSource({"n1, 16, true", "n2, 16, false", "n1, 9, false", "n1, 60000000000, false"})
-    void lostFilesExplainOnlyTheRestartAfterThePowerFailure(String node, long time, boolean expected) {
-        assertThat(Symptom.causedBy(Cause.Rule.POWER_LOSS).resembles(afterPowerFailure(crash("bad log", node, time))))
-                .isEqualTo(expected);
+        assertThat(EtcdMatchers.OF_KINE.get("withheld-crash")).rejects(crash);
     }
 
     private static Evidence crash(String signature, String node, long time, String... log) {
         return new Incident.Failed(
                         time, SystemFailure.CRASH, signature, List.of(node), "", Incident.NodeFacts.NONE, List.of(log))
                 .evidence();
-    }
-
-    @ParameterizedTest
-    @CsvSource({"lost-write, 11, false", "lost-write, 9, false", "revision-reused, 11, true"})
-    void doesNotAttributeAViolationToARollbackByItsTimeAlone(String anomaly, long time, boolean expected) {
-        assertThat(ServerSymptom.ROLLBACK.resembles(afterPowerFailure(evidence(anomaly, time))))
-                .isEqualTo(expected);
     }
 
     private static Violation afterPowerFailure(Evidence evidence) {

@@ -80,7 +80,7 @@ public final class RaftTap implements MessageBus.Tap, AutoCloseable {
         this.clock = driver.clock();
         this.router = driver.router();
         this.warnings = warnings;
-        prologue.add(new RaftEvent.Bootstrapped(0, 0, nodes, Quorums.majorities(Quorums.Changes.ON_APPEND), List.of()));
+        prologue.add(new RaftEvent.Bootstrapped(0, 0, nodes, Quorums.majorities(Quorums.Changes.ON_APPEND)));
     }
 
     @Override

@@ -110,7 +110,7 @@ final class SteppedCluster implements LockStep.Host, AutoCloseable {
                 : Optional.empty();
         clients.tracesOwnReads = !servers.needsSharedClock();
         log.trace.add(new RaftEvent.Bootstrapped(
-                log.now(), 0, voters.stream().map(Node::name).toList(), decoder.quorums(), List.of()));
+                log.now(), 0, voters.stream().map(Node::name).toList(), decoder.quorums()));
     }
 
     /** Returns the nodes that are or were members, or whose addition has been requested. */

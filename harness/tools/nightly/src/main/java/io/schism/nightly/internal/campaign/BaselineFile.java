@@ -1,45 +1,33 @@
 package io.schism.nightly.internal.campaign;
 
-import com.fasterxml.jackson.core.JsonLocation;
-import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.core.JsonToken;
-import com.fasterxml.jackson.core.StreamReadFeature;
-import com.fasterxml.jackson.dataformat.yaml.YAMLFactory;
+import io.schism.api.bugs.KnownBugs;
 import io.schism.core.spi.plugin.Plugins;
 import io.schism.core.spi.verdict.Baseline;
+import io.schism.nemesis.input.InputValue;
 import io.schism.nemesis.input.Spelling;
 import io.schism.nemesis.plan.FaultLabel;
 import io.schism.nightly.internal.report.CampaignDirectory;
+import io.schism.results.Cause;
+import io.schism.results.spec.BugMatch;
+import io.schism.results.spec.KnownBug;
+import io.schism.results.spec.TestFile;
 import io.schism.results.spi.store.AtomicFile;
 import io.schism.results.spi.store.Json;
 import io.schism.results.spi.store.JsonLines;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.LocalDate;
-import java.time.format.DateTimeParseException;
 import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
-/**
- * A baseline file: a YAML list of accepted failures, which users edit and commit. Immutable.
- *
- * <pre>{@code
- * - id: "3fa9c2d1"
- *   failure: "durability on etcd 3.7, local"
- *   reason: "Fixed upstream; waiting for the release"
- *   issue: "https://example.com/issues/7"
- *   until: "2027-01-31"
- *   faults: "power,kill@all"
- *   max-violations: 3
- * }</pre>
- */
+/** Reads and edits baseline files: YAML lists of {@link KnownBug}s, which users commit. Stateless. */
 public final class BaselineFile {
     /** The file that is used if it exists and no other is named. */
     public static final String DEFAULT_NAME = "schism-baseline.yaml";
@@ -61,76 +49,174 @@ public final class BaselineFile {
     private static final String HEADER =
             "# Failures that do not fail schism nightly. Add one with schism nightly accept.\n";
 
-    private final Path path;
-    private final String text;
-    private final List<Item> items = new ArrayList<>();
+    /** The keys that describe a bug, and mean nothing without {@code match}. */
+    private static final List<String> DEFINITION = List.of("versions", "fixed", "settings", "corrupts");
 
-    /** An entry, and the lines that it spans, counted from 1. */
-    private record Item(Baseline.Entry entry, int firstLine, int lastLine) {}
-
-    private BaselineFile(Path path, String text) {
-        this.path = path;
-        this.text = text;
-        YAMLFactory yaml = YAMLFactory.builder()
-                .enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
-                .build();
-        try (JsonParser parser = yaml.createParser(text)) {
-            // Concatenated baselines are a stream of documents, some of which may be empty.
-            for (JsonToken document = parser.nextToken(); document != null; document = parser.nextToken()) {
-                if (document == JsonToken.START_ARRAY) {
-                    while (parser.nextToken() != JsonToken.END_ARRAY) {
-                        items.add(item(parser));
-                    }
-                } else if (document != JsonToken.VALUE_NULL && !parser.getText().isEmpty()) {
-                    throw invalid(line(parser), "a baseline must be a list of entries, each starting with '- id:'");
-                }
-            }
-        } catch (JsonProcessingException e) {
-            throw MatrixFile.malformed(path, e);
-        } catch (IOException e) {
-            throw new UncheckedIOException(e); // unreachable: the text is in memory
-        }
-    }
+    private BaselineFile() {}
 
     /**
      * Combines baselines. An earlier one overrides a later one, and files override the shipped baseline.
      *
      * @param sources file names, or {@value #KNOWN_BUGS}
-     * @throws IllegalArgumentException if a file is unreadable or invalid; the message names the line
+     * @throws IllegalArgumentException if a file is unreadable or invalid; the message names the line or the entry
      */
     public static Baseline load(Plugins plugins, List<String> sources) {
+        BugCatalog catalog = BugCatalog.of(plugins);
         Baseline baseline = Baseline.EMPTY;
         for (String source : sources) {
             if (source.startsWith("builtin:") && !source.equals(KNOWN_BUGS)) {
                 throw new IllegalArgumentException("--baseline (" + source + ") is not built in; use " + KNOWN_BUGS);
             }
             if (!source.equals(KNOWN_BUGS)) {
-                BaselineFile file = read(Path.of(source));
-                file.requireKnownNames(plugins);
-                baseline = baseline.plus(file.entries());
+                Path path = Path.of(source);
+                baseline = baseline.plus(read(path).stream()
+                        .map(entry -> resolve(plugins, catalog, path, entry))
+                        .toList());
             }
         }
-        return sources.contains(KNOWN_BUGS)
-                ? baseline.plus(BugCatalog.of(plugins).baseline())
-                : baseline;
+        return sources.contains(KNOWN_BUGS) ? baseline.plus(catalog.baseline()) : baseline;
+    }
+
+    /**
+     * Returns the entries of a file as they are written.
+     *
+     * @throws IllegalArgumentException if it is unreadable or malformed
+     */
+    public static List<KnownBug> read(Path path) {
+        String text = text(path);
+        try {
+            return KnownBug.parse(text);
+        } catch (IllegalArgumentException e) {
+            throw new IllegalArgumentException(path + ", " + e.getMessage(), e);
+        }
+    }
+
+    private static String text(Path path) {
+        try {
+            return Files.readString(path);
+        } catch (IOException e) {
+            throw new IllegalArgumentException(
+                    "--baseline " + path + " cannot be read; check the path and its permissions", e);
+        }
+    }
+
+    /** Checks an entry, and includes its reproducer, so that a copy of the baseline needs no other file. */
+    private static KnownBug resolve(Plugins plugins, BugCatalog catalog, Path path, KnownBug entry) {
+        try {
+            requireKnownNames(plugins, catalog, entry);
+            return entry.reproducerFile()
+                    .map(file -> entry.with(
+                            "reproducer",
+                            TestFile.read(path.resolveSibling(file)).toMap()))
+                    .orElse(entry);
+        } catch (IllegalArgumentException e) {
+            throw new IllegalArgumentException(path + ", entry " + entry.id() + ": " + e.getMessage(), e);
+        }
+    }
+
+    /**
+     * Rejects an entry that misspells a bug, a system, a fault, a cause or a matcher, or has a bound that would be ignored.
+     *
+     * @throws IllegalArgumentException in that case
+     */
+    public static void requireKnownNames(Plugins plugins, BugCatalog catalog, KnownBug entry) {
+        entry.faults().forEach(fault -> requireFault(plugins, fault));
+        if (entry.matches().isEmpty()) {
+            List<String> bugs =
+                    catalog.recognizable().stream().map(KnownBug::id).toList();
+            if (!entry.id().matches(FINGERPRINT) && !bugs.contains(entry.id())) {
+                throw new IllegalArgumentException("id (" + entry.id()
+                        + ") is neither a fingerprint such as 3fa9c2d1 nor a known bug, and has no match"
+                        + Spelling.hint(entry.id(), bugs));
+            }
+            DEFINITION.stream().filter(entry.toMap()::containsKey).findFirst().ifPresent(key -> {
+                throw new IllegalArgumentException(
+                        key + " applies only together with match; add that, or remove " + key);
+            });
+            return;
+        }
+        if (entry.id().matches(FINGERPRINT) || entry.system().isEmpty()) {
+            throw new IllegalArgumentException(
+                    "an entry with match defines a bug; give it a name as its id, and a system");
+        }
+        Set<String> matchers =
+                KnownBugs.of(plugins.system(entry.system())).matchers().keySet();
+        List<String> causes = Stream.of(Cause.Rule.values()).map(Cause.Rule::id).toList();
+        for (BugMatch match : entry.matches()) {
+            match.causes().forEach(cause -> requireAmong("cause", cause, causes));
+            match.matcher().ifPresent(name -> requireAmong("matcher", name, matchers));
+            match.after().stream()
+                    .flatMap(after -> after.faults().stream())
+                    .filter(fault -> !fault.equals(BugMatch.After.ANY_DISTURBANCE))
+                    .forEach(fault -> requireFault(plugins, fault));
+        }
+    }
+
+    private static void requireAmong(String key, String value, Collection<String> known) {
+        if (!known.contains(value)) {
+            throw new IllegalArgumentException(key + " (" + value + ") is not known" + Spelling.hint(value, known));
+        }
+    }
+
+    private static void requireFault(Plugins plugins, String fault) {
+        FaultLabel label = FaultLabel.parse(fault);
+        var unused = label.variant().isEmpty()
+                ? plugins.faults().family(label.fault())
+                : plugins.faults().variant(label.fault(), label.variant());
     }
 
     /**
      * Adds entries to a file, which is created if necessary. An entry with the same id is replaced, and all other lines,
      * including comments, are kept.
      *
-     * @param failures what each id stands for, for the readers of the file
-     * @throws IllegalArgumentException if an entry or the file is invalid; the file is then unchanged
+     * @throws IllegalArgumentException if the file is invalid; it is then unchanged
      */
-    public static void add(Path path, List<Baseline.Entry> entries, Map<String, String> failures) {
-        BaselineFile file = Files.exists(path) ? read(path) : new BaselineFile(path, HEADER);
-        for (Baseline.Entry entry : entries) {
-            problem(entry).ifPresent(problem -> {
-                throw new IllegalArgumentException("--" + problem);
-            });
-            file = file.with(entry, failures.getOrDefault(entry.id(), ""));
+    public static void add(Path path, List<KnownBug> entries) {
+        Map<String, KnownBug> expected = new LinkedHashMap<>();
+        String text = HEADER;
+        if (Files.exists(path)) {
+            read(path).forEach(entry -> expected.put(entry.id(), entry));
+            text = text(path).replaceFirst("(?m)^\\[]$", "").stripTrailing() + "\n";
         }
-        AtomicFile.write(path.toAbsolutePath(), file.text);
+
+        List<String> lines =
+                new ArrayList<>(text.lines().map(line -> line + "\n").toList());
+        List<InputValue> written = InputValue.parseAll(text).stream()
+                .flatMap(document -> document.items().stream())
+                .toList();
+        for (KnownBug entry : entries) {
+            written.stream()
+                    .filter(old -> old.get("id").text().equals(entry.id()))
+                    .findFirst()
+                    .ifPresentOrElse(
+                            old -> {
+                                Collections.fill(lines.subList(old.line(), old.lastLine()), "");
+                                lines.set(old.line() - 1, block(entry));
+                            },
+                            () -> lines.add(block(entry)));
+            expected.put(entry.id(), entry);
+        }
+        text = String.join("", lines);
+        if (!parsesAs(text, List.copyOf(expected.values()))) {
+            throw new IllegalArgumentException(
+                    path + " has a layout that cannot be edited safely; add the entry by hand");
+        }
+        AtomicFile.write(path.toAbsolutePath(), text);
+    }
+
+    private static boolean parsesAs(String text, List<KnownBug> entries) {
+        try {
+            return KnownBug.parse(text).equals(entries);
+        } catch (IllegalArgumentException e) {
+            return false;
+        }
+    }
+
+    /** Returns the lines of an entry. A JSON value is also a YAML value. */
+    private static String block(KnownBug entry) {
+        return entry.toMap().entrySet().stream()
+                .map(member -> member.getKey() + ": " + Json.line(member.getValue()))
+                .collect(Collectors.joining("\n  ", "- ", "\n"));
     }
 
     /** Stores the baseline that a campaign used in its directory. */
@@ -142,212 +228,21 @@ public final class BaselineFile {
                         .collect(Collectors.joining()));
     }
 
-    /**
-     * Writes a baseline into a campaign's directory, and returns the options that pass it to a run; none if it is empty.
-     * Leaves out the bugs that no run can recognize, which a file must not name.
-     */
-    static List<String> export(Plugins plugins, Baseline baseline, CampaignDirectory campaign) {
-        List<String> bugs = recognizableBugs(plugins);
-        List<String> lines = baseline.entries().stream()
-                .filter(entry -> entry.id().matches(FINGERPRINT) || bugs.contains(entry.id()))
-                .flatMap(entry -> block(entry, "").stream())
-                .toList();
-        if (lines.isEmpty()) {
-            return List.of();
-        }
-        campaign.write(EXPORT, String.join("\n", lines) + "\n");
-        return List.of("--baseline", campaign.path().resolve(EXPORT).toString());
-    }
-
-    private static List<String> recognizableBugs(Plugins plugins) {
-        return BugCatalog.of(plugins).recognizable().stream()
-                .map(bug -> bug.id())
-                .toList();
-    }
-
     /** Returns the baseline that the campaign in a directory used. */
     static Baseline storedIn(Path campaign) {
-        return new Baseline(JsonLines.read(campaign.resolve(COPY), Baseline.Entry.class).stream()
-                .filter(entry -> problem(entry).isEmpty())
-                .toList());
+        return new Baseline(JsonLines.read(campaign.resolve(COPY), KnownBug.class));
     }
 
-    static BaselineFile read(Path path) {
-        try {
-            return new BaselineFile(path, Files.readString(path));
-        } catch (IOException e) {
-            throw new IllegalArgumentException(
-                    "--baseline " + path + " cannot be read; check the path and its permissions", e);
+    /** Writes a baseline into a campaign's directory, and returns the options that pass it to a run; none if it is empty. */
+    static List<String> export(Baseline baseline, CampaignDirectory campaign) {
+        if (baseline.entries().isEmpty()) {
+            return List.of();
         }
-    }
-
-    /** Rejects an entry that no failure can ever match, because it misspells a bug or a fault. */
-    private void requireKnownNames(Plugins plugins) {
-        List<String> bugs = recognizableBugs(plugins);
-        for (Item item : items) {
-            String id = item.entry.id();
-            if (!id.matches(FINGERPRINT) && !bugs.contains(id)) {
-                throw invalid(
-                        item.firstLine,
-                        "id (" + id + ") is neither a fingerprint such as 3fa9c2d1 nor a known bug"
-                                + Spelling.hint(id, bugs));
-            }
-            try {
-                requireKnownFaults(plugins, item.entry.faults());
-            } catch (IllegalArgumentException e) {
-                throw invalid(item.firstLine, String.valueOf(e.getMessage()));
-            }
-        }
-    }
-
-    /**
-     * Checks the fault families and variants of an entry.
-     *
-     * @throws IllegalArgumentException if one is unknown; the message lists the choices
-     */
-    public static void requireKnownFaults(Plugins plugins, List<String> faults) {
-        for (String fault : faults) {
-            FaultLabel label = FaultLabel.parse(fault);
-            var unused = label.variant().isEmpty()
-                    ? plugins.faults().family(label.fault())
-                    : plugins.faults().variant(label.fault(), label.variant());
-        }
-    }
-
-    List<Baseline.Entry> entries() {
-        return items.stream().map(Item::entry).toList();
-    }
-
-    /** Returns the lines of an entry. */
-    private static List<String> block(Baseline.Entry entry, String failure) {
-        List<String> values = List.of(
-                entry.id(),
-                failure,
-                entry.reason(),
-                entry.issue(),
-                entry.until(),
-                String.join(",", entry.faults()),
-                entry.maxViolations() == 0 ? "" : Long.toString(entry.maxViolations()));
-        List<String> block = new ArrayList<>();
-        for (int i = 0; i < KEYS.size(); i++) {
-            if (!values.get(i).isEmpty()) {
-                // A JSON string is also a YAML string.
-                block.add((i == 0 ? "- " : "  ") + KEYS.get(i) + ": " + Json.line(values.get(i)));
-            }
-        }
-        return block;
-    }
-
-    private BaselineFile with(Baseline.Entry entry, String failure) {
-        List<String> block = block(entry, failure);
-        List<String> lines = new ArrayList<>(text.lines().toList());
-        if (items.isEmpty()) {
-            lines.removeIf(line -> line.strip().equals("[]"));
-        }
-        List<Baseline.Entry> expected = new ArrayList<>(entries());
-        Optional<Item> old = items.stream()
-                .filter(item -> item.entry.id().equals(entry.id()))
-                .findFirst();
-        if (old.isPresent()) {
-            List<String> replaced = lines.subList(old.get().firstLine - 1, old.get().lastLine);
-            replaced.clear();
-            replaced.addAll(block);
-            expected.set(items.indexOf(old.get()), entry);
-        } else {
-            lines.addAll(block);
-            expected.add(entry);
-        }
-        String byHand =
-                path + " has a layout that cannot be edited safely; add the entry for " + entry.id() + " by hand";
-        BaselineFile edited;
-        try {
-            edited = new BaselineFile(path, String.join("\n", lines) + "\n");
-        } catch (IllegalArgumentException e) {
-            throw new IllegalArgumentException(byHand, e);
-        }
-        if (!edited.entries().equals(expected)) {
-            throw new IllegalArgumentException(byHand);
-        }
-        return edited;
-    }
-
-    /** Reads scalars as they are written, so that an id such as {@code 012345e7} does not become a number. */
-    private Item item(JsonParser parser) throws IOException {
-        int firstLine = line(parser);
-        int lastLine = firstLine;
-        if (parser.currentToken() != JsonToken.START_OBJECT) {
-            throw invalid(firstLine, "an entry must have keys such as id and reason");
-        }
-        Map<String, String> values = new LinkedHashMap<>();
-        while (parser.nextToken() != JsonToken.END_OBJECT) {
-            String key = parser.getText();
-            if (!KEYS.contains(key)) {
-                throw invalid(
-                        line(parser), "'" + key + "' is not a known key; expected one of " + String.join(", ", KEYS));
-            }
-            JsonToken value = parser.nextToken();
-            if (!value.isScalarValue()
-                    || value == JsonToken.VALUE_NULL
-                    || parser.getText().isEmpty()) {
-                throw invalid(line(parser), key + " must have a single value");
-            }
-            values.put(key, parser.getText());
-            JsonLocation end = parser.currentLocation();
-            lastLine = end.getColumnNr() == 1
-                    ? end.getLineNr() - 1
-                    : end.getLineNr(); // a block scalar ends after its line break
-        }
-        String maxViolations = values.get("max-violations");
-        if (maxViolations != null && !maxViolations.matches("[1-9]\\d{0,17}")) {
-            throw invalid(firstLine, "max-violations (" + maxViolations + ") must be a whole number above zero");
-        }
-        String faults = values.get("faults");
-        Baseline.Entry entry = new Baseline.Entry(
-                values.getOrDefault("id", ""),
-                values.getOrDefault("reason", ""),
-                values.getOrDefault("issue", ""),
-                values.getOrDefault("until", ""),
-                faults == null ? List.of() : List.of(faults.strip().split("\\s*,\\s*", -1)),
-                maxViolations == null ? 0 : Long.parseLong(maxViolations),
-                false);
-        problem(entry).ifPresent(problem -> {
-            throw invalid(firstLine, problem);
-        });
-        if (items.stream().anyMatch(item -> item.entry.id().equals(entry.id()))) {
-            throw invalid(firstLine, "id " + entry.id() + " is listed twice; remove one entry");
-        }
-        return new Item(entry, firstLine, lastLine);
-    }
-
-    /** Returns what is wrong with an entry, starting with the name of the key. */
-    private static Optional<String> problem(Baseline.Entry entry) {
-        if (!entry.id().matches("[A-Za-z0-9][\\w.-]*")) {
-            return Optional.of(
-                    "id (" + entry.id() + ") must be a fingerprint such as 3fa9c2d1, or the name of a known bug");
-        }
-        if (entry.reason().isBlank()) {
-            return Optional.of("reason is missing; say why " + entry.id() + " is accepted");
-        }
-        if (!entry.issue().isEmpty() && !entry.issue().matches("https?://\\S+")) {
-            return Optional.of("issue (" + entry.issue() + ") must be an http or https URL");
-        }
-        if (!entry.faults().stream().allMatch(fault -> fault.matches("[a-z][\\w:@-]*"))) {
-            return Optional.of(
-                    "faults (" + String.join(",", entry.faults()) + ") must be names such as power,kill@all");
-        }
-        try {
-            var unused = entry.until().isEmpty() ? LocalDate.EPOCH : LocalDate.parse(entry.until());
-            return Optional.empty();
-        } catch (DateTimeParseException e) {
-            return Optional.of("until (" + entry.until() + ") must be a date such as 2027-01-31");
-        }
-    }
-
-    private static int line(JsonParser parser) {
-        return parser.currentTokenLocation().getLineNr();
-    }
-
-    private IllegalArgumentException invalid(int line, String reason) {
-        return new IllegalArgumentException(path + ", line " + line + ": " + reason);
+        campaign.write(
+                EXPORT,
+                baseline.entries().stream()
+                        .map(entry -> block(entry.with("reproducer", "")))
+                        .collect(Collectors.joining()));
+        return List.of("--baseline", campaign.path().resolve(EXPORT).toString());
     }
 }

@@ -1,10 +1,10 @@
 package io.schism.nightly.internal.campaign;
 
-import io.schism.api.bugs.KnownBug;
 import io.schism.core.spi.run.Replayer;
 import io.schism.core.spi.run.Replayer.Options;
 import io.schism.core.spi.run.Replayer.Trial;
 import io.schism.results.spec.Expectation;
+import io.schism.results.spec.KnownBug;
 import io.schism.results.spec.TestKey;
 import io.schism.results.spec.TestSpec;
 import java.util.HashMap;
@@ -19,15 +19,20 @@ import java.util.Optional;
 final class KnownBugReplay implements Replayer.Recording {
 
     private final KnownBug bug;
+    private final TestSpec test;
     private final Options options;
     private final Map<String, Long> trialsByBinary = new HashMap<>();
     private volatile Optional<RunReplay> playing = Optional.empty();
 
     KnownBugReplay(KnownBug bug, Options options) {
-        this.bug = options.overrides()
-                .find(TestKey.WORKLOAD)
-                .map(bug::withWorkload)
-                .orElse(bug);
+        TestSpec reproducer = bug.reproducer()
+                .orElseThrow(() -> new IllegalArgumentException(
+                        "it has no reproducer; see schism replay --list " + TestSpec.BUILTIN + bug.id()));
+        this.bug = bug;
+        // Another workload has its own default rate and concurrency.
+        this.test = options.overrides().has(TestKey.WORKLOAD)
+                ? reproducer.without(TestKey.RATE, TestKey.CONCURRENCY)
+                : reproducer;
         this.options = options;
     }
 
@@ -48,31 +53,32 @@ final class KnownBugReplay implements Replayer.Recording {
 
     @Override
     public Trial play(Optional<String> binary) {
-        if (binary.isEmpty() && !bug.requirement().versions().isEmpty()) {
+        if (binary.isEmpty() && !test.has(TestKey.BINARY) && !bug.affects("")) {
             String version =
                     options.plugins().system(system()).create().description().getOrDefault("version", "");
-            bug.unsupportedReason(version).ifPresent(reason -> {
-                throw new IllegalArgumentException(reason);
-            });
+            if (!bug.affects(version)) {
+                throw new IllegalArgumentException(bug.id() + " affects " + bug.software()
+                        + ", but the default binary is " + version + "; select a version with --binary");
+            }
         }
-        Expectation expected = new Expectation("", bug.signature() == null ? "" : bug.name(), "", "", 0, 0, List.of());
+        Expectation expected = new Expectation("", bug.matches().isEmpty() ? "" : bug.id(), "", "", 0, 0, List.of());
         long seed = trialsByBinary.merge(binary.orElse(""), 1L, Long::sum);
         return run(
-                bug.reproduction().with(TestKey.SEED, seed).with(TestKey.EXPECT, expected),
+                test.withDefault(TestKey.SEED, seed).withDefault(TestKey.EXPECT, expected),
                 options.overrides().withOptional(TestKey.BINARY, binary));
     }
 
     /** What distinguishes the control from the reproduction, such as a fixed version, outranks the user's options. */
     @Override
     public Optional<Trial> playControl(Optional<String> binary) {
-        TestSpec overrides = options.overrides()
-                .withOptional(TestKey.BINARY, binary)
-                .overriddenBy(bug.control().differenceFrom(bug.reproduction()));
-        return Optional.of(run(bug.control().with(TestKey.SEED, 1L), overrides));
+        return bug.control()
+                .map(control -> run(
+                        test.overriddenBy(control).with(TestKey.SEED, 1L).without(TestKey.EXPECT),
+                        options.overrides().withOptional(TestKey.BINARY, binary).overriddenBy(control)));
     }
 
-    private Trial run(TestSpec test, TestSpec overrides) {
-        RunReplay replay = new RunReplay(new RunReproducer(test), options.withOverrides(overrides));
+    private Trial run(TestSpec played, TestSpec overrides) {
+        RunReplay replay = new RunReplay(new RunReproducer(played), options.withOverrides(overrides));
         playing = Optional.of(replay);
         return replay.play(Optional.empty());
     }

@@ -1,6 +1,5 @@
 package io.schism.nightly.internal.campaign;
 
-import io.schism.api.bugs.KnownBugs;
 import io.schism.api.system.TestDefaults;
 import io.schism.core.spi.plugin.Plugins;
 import io.schism.core.spi.run.Replayer;
@@ -17,6 +16,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.UUID;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -112,13 +112,15 @@ record PlannedRun(
     }
 
     /** Returns the run with which a campaign verifies that it can detect a bug. */
-    static PlannedRun canary(KnownBugs.Canary canary) {
+    static PlannedRun canary(TestSpec test) {
+        String settings =
+                test.get(TestKey.SET).entrySet().stream().map(String::valueOf).collect(Collectors.joining(" "));
         return new PlannedRun(
-                "canary, " + canary.description(),
-                canary.workload(),
+                "canary, " + test.get(TestKey.SYSTEM) + " with " + settings,
+                test.find(TestKey.WORKLOAD).orElse("register"),
                 List.of(),
                 List.of(CampaignRun.TEST),
-                canary.test(),
+                test,
                 false);
     }
 

@@ -1,6 +1,5 @@
 package io.schism.nightly.internal.campaign;
 
-import io.schism.api.bugs.KnownBugs;
 import io.schism.api.environment.EnvironmentException;
 import io.schism.api.environment.provider.EnvironmentProvider;
 import io.schism.api.environment.provider.OwnEnvironment;
@@ -83,7 +82,7 @@ final class RunExecutor {
 
     /** Verifies that the campaign can detect a bug, by retrying the canary until it is detected. */
     void canary(Gate gate) {
-        Optional<KnownBugs.Canary> canary = BugCatalog.of(matrix.plugins()).canary(matrix);
+        Optional<TestSpec> canary = BugCatalog.of(matrix.plugins()).canary(matrix);
         if (canary.isEmpty()) {
             progress.accept("no installed system has a canary, so the campaign cannot be valid");
             return;
@@ -244,7 +243,7 @@ final class RunExecutor {
                 Baseline tolerated = inRealTime
                         .map(found -> triage.tolerated(found, gate.baseline()))
                         .orElse(gate.baseline());
-                command.addAll(BaselineFile.export(matrix.plugins(), tolerated, campaignDirectory));
+                command.addAll(BaselineFile.export(tolerated, campaignDirectory));
             }
             if (number > 0 && inRealTime.isPresent()) {
                 inCampaign = withFailureHandling(inCampaign, inRealTime.get());

@@ -1,11 +1,11 @@
 package io.schism.nightly.internal.campaign;
 
-import io.schism.api.bugs.KnownBug;
 import io.schism.core.spi.options.TestNames;
 import io.schism.core.spi.plugin.Plugins;
 import io.schism.core.spi.run.Replayer;
 import io.schism.nemesis.input.InputValue;
 import io.schism.results.RunInfo;
+import io.schism.results.spec.KnownBug;
 import io.schism.results.spec.TestFile;
 import io.schism.results.spec.TestKey;
 import io.schism.results.spec.TestSpec;
@@ -21,10 +21,11 @@ import java.util.Optional;
 public final class RunReplayer implements Replayer {
     @Override
     public Optional<Recording> read(Path path, Options options) throws IOException {
-        for (KnownBug bug : BugCatalog.of(options.plugins()).all()) {
-            if (path.toString().equals(TestSpec.BUILTIN + bug.name())) {
-                return Optional.of(new KnownBugReplay(bug, options));
-            }
+        Optional<KnownBug> bug = Optional.of(path.toString())
+                .filter(name -> name.startsWith(TestSpec.BUILTIN))
+                .flatMap(name -> BugCatalog.of(options.plugins()).find(name.substring(TestSpec.BUILTIN.length())));
+        if (bug.isPresent()) {
+            return Optional.of(new KnownBugReplay(bug.get(), options));
         }
         Optional<RunReproducer> reproducer = Files.isDirectory(path) || RunStore.isFaultLog(path)
                 ? readRun(path, options.plugins())

@@ -10,6 +10,7 @@ import io.schism.nightly.internal.report.CampaignDirectory;
 import io.schism.nightly.internal.report.CampaignReport;
 import io.schism.nightly.internal.report.CampaignRun;
 import io.schism.nightly.internal.report.Gate;
+import io.schism.results.spec.KnownBug;
 import io.schism.results.spec.TestKey;
 import io.schism.results.spec.TestSpec;
 import io.schism.results.spi.store.RunStore;
@@ -85,7 +86,7 @@ final class Triage {
         return accepted.plus(bugsOfReference(target).entries())
                 .plus(attributions(target.name())
                         .filter(Attribution::old)
-                        .map(found -> new Baseline.Entry(found.id(), found.evidence(), "", "", false))
+                        .map(found -> KnownBug.of(found.id(), "the reference has it too"))
                         .toList());
     }
 
@@ -155,7 +156,7 @@ final class Triage {
         try {
             Subject subject = open(run, decision.id());
             Baseline tolerated = tolerated(subject.target, gate.baseline());
-            List<String> sources = BaselineFile.export(plugins, tolerated, campaignDirectory).stream()
+            List<String> sources = BaselineFile.export(tolerated, campaignDirectory).stream()
                     .skip(1)
                     .toList();
             Replayer.Options options = new Replayer.Options(

@@ -9,7 +9,9 @@ import io.schism.nightly.internal.campaign.BaselineFile;
 import io.schism.nightly.internal.campaign.BugCatalog;
 import io.schism.nightly.internal.report.CampaignDirectory;
 import io.schism.nightly.internal.report.CampaignRun;
+import io.schism.results.spec.KnownBug;
 import io.schism.results.spi.store.RunStoreException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.LocalDate;
 import java.time.ZoneId;
@@ -89,22 +91,16 @@ final class NightlyAcceptCommand extends Subcommand {
             throw new UsageException("--max-violations (" + maxViolations.orElseThrow() + ") must be at least 1");
         }
         Map<String, String> known = knownFailures();
-        for (String id : ids) {
-            // The campaign may have run on a CI server, so a well-formed fingerprint need not be found here.
-            if (!known.containsKey(id) && !id.matches(BaselineFile.FINGERPRINT)) {
-                throw new UsageException(id + " is neither a fingerprint such as 3fa9c2d1 nor a known bug that"
-                        + " campaigns recognize; copy the id from the campaign's output or page");
-            }
-        }
         try {
-            BaselineFile.requireKnownFaults(plugins(), faults);
-            BaselineFile.add(
-                    baseline,
-                    ids.stream()
-                            .map(id -> new Baseline.Entry(
-                                    id, reason, issue, lastDay(id), faults, maxViolations.orElse(0L), false))
-                            .toList(),
-                    known);
+            Baseline present = new Baseline(Files.exists(baseline) ? BaselineFile.read(baseline) : List.of());
+            List<KnownBug> entries = ids.stream()
+                    .distinct()
+                    .map(id -> entry(present, id, known.getOrDefault(id, "")))
+                    .toList();
+            BugCatalog catalog = BugCatalog.of(plugins());
+            entries.forEach(entry -> BaselineFile.requireKnownNames(plugins(), catalog, entry));
+            BaselineFile.add(baseline, entries);
+            present.entries().forEach(entry -> known.putIfAbsent(entry.id(), "its entry was updated"));
         } catch (IllegalArgumentException | RunStoreException e) {
             throw new UsageException(String.valueOf(e.getMessage()));
         }
@@ -115,6 +111,17 @@ final class NightlyAcceptCommand extends Subcommand {
         out().println("Commit " + baseline + " so that every campaign uses it.");
         out().flush();
         return ExitCode.VALID.number();
+    }
+
+    /** Returns the entry for the options. It keeps the rest of an earlier entry, such as its definition and its reproducer. */
+    private KnownBug entry(Baseline present, String id, String description) {
+        return present.find(id)
+                .orElseGet(() -> KnownBug.of(id, reason).with("description", description))
+                .with("reason", reason)
+                .with("issue", issue)
+                .with("until", lastDay(id))
+                .with("faults", String.join(",", faults))
+                .with("max-violations", maxViolations.map(String::valueOf).orElse(""));
     }
 
     private String lastDay(String id) {

@@ -2,10 +2,10 @@ package io.schism.nightly.internal.report;
 
 import io.schism.checkers.Verdict;
 import io.schism.checkers.spi.Formats;
-import io.schism.core.spi.verdict.Baseline;
 import io.schism.results.Assessment;
 import io.schism.results.Assessment.Result;
 import io.schism.results.Failure;
+import io.schism.results.spec.KnownBug;
 import io.schism.results.spec.TestKey;
 import io.schism.results.spi.page.Page;
 import io.schism.results.spi.report.CommandLine;
@@ -232,7 +232,7 @@ public final class CampaignReport {
     /** Returns the user's entries whose failure did not occur, and all entries that have expired. */
     List<StaleEntry> staleEntries() {
         List<StaleEntry> stale = new ArrayList<>();
-        for (Baseline.Entry entry : gate.baseline().entries()) {
+        for (KnownBug entry : gate.baseline().entries()) {
             boolean occurred = kinds.stream().anyMatch(kind -> kind.id().equals(entry.id()))
                     || runs.stream().anyMatch(run -> run.passedOver(entry.id()));
             List<String> seen = sightings.getOrDefault(entry.id(), List.of());

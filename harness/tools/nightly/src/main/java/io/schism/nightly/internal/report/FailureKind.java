@@ -4,6 +4,7 @@ import io.schism.checkers.spi.Formats;
 import io.schism.core.spi.verdict.Baseline;
 import io.schism.core.spi.verdict.Fingerprint;
 import io.schism.results.Failure;
+import io.schism.results.spec.KnownBug;
 import io.schism.results.spi.page.Page;
 import io.schism.results.spi.report.CommandLine;
 import java.io.IOException;
@@ -49,7 +50,7 @@ record FailureKind(
         Failure.Card card,
         String reproducer,
         String picture,
-        Baseline.@Nullable Entry entry,
+        @Nullable KnownBug entry,
         Baseline.Decision decision,
         boolean expired) {
 
@@ -101,7 +102,7 @@ record FailureKind(
                     .filter(run -> run.target().equals(representative.target()) && workloads.contains(run.workload()))
                     .count();
             Baseline.Decision decision = decisionOn(representative, id, gate);
-            Baseline.Entry entry = gate.baseline().find(id).orElse(null);
+            KnownBug entry = gate.baseline().find(id).orElse(null);
             Optional<Path> reproducer = reproducer(directory, representative, id);
             kinds.add(new FailureKind(
                     id,
@@ -222,7 +223,10 @@ record FailureKind(
     String knownBugNote() {
         CampaignRun.Explanation known = representative.explanation();
         return "Recognized as " + bug()
-                + (known.bug().equals(bug()) ? ": " + known.reason() + ". To avoid it, " + known.workaround() : "")
+                + (known.bug().equals(bug())
+                        ? ": " + known.reason()
+                                + (known.workaround().isEmpty() ? "" : ". To avoid it, " + known.workaround())
+                        : "")
                 + ". See docs/reference/bugs.md#" + bug() + ".";
     }
 
@@ -249,7 +253,7 @@ record FailureKind(
     }
 
     String issue() {
-        return entry == null ? "" : entry.link();
+        return entry == null ? "" : entry.issue();
     }
 
     String heading() {

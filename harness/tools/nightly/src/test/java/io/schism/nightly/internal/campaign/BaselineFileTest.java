@@ -6,12 +6,12 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 import io.schism.core.spi.plugin.Plugins;
 import io.schism.core.spi.verdict.Baseline;
 import io.schism.nightly.internal.report.CampaignDirectory;
+import io.schism.results.spec.KnownBug;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -30,33 +30,28 @@ class BaselineFileTest {
     void exportsWhatARunCanReadBack(@TempDir Path runs) {
         Plugins plugins = Plugins.installed();
         CampaignDirectory campaign = CampaignDirectory.named(runs, "a");
-        Baseline.Entry own = new Baseline.Entry("012345e7", "a \"quote\"", "", "2027-01-31", List.of("kill"), 3, false);
+        KnownBug own = KnownBug.parse(
+                        "- {id: own, reason: 'a \"quote\"', system: etcd, versions: [3.10], match: [{anomaly: '*', after: {fault: kill, within: 1s}}]}")
+                .get(0);
         Baseline shipped = BaselineFile.load(plugins, List.of(BaselineFile.KNOWN_BUGS));
-        Baseline all = shipped.plus(List.of(own, new Baseline.Entry("never-recognized", "listed", "", "", false)));
+        Baseline all = shipped.plus(List.of(own));
 
-        List<String> options = BaselineFile.export(plugins, all, campaign);
+        List<String> options = BaselineFile.export(all, campaign);
 
         assertThat(BaselineFile.load(plugins, options.subList(1, 2)).entries())
                 .hasSize(shipped.entries().size() + 1)
                 .contains(own);
-        assertThat(BaselineFile.export(plugins, Baseline.EMPTY, campaign)).isEmpty();
+        assertThat(BaselineFile.export(Baseline.EMPTY, campaign)).isEmpty();
     }
 
     @Test
     void readsBackWhatWasAdded() {
-        Baseline.Entry entry = new Baseline.Entry(
-                "012345e7",
-                "a \"quoted\": reason\n# on two lines",
-                "https://example.com/7",
-                "2027-01-31",
-                List.of("power", "kill@all"),
-                3,
-                false);
+        KnownBug entry = KnownBug.of("012345e7", "a \"quoted\": reason\n# on two lines")
+                .with("faults", List.of("power", "kill@all"));
 
-        BaselineFile.add(file, List.of(entry), Map.of("012345e7", "set: lost on ratis 3.3, local"));
+        BaselineFile.add(file, List.of(entry));
 
         assertThat(load().entries()).containsExactly(entry);
-        assertThat(file).content(StandardCharsets.UTF_8).contains("failure: \"set: lost on ratis 3.3, local\"");
     }
 
     @Test
@@ -75,7 +70,7 @@ class BaselineFileTest {
                 # the end
                 """);
 
-        BaselineFile.add(file, List.of(entry("00000001"), entry("some-bug"), entry("abcdef12")), Map.of());
+        BaselineFile.add(file, List.of(entry("00000001"), entry("some-bug"), entry("abcdef12")));
 
         assertThat(file).usingCharset(StandardCharsets.UTF_8).hasContent("""
                 # ours
@@ -89,7 +84,7 @@ class BaselineFileTest {
                 - id: "abcdef12"
                   reason: "new"
                 """);
-        assertThat(load().entries()).extracting(Baseline.Entry::id).contains("012345e7");
+        assertThat(load().entries()).extracting(KnownBug::id).contains("012345e7");
     }
 
     @Test
@@ -99,7 +94,7 @@ class BaselineFileTest {
 
         for (String id : List.of("a", "e")) {
             assertThatIllegalArgumentException()
-                    .isThrownBy(() -> BaselineFile.add(file, List.of(entry(id)), Map.of()))
+                    .isThrownBy(() -> BaselineFile.add(file, List.of(entry(id))))
                     .withMessageContaining("by hand");
         }
         assertThat(file).usingCharset(StandardCharsets.UTF_8).hasContent(text);
@@ -108,28 +103,27 @@ class BaselineFileTest {
     @Test
     void readsAndEditsEveryDocument() throws IOException {
         Files.writeString(file, "---\n- id: a\n  reason: old\n---\n- id: b\n  reason: old\n---\n");
-        assertThat(load().entries()).extracting(Baseline.Entry::id).containsExactly("a", "b");
+        assertThat(load().entries()).extracting(KnownBug::id).containsExactly("a", "b");
 
-        BaselineFile.add(file, List.of(entry("b"), entry("c")), Map.of());
+        BaselineFile.add(file, List.of(entry("b"), entry("c")));
 
-        assertThat(load().entries()).extracting(Baseline.Entry::reason).containsExactly("old", "new", "new");
+        assertThat(load().entries()).extracting(KnownBug::reason).containsExactly("old", "new", "new");
     }
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
-            id: a                                           | 1: a baseline must be a list
-            - a                                             | 1: an entry must have keys
-            - id: a                                         | 1: reason is missing
-            - reason: b                                     | 1: id () must be a fingerprint
-            - id: a\\n  reason: b\\n  untill: 2027-01-01      | 3: 'untill' is not a known key
-            - id: a\\n  reason: b\\n  until:                  | 3: until must have a single value
-            - {id: a, reason: b, until: 2027-02-30}         | 1: until (2027-02-30) must be a date
-            - {id: a, reason: b, issue: "javascript:x"}     | 1: issue (javascript:x) must be an http
-            - {id: a, reason: b}\\n- {id: a, reason: c}      | 2: id a is listed twice
-            - {id: a, reason: b}\\n---\\nid: c               | 3: a baseline must be a list
-            - {id: a, reason: b, max-violations: 0}         | 1: max-violations (0) must be a whole number
-            - {id: a, reason: b, faults: ","}               | 1: faults (,) must be names
-            - {id: a                                        | 1: while parsing
+            id: a                                         | 1: the file must be a list
+            - id: a                                       | 1: an entry of the file has no reason
+            - id: a\\n  reason: b\\n  untill: 2027-01-01    | 3: untill is not a known key
+            - {id: a, reason: b, until: 2027-02-30}       | 1: until (2027-02-30) must be a date
+            - {id: a, reason: b, issue: "javascript:x"}   | 1: issue (javascript:x) must be an http
+            - {id: a, reason: b}\\n- {id: a, reason: c}    | 2: id (a) is listed twice
+            - {id: a, reason: b, max-violations: 0}       | 1: max-violations (0) must be a whole number
+            - {id: a, reason: b, fixed: [3.5]}            | 1: fixed must list releases
+            - {id: a, reason: b, match: [{cause: c}]}     | 1: an entry of match has no anomaly
+            - {id: a, reason: b, reproducer: {nods: 3}}   | 1: nods is not a known key
+            - {id: a, reason: b, match: [{anomaly: c, after: {fault: kill}}]} | 1: after has no within
+            - {id: a                                      | 1: invalid YAML
             """)
     void reportsLineOfError(String text, String message) throws IOException {
         Files.writeString(file, text.replace("\\n", "\n"));
@@ -141,17 +135,22 @@ class BaselineFileTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
-            - {id: etcd-panci, reason: b}                | 1: id (etcd-panci) is neither a fingerprint
-            - {id: 3fa9c2d, reason: b}                   | 1: id (3fa9c2d) is neither a fingerprint
-            - {id: 3fa9c2d1, reason: b, faults: powr}    | 1: fault (powr) is not known
-            - {id: 3fa9c2d1, reason: b, faults: kill@al} | 1: variant (al) of fault kill is not known
+            - {id: etcd-panci, reason: b}                | id (etcd-panci) is neither a fingerprint
+            - {id: 3fa9c2d, reason: b}                   | id (3fa9c2d) is neither a fingerprint
+            - {id: 3fa9c2d1, reason: b, faults: powr}    | fault (powr) is not known
+            - {id: 3fa9c2d1, reason: b, faults: kill@al} | variant (al) of fault kill is not known
+            - {id: 3fa9c2d1, reason: b, versions: [3.5]} | versions applies only together with match
+            - {id: 3fa9c2d1, reason: b, reproducer: a.yaml} | is not a readable test file
+            - {id: a, reason: b, match: [{anomaly: c}]}  | and a system
+            - {id: a, reason: b, system: etcd, match: [{anomaly: c, cause: d}]}   | cause (d) is not known
+            - {id: a, reason: b, system: etcd, match: [{anomaly: c, matcher: d}]} | matcher (d) is not known
             """)
     void rejectsAnEntryThatCanNeverMatch(String text, String message) throws IOException {
         Files.writeString(file, text);
 
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> BaselineFile.load(Plugins.installed(), List.of(file.toString())))
-                .withMessageContaining("baseline.yaml, line " + message);
+                .withMessageContainingAll("baseline.yaml, entry ", message);
     }
 
     @Test
@@ -163,11 +162,11 @@ class BaselineFileTest {
                 .hasSize(1);
     }
 
-    private static Baseline.Entry entry(String id) {
-        return new Baseline.Entry(id, "new", "", "", false);
+    private static KnownBug entry(String id) {
+        return KnownBug.of(id, "new");
     }
 
     private Baseline load() {
-        return new Baseline(BaselineFile.read(file).entries());
+        return new Baseline(BaselineFile.read(file));
     }
 }

@@ -11,6 +11,7 @@ import io.schism.core.spi.verdict.Baseline;
 import io.schism.nightly.internal.report.CampaignDirectory;
 import io.schism.nightly.internal.report.CampaignReport;
 import io.schism.nightly.internal.report.CampaignRun;
+import io.schism.results.spec.KnownBug;
 import io.schism.results.spec.TestFile;
 import io.schism.results.spec.TestKey;
 import io.schism.results.spec.TestSpec;
@@ -459,14 +460,10 @@ class CampaignIT {
 
         assertThat(catalog.canary(MatrixFile.read(Plugins.installed(), matrix))
                         .orElseThrow()
-                        .test()
                         .arguments())
                 .contains("read=serializable")
                 .endsWith("--binary", "3.6");
-        assertThat(catalog.canary(Matrix.all(Plugins.installed()))
-                        .orElseThrow()
-                        .test()
-                        .arguments())
+        assertThat(catalog.canary(Matrix.all(Plugins.installed())).orElseThrow().arguments())
                 .contains("read=stale");
     }
 
@@ -556,7 +553,7 @@ class CampaignIT {
 
     @Test
     void letsRunsFailFastAtWhatTheBaselineDoesNotAccept() throws IOException {
-        baseline = new Baseline(List.of(new Baseline.Entry("3fa9c2d1", "reported", "", "", false)));
+        baseline = new Baseline(List.of(KnownBug.of("3fa9c2d1", "reported")));
 
         fullCampaign(
                 FAKE_SCHISM.formatted("valid", "invalid")

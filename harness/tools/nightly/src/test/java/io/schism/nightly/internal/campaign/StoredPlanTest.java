@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.schism.core.spi.plugin.Plugins;
 import io.schism.core.spi.verdict.Baseline;
 import io.schism.nightly.internal.report.CampaignDirectory;
+import io.schism.results.spec.KnownBug;
 import io.schism.results.spec.TestSpec;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -90,7 +91,7 @@ class StoredPlanTest {
     @Test
     void doesNotRerunAnAcceptedFailure() {
         addFailure("ratis, local", "set", "kill@all", "7");
-        baseline = new Baseline(List.of(new Baseline.Entry("some-bug", "known", "", "", false)));
+        baseline = new Baseline(List.of(KnownBug.of("some-bug", "known")));
 
         assertThat(plan("tonight", Optional.empty()).reruns()).isEmpty();
     }

@@ -2,10 +2,10 @@ package io.schism.nightly.internal.command;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.schism.api.bugs.KnownBug;
 import io.schism.cli.CommandRun;
 import io.schism.core.spi.plugin.Plugins;
 import io.schism.nightly.internal.campaign.BugCatalog;
+import io.schism.results.spec.KnownBug;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -34,25 +34,19 @@ class ReplayKnownBugTest {
         for (int row = 0; row < bugs.size(); row++) {
             KnownBug bug = bugs.get(row);
             assertThat(lines.get(row + 1))
-                    .startsWith(bug.name() + " ")
-                    .contains(
-                            bug.software(),
-                            bug.workload(),
-                            bug.fault(),
-                            bug.expected().label(),
-                            bug.measured().describe());
+                    .startsWith(bug.id() + " ")
+                    .contains(bug.software(), bug.reproduced(), bug.reason());
         }
     }
 
     @Test
     void passesThePluginToTheRunsOfItsBugs(@TempDir Path directory) throws IOException {
         Path source = Files.writeString(directory.resolve("Mine.java"), """
-                import io.schism.api.bugs.*;
                 import io.schism.api.cluster.*;
                 import io.schism.api.process.*;
                 import java.util.*;
 
-                public class Mine extends StateMachineCluster implements KnownBugs {
+                public class Mine extends StateMachineCluster {
                     protected List<String> command(ProcessNode node, List<ProcessNode> all) {
                         return List.of();
                     }
@@ -60,15 +54,12 @@ class ReplayKnownBugTest {
                     public Optional<String> unsupportedReason() {
                         return Optional.of("the run has reached the plug-in");
                     }
-
-                    public List<KnownBug> knownBugs() {
-                        return List.of(KnownBug.entry("my-bug", "mine 1.0", "none")
-                                .reproduction("--system mine")
-                                .control("--system mine --faults none")
-                                .reproduced(1, 1, 1));
-                    }
                 }
                 """);
+        Files.writeString(
+                Files.createDirectories(directory.resolve("META-INF/schism/bugs"))
+                        .resolve("mine.yaml"),
+                "- {id: my-bug, reason: mine, reproducer: {nodes: 3}, reproduced: 1 of 1}");
         assertThat(ToolProvider.getSystemJavaCompiler().run(null, null, null, "-proc:none", source.toString()))
                 .isZero();
 
@@ -90,12 +81,14 @@ class ReplayKnownBugTest {
     void showsDetailsOfNamedBug() {
         CommandRun run = CommandRun.of("replay", "builtin:jetcd-wr", "--list");
 
-        KnownBug bug = BUGS.named("jetcd-wr");
+        KnownBug bug = BUGS.find("jetcd-wr").orElseThrow();
         assertThat(run.exit()).isZero();
         assertThat(run.out())
-                .contains(bug.guarantee(), bug.explanation())
-                .contains("./schism test " + String.join(" ", bug.reproduction().arguments()))
-                .contains("./schism test " + String.join(" ", bug.control().arguments()));
+                .contains(
+                        bug.reason(),
+                        bug.description(),
+                        "schism test --system etcd --workload wr",
+                        "--set client=jetcd-0.8.2-without-retries");
     }
 
     @Test
@@ -114,14 +107,10 @@ class ReplayKnownBugTest {
     }
 
     @Test
-    void skipsBugThatRequiresAnotherEtcdVersion() {
-        KnownBug bug = BUGS.named("etcd-stale-linearizable-reads");
+    void saysThatACrashHasNoReproducer() {
+        CommandRun run = CommandRun.of("replay", "builtin:etcd-panic");
 
-        assertThat(bug.unsupportedReason("3.4.23")).isEmpty();
-        assertThat(bug.unsupportedReason("3.5.16")).isEmpty();
-        assertThat(bug.unsupportedReason("3.5.30"))
-                .hasValueSatisfying(line -> assertThat(line)
-                        .contains(bug.name(), "3.4.23 or 3.5.16", "but found 3.5.30", "schism fetch etcd 3.4.23")
-                        .hasLineCount(1));
+        assertThat(run.exit()).isEqualTo(64);
+        assertThat(run.err()).contains("has no reproducer").hasLineCount(1);
     }
 }

@@ -6,6 +6,7 @@ import io.schism.checkers.Anomaly;
 import io.schism.checkers.Verdict;
 import io.schism.core.spi.verdict.Baseline;
 import io.schism.results.Failure;
+import io.schism.results.spec.KnownBug;
 import io.schism.results.spec.TestSpec;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -381,7 +382,7 @@ class CampaignReportTest {
                 new Scope(missing, List.of(), List.of()),
                 new Gate(
                         new Baseline(Arrays.stream(accepted)
-                                .map(id -> new Baseline.Entry(id, "known", "", "", false))
+                                .map(id -> KnownBug.of(id, "known"))
                                 .toList()),
                         LocalDate.EPOCH,
                         5));

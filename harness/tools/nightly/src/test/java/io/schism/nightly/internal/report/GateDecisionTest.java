@@ -9,10 +9,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.schism.checkers.Anomaly;
 import io.schism.core.spi.verdict.Baseline;
 import io.schism.core.spi.verdict.Baseline.Decision;
-import io.schism.core.spi.verdict.Baseline.Entry;
 import io.schism.core.spi.verdict.Fingerprint;
 import io.schism.core.spi.verdict.RunVerdict;
 import io.schism.results.Failure;
+import io.schism.results.spec.KnownBug;
 import java.time.LocalDate;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -21,9 +21,9 @@ import org.junit.jupiter.api.Test;
 class GateDecisionTest {
     private final Gate gate = new Gate(
             new Baseline(List.of(
-                    new Entry("lease-bug", "reported", "", "", List.of("kill"), 5, false),
-                    new Entry("power-bug", "reported", "", "", List.of("power"), 0, false),
-                    new Entry("crash-bug", "reported", "", "", false))),
+                    KnownBug.of("lease-bug", "reported").with("faults", "kill").with("max-violations", 5),
+                    KnownBug.of("power-bug", "reported").with("faults", "power"),
+                    KnownBug.of("crash-bug", "reported"))),
             LocalDate.EPOCH,
             0);
 

@@ -11,6 +11,7 @@ import io.schism.nightly.internal.report.Attribution.Origin;
 import io.schism.results.Assessment;
 import io.schism.results.Failure;
 import io.schism.results.ReferenceComparison;
+import io.schism.results.spec.KnownBug;
 import io.schism.results.spec.TestSpec;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -38,7 +39,7 @@ class GateTest {
     @TempDir
     Path runs;
 
-    private final List<Baseline.Entry> entries = new ArrayList<>();
+    private final List<KnownBug> entries = new ArrayList<>();
     private CampaignDirectory campaign;
     private String target = ETCD;
     private boolean failedFast;
@@ -126,7 +127,7 @@ class GateTest {
         start(TODAY.plusDays(1));
         add(1, "");
         accept(LOST_ID, "");
-        entries.add(new Baseline.Entry("lease-bug", "ships with Schism", "", "", true));
+        entries.add(KnownBug.of("lease-bug", "ships with Schism").with("builtin", true));
 
         assertResults(0, "valid", "valid", "valid");
         assertThat(report().staleEntries())
@@ -382,7 +383,9 @@ class GateTest {
     }
 
     private void accept(String id, String until) {
-        entries.add(new Baseline.Entry(id, "reported upstream", "https://example.com/7", until, false));
+        entries.add(KnownBug.of(id, "reported upstream")
+                .with("issue", "https://example.com/7")
+                .with("until", until));
     }
 
     private void add(int number, String incomplete, Failure... failures) {

@@ -1,8 +1,7 @@
-package io.schism.etcd.internal.bugs;
+package io.schism.distribution.bugs;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.schism.api.bugs.Violation;
 import io.schism.checkers.Anomaly;
 import io.schism.checkers.Evidence;
 import io.schism.checkers.history.FaultPeriod;
@@ -25,14 +24,12 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
-import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Gives each of {@link EtcdBugs#OF_LONG_RUNS} its own violation, and others that look like it and must stay new. */
+/** Gives each bug that long runs of etcd meet its own violation, and others that look like it and must stay new. */
 class LongRunBugsTest {
     private static final long SECOND = 1_000_000_000;
     private static final String NEW = "";
@@ -64,27 +61,17 @@ class LongRunBugsTest {
 
         faults.add(fault("retune", "revert", Map.of("max-learners", "2")));
         assertThat(diverged("absent", learner)).isEqualTo("etcd-learner-limits-diverge");
-        assertThat(diverged(learner, "absent")).isEqualTo(NEW);
+
         assertThat(diverged("absent", "granted")).isEqualTo(NEW);
     }
 
     @Test
     void onlyALearnerMaySeemToReturn() {
-        faults.add(fault("retune", "revert", Map.of("max-learners", "2")));
-        assertThat(reverted("a, b")).as("without a second learner").isEqualTo(NEW);
+        assertThat(reverted("a, b")).as("without a retune").isEqualTo(NEW);
 
-        faults.add(fault("operator", SurplusLearners.NAME, Map.of()));
+        faults.add(fault("retune", "revert", Map.of("max-learners", "2")));
         assertThat(reverted("a, b")).isEqualTo("etcd-learner-limits-diverge");
         assertThat(reverted("a, b, c")).isEqualTo(NEW);
-    }
-
-    @ParameterizedTest
-    @CsvSource({"3, 6, etcd-learner-limits-diverge", "1, 3, ''", "6, 9, ''"})
-    void anAbortedAdditionCountsUntilItsRollback(long planned, long rolledBack, String bug) {
-        faults.add(fault("retune", "revert", Map.of("max-learners", "2")));
-        faults.add(aborted("operator", SurplusLearners.NAME, planned, rolledBack));
-
-        assertThat(reverted("a, b")).isEqualTo(bug);
     }
 
     @ParameterizedTest
@@ -223,13 +210,7 @@ class LongRunBugsTest {
                 Map.of(),
                 Map.of("version", version));
         RunRecord run = new RunRecord(info, History.of(operations), faults, null, List.of(), List.of());
-        Violation violation = new Violation(
-                run, new Evidence(Anomaly.of(anomaly), "", "", operations, details, null), Optional::empty);
-        return EtcdBugs.OF_LONG_RUNS.stream()
-                .filter(bug -> bug.signature().affects(info))
-                .filter(bug ->
-                        bug.signature().symptom().missingEvidence(violation, 1).isEmpty())
-                .map(bug -> bug.id())
-                .collect(Collectors.joining(" "));
+        Evidence evidence = new Evidence(Anomaly.of(anomaly), "", "", operations, details, null);
+        return RecognitionFixture.bugOf(run, operations.isEmpty() ? evidence.withTime(5 * SECOND) : evidence);
     }
 }

@@ -1,26 +1,22 @@
-package io.schism.etcd.internal.bugs;
+package io.schism.distribution.bugs;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.schism.api.bugs.KnownBugs.Recognizable;
-import io.schism.api.bugs.Violation;
 import io.schism.checkers.Anomaly;
 import io.schism.checkers.Evidence;
 import io.schism.checkers.history.FaultPeriod;
 import io.schism.checkers.history.History;
 import io.schism.checkers.history.Operation;
-import io.schism.etcd.internal.EtcdProvider;
 import io.schism.results.RunInfo;
 import io.schism.results.RunRecord;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-class JetcdSymptomTest {
+class JetcdBugsTest {
     /** The violation is at second 30, and the only fault lasts for a second. */
     @ParameterizedTest
     @CsvSource({
@@ -76,16 +72,7 @@ class JetcdSymptomTest {
                 0);
         RunRecord run = new RunRecord(info, History.of(List.of(call)), List.of(fault), null, List.of(), List.of());
 
-        assertThat(new EtcdProvider()
-                        .recognizableBugs().stream()
-                                .filter(bug -> bug.signature().symptom() instanceof JetcdSymptom)
-                                .filter(bug -> bug.signature().matchesSettings(info))
-                                .filter(bug -> bug.signature()
-                                        .symptom()
-                                        .missingEvidence(new Violation(run, evidence, Optional::empty), 1)
-                                        .isEmpty())
-                                .map(Recognizable::id))
-                .isEqualTo(expected.isEmpty() ? List.of() : List.of(expected));
+        assertThat(RecognitionFixture.bugOf(run, evidence)).isEqualTo(expected);
     }
 
     private static long nanos(long seconds) {

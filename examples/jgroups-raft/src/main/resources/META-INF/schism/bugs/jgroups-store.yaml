@@ -1,0 +1,15 @@
+# Lets Schism name this bug in a failed run, and reproduce it with `schism replay builtin:jgroups-lost-writes`.
+
+- id: jgroups-lost-writes
+  reason: An isolated leader acknowledges writes that the next leader does not have
+  description: A read-only request makes the leader commit its next pending entry without a majority.
+  versions: [1.1.4]
+  settings: {read: get}
+  corrupts: true # the cluster then has two histories
+  match:
+    - anomaly: ["*-write", "*-diverged", wrong-*, miss*-event*, revision-used-twice, stale-read, write-out-of-order]
+      after: {fault: [partition, pause], within: 10m, node: any}
+  workaround: run with --set read=logged
+  reproducer: {workload: store, concurrency: 8n, rate: 100, time-limit: 12s, plan: builtin:isolate-jgroups-leader}
+  control: {set: {read: logged}}
+  reproduced: 3 of 3

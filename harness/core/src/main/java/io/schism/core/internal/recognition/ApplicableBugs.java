@@ -1,0 +1,167 @@
+package io.schism.core.internal.recognition;
+
+import io.schism.api.bugs.KnownBugs;
+import io.schism.api.bugs.Violation;
+import io.schism.api.system.DatabaseProvider;
+import io.schism.checkers.spi.raft.ProtocolReport;
+import io.schism.checkers.spi.raft.ProtocolReport.Finding;
+import io.schism.results.Cause;
+import io.schism.results.Failure;
+import io.schism.results.RunInfo;
+import io.schism.results.spec.BugMatch;
+import io.schism.results.spec.BugMatch.After;
+import io.schism.results.spec.BugMatch.NodeScope;
+import io.schism.results.spec.KnownBug;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+
+/**
+ * The known bugs that the version and the settings of one cluster can have. Immutable.
+ *
+ * @param list the bugs, in the order in which a violation is compared with them
+ * @param settings the description of the cluster
+ */
+public record ApplicableBugs(List<KnownBug> list, KnownBugs system, Map<String, String> settings) {
+    /** No bugs. */
+    public static final ApplicableBugs NONE = new ApplicableBugs(List.of(), new KnownBugs() {}, Map.of());
+
+    /** Returns the bugs of a run: those that a baseline defines, followed by the others that its system lists. */
+    public static ApplicableBugs of(DatabaseProvider provider, RunInfo run, List<KnownBug> baseline) {
+        Map<String, String> settings = new HashMap<>(run.versions());
+        settings.put("workload", run.workload());
+        return of(provider, settings, baseline);
+    }
+
+    private static ApplicableBugs of(DatabaseProvider provider, Map<String, String> settings, List<KnownBug> baseline) {
+        Map<String, KnownBug> defined = new LinkedHashMap<>();
+        // A setting explains more than a bug.
+        Stream<KnownBug> listed =
+                KnownBugs.listedBy(provider).stream().sorted(Comparator.comparing(bug -> !bug.documented()));
+        Stream.concat(baseline.stream().filter(bug -> !bug.builtin()), listed)
+                .filter(bug ->
+                        bug.system().equals(provider.name()) && !bug.matches().isEmpty())
+                .forEach(bug -> defined.putIfAbsent(bug.id(), bug));
+        return new ApplicableBugs(
+                defined.values().stream()
+                        .filter(bug -> bug.appliesTo(settings) && bug.affects(settings.getOrDefault("version", "")))
+                        .toList(),
+                KnownBugs.of(provider),
+                settings);
+    }
+
+    /**
+     * Returns the bugs whose violations of Raft's rules need no baseline: documented behavior in any build, and the listed
+     * bugs of an unmodified release.
+     */
+    public static ApplicableBugs excusable(DatabaseProvider provider, Map<String, String> description) {
+        boolean release = KnownBugs.RELEASE.equals(description.get(KnownBugs.BUILD));
+        return of(provider, description, List.of()).only(bug -> bug.documented() || (release && !bug.corrupts()));
+    }
+
+    ApplicableBugs only(Predicate<KnownBug> selected) {
+        return new ApplicableBugs(list.stream().filter(selected).toList(), system, settings);
+    }
+
+    /** Returns the bug to which a failure is attributed. */
+    public Optional<KnownBug> behind(Failure failure) {
+        return list.stream().filter(bug -> bug.id().equals(failure.bug())).findFirst();
+    }
+
+    /** Returns the id of the first bug that explains a broken rule by the trace alone. */
+    public Optional<String> explaining(Finding finding) {
+        return list.stream()
+                .filter(bug -> finding.count() <= bug.maxViolations())
+                .filter(bug -> matches(bug, finding.rule())
+                        .anyMatch(match -> !match.needsRun() && match.evidence().matches(finding.details())))
+                .map(KnownBug::id)
+                .findFirst();
+    }
+
+    /** Returns the ways in which a bug can show as an anomaly in this cluster. */
+    Stream<BugMatch> matches(KnownBug bug, String anomaly) {
+        return bug.matches().stream()
+                .filter(match ->
+                        match.anomaly().matches(anomaly) && match.settings().matches(settings));
+    }
+
+    /** Returns whether a violation meets all conditions of one of a bug's matches. The expensive ones come last. */
+    boolean explains(KnownBug bug, Violation violation) {
+        return matches(bug, violation.anomaly().id())
+                .filter(match -> match.evidence().matches(violation.evidence().details()))
+                .filter(match -> matchesCall(match, violation))
+                .filter(match -> match.causes().isEmpty()
+                        || violation
+                                .cause()
+                                .filter(cause ->
+                                        match.causes().contains(cause.rule().id()))
+                                .isPresent())
+                .filter(match -> match.after().stream().allMatch(after -> follows(after, bug, match, violation)))
+                .anyMatch(match -> match.matcher().stream()
+                        .allMatch(name -> system.matchers()
+                                .getOrDefault(name, any -> false)
+                                .test(violation)));
+    }
+
+    private static boolean matchesCall(BugMatch match, Violation violation) {
+        if (match.request().isEmpty() && match.response().isEmpty()) {
+            return true;
+        }
+        return violation
+                .call()
+                .filter(call -> {
+                    Map<Object, Object> request = new HashMap<>();
+                    if (call.invocation().value() instanceof Map<?, ?> fields) {
+                        request.putAll(fields);
+                    }
+                    request.put("f", call.invocation().f());
+                    return match.request().matches(request)
+                            && match.response()
+                                    .matches(Objects.requireNonNull(call.completion())
+                                            .value());
+                })
+                .isPresent();
+    }
+
+    private static boolean follows(After after, KnownBug bug, BugMatch match, Violation violation) {
+        FaultWindows windows = new FaultWindows(after, violation.run());
+        Optional<ProtocolReport.Details> rule = violation.evidence().details(ProtocolReport.Details.class);
+        if (rule.isPresent()) {
+            // The evidence stands for all violations of its finding, so each of them needs its own fault.
+            return rule.get().occurrences().size() == rule.get().count()
+                    && rule.get().occurrences().stream()
+                            .allMatch(each -> windows.contain(List.of(each.member()), each.time()));
+        }
+        List<String> nodes =
+                after.node() == NodeScope.INVOLVED && !violation.nodes().isEmpty()
+                        ? violation.nodes()
+                        : suspects(match, violation);
+        OptionalLong time = violation.evidence().time();
+        // A wrong state that polling found has no time. Only a bug that cannot make a run valid may claim it.
+        return time.isPresent() ? windows.contain(nodes, time.getAsLong()) : bug.corrupts() && windows.hit(nodes);
+    }
+
+    private static List<String> suspects(BugMatch match, Violation violation) {
+        List<String> named = match.causes().isEmpty()
+                ? List.of()
+                : violation.cause().map(Cause::nodes).orElse(List.of());
+        if (!named.isEmpty()) {
+            return named;
+        }
+        return violation.nodes().stream()
+                .findFirst()
+                .or(() -> violation
+                        .call()
+                        .map(call ->
+                                violation.run().info().nodeOf(call.invocation().process())))
+                .stream()
+                .toList();
+    }
+}

@@ -1,0 +1,106 @@
+package io.schism.distribution.bugs;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.schism.checkers.Verdict;
+import io.schism.checkers.spi.raft.ProtocolMode;
+import io.schism.checkers.spi.raft.ProtocolReport;
+import io.schism.checkers.spi.raft.ProtocolReport.Finding;
+import io.schism.checkers.spi.raft.ProtocolReport.Occurrence;
+import io.schism.checkers.spi.raft.SequenceDiagram.Step;
+import io.schism.core.internal.recognition.ApplicableBugs;
+import io.schism.results.spec.KnownBug;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Which broken rules of Raft a release is excused for, and which an entry explains. */
+final class RuleRecognitionTest extends RecognitionFixture {
+    @ParameterizedTest
+    @CsvSource({
+        "release, 3.3.0, linearizable, read-index-confirmed, reportedCommitted, ratis-linearizable-reads",
+        "custom,  3.3.0, linearizable, read-index-confirmed, reportedCommitted, ''",
+        "release, 3.4.0, linearizable, read-index-confirmed, reportedCommitted, ''",
+        "release, 3.3.0, linearizable, read-index-confirmed, retried,           ''",
+        "release, 3.3.0, linearizable, one-vote-per-term,    powerLost,         ratis-forgotten-vote",
+        "release, 3.3.0, linearizable, one-vote-per-term,    restarted,         ''",
+        "custom,  3.3.0, lease,        read-index-confirmed, retried,           ratis-leader-lease"
+    })
+    void excusesTheBugsOfAReleaseAndTheSettingsOfAnyBuild(
+            String build, String version, String read, String rule, String fact, String bug) {
+        ApplicableBugs bugs = ApplicableBugs.excusable(
+                PLUGINS.system("ratis"), Map.of("build", build, "version", version, "read", read));
+
+        assertThat(bugs.explaining(finding(rule, fact, 1)).orElse("")).isEqualTo(bug);
+    }
+
+    @Test
+    void aLeaderThatNeverConfirmsAReadIndexFailsUnderTheShippedBaseline() {
+        staleRead("a", 2);
+        Finding known = finding("read-index-confirmed", "reportedCommitted", 30);
+        report(known);
+        assertThat(verdict("ratis", RATIS, shippedBaseline()).verdict()).isEqualTo(Verdict.VALID);
+
+        report(known, finding("read-index-confirmed", "retried", 2));
+        assertThat(failures("ratis", RATIS))
+                .contains("30 read-index-confirmed ratis-linearizable-reads", "2 read-index-confirmed");
+        assertThat(verdict("ratis", RATIS, shippedBaseline()).verdict()).isEqualTo(Verdict.INVALID);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"release, ratis-linearizable-reads", "custom, none"})
+    void attributesAStaleIndexUnderALeaseOnlyInARelease(String build, String expected) {
+        report(finding("read-index-current", "staleLeader", 1));
+
+        assertThat(outcome("ratis", Map.of("version", "3.3.0", "read", "lease", "build", build)))
+                .isEqualTo(expected);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"37, ratis-linearizable-reads", "39, none"})
+    void attributesNothingLongAfterTheLastFaultOrElection(double second, String expected) {
+        roles.removeIf(change -> change.time() == nanos(22.1));
+        staleRead("a", 2);
+        call("a", 2, second, "read", null, 3L);
+
+        assertThat(outcome("ratis", RATIS)).isEqualTo(expected);
+    }
+
+    /** The fault hits n3 from second 17 to 22, and so explains the first violation. */
+    @ParameterizedTest
+    @CsvSource({"n3, 27, 2, mine", "n3, 27.1, 2, none", "n3, 16, 2, none", "n2, 23, 2, none", "n3, 23, 3, none"})
+    void aPrecedingFaultMustExplainEveryViolationOfAFinding(String member, double second, int count, String expected) {
+        defined = KnownBug.parse(
+                "- {id: mine, reason: r, system: etcd, match: [{anomaly: ack-kept, after: {fault: kill, within: 5s}}]}");
+        fault("kill", "");
+        report(finding(
+                "ack-kept",
+                "restarted",
+                count,
+                new Occurrence("n3", nanos(20)),
+                new Occurrence(member, nanos(second))));
+
+        assertThat(outcome("etcd", ETCD)).isEqualTo(expected);
+        assertThat(outcome("ratis", RATIS)).isEqualTo("none");
+    }
+
+    private Finding finding(String rule, String fact, int count, Occurrence... occurrences) {
+        return new Finding(
+                rule,
+                "",
+                List.of(fact),
+                Optional.empty(),
+                count,
+                "n3 broke the rule",
+                List.of(new Step(nanos(20), "n3", "n2", "message")),
+                List.of(occurrences));
+    }
+
+    private void report(Finding... findings) {
+        others = List.of(new ProtocolReport(9, 9, 1, 0, Map.of(), 0, List.of(findings), List.of(), List.of())
+                .result(ProtocolMode.AUTO));
+    }
+}

@@ -1,0 +1,91 @@
+package io.schism.etcd.internal.bugs;
+
+import io.schism.api.bugs.Violation;
+import io.schism.checkers.Anomaly;
+import io.schism.checkers.CheckResult;
+import io.schism.results.Incident;
+import io.schism.results.RunRecord;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+
+/** The conditions that {@code etcd.yaml} and {@code kine.yaml} name as {@code matcher}, because data cannot express them. */
+public final class EtcdMatchers {
+    public static final Map<String, Predicate<Violation>> OF_ETCD = Map.of(
+            "checked-leadership",
+            LeaseMatchers::checkedLeadership,
+            "unapplied-revocation",
+            LeaseMatchers::unappliedRevocation,
+            "renewed-while-expiring",
+            LeaseMatchers::renewedWhileExpiring,
+            "lasted-requested-ttl",
+            LeaseMatchers::lastedRequestedTtl,
+            "expired-lock",
+            LeaseMatchers::expiredLock,
+            "follows-full-batch",
+            StoreMatchers::followsFullBatch,
+            "same-voters",
+            EtcdMatchers::sameVoters,
+            "calls-lock",
+            violation -> violation.evidence().operations().stream()
+                    .anyMatch(call -> call.f().equals("lock")),
+            "withheld-crash",
+            crash(0x3b9434e, Set.of(0x79594a0f, 0x2b523f6d)));
+
+    public static final Map<String, Predicate<Violation>> OF_KINE = Map.of(
+            "racing-put",
+            StoreMatchers::racingPut,
+            "txn-on-several-keys",
+            StoreMatchers::txnOnSeveralKeys,
+            "in-reused-revisions",
+            EtcdMatchers::inReusedRevisions,
+            "withheld-crash",
+            crash(0xdeeb4598, Set.of()));
+
+    /** How long a write may stay unsynced. */
+    private static final Duration WRITEBACK = Duration.ofSeconds(30);
+
+    private EtcdMatchers() {}
+
+    /**
+     * Matches a crash by the {@link String#hashCode} of its signature, because the cause of a crash is not published.
+     *
+     * @param callers the hashes of Go functions, one of which must be on the stack; empty to accept any caller
+     */
+    static Predicate<Violation> crash(int signature, Set<Integer> callers) {
+        return violation -> violation
+                .evidence()
+                .details(Incident.Details.class)
+                .filter(crash -> crash.signature().hashCode() == signature)
+                .filter(crash -> callers.isEmpty()
+                        || crash.log().stream()
+                                .map(frame ->
+                                        frame.replaceFirst("\\([^()]*\\)$", "").hashCode())
+                                .anyMatch(callers::contains))
+                .isPresent();
+    }
+
+    /** Returns whether two member lists that look like a reverted change differ only in their learners. */
+    private static boolean sameVoters(Violation violation) {
+        record MemberList(String voters) {}
+        record Lists(List<MemberList> responses) {}
+        return violation
+                .evidence()
+                .details(Lists.class)
+                .filter(lists -> Set.copyOf(lists.responses()).size() == 1)
+                .isPresent();
+    }
+
+    /** Returns whether the run reused revisions, and a violation is no older than what its first power failure can have lost. */
+    private static boolean inReusedRevisions(Violation violation) {
+        RunRecord run = violation.run();
+        return Stream.ofNullable(run.result())
+                        .flatMap(CheckResult::allEvidence)
+                        .anyMatch(other -> other.anomaly().equals(Anomaly.REVISION_REUSED))
+                && run.faults().stream()
+                        .anyMatch(fault -> fault.cutsPower() && fault.from() - WRITEBACK.toNanos() <= violation.time());
+    }
+}

@@ -1,0 +1,189 @@
+package io.schism.etcd.internal.bugs;
+
+import io.schism.api.bugs.Violation;
+import io.schism.checkers.history.FaultPeriod;
+import io.schism.checkers.history.FaultPeriod.Family;
+import io.schism.checkers.history.Operation;
+import io.schism.etcd.internal.settings.EtcdSettings;
+import io.schism.results.Cause;
+import io.schism.results.NodeEvent;
+import io.schism.results.RecordedCall;
+import io.schism.results.RoleChange;
+import io.schism.results.RunRecord;
+import io.schism.results.spi.cluster.LeaseRenewal;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** The evidence that tells the known lease bugs of etcd from regressions with the same anomaly. */
+final class LeaseMatchers {
+    /** How long a leader may take to apply a committed entry while no fault holds it up, in nanoseconds. */
+    private static final long APPLY_DELAY = TimeUnit.SECONDS.toNanos(2);
+
+    /** The requests whose node responds only after it has applied every earlier entry. */
+    private static final Set<String> APPLIED_LOCALLY = Set.of("grant", "put", "revoke");
+
+    /** The shortest lease TTL that any lock workload uses, in nanoseconds. */
+    private static final long LOCK_TTL = TimeUnit.SECONDS.toNanos(2);
+
+    private LeaseMatchers() {}
+
+    /** Tells a race with the check that fixed etcd-io/etcd#15247 from a regression that removes the check. */
+    static boolean checkedLeadership(Violation violation) {
+        List<String> formerLeaders = violation.cause().map(Cause::nodes).orElse(List.of());
+        return violation.run().events().stream()
+                .anyMatch(event ->
+                        event.kind() == NodeEvent.Kind.REVOCATION_SKIPPED && formerLeaders.contains(event.node()));
+    }
+
+    /** Returns whether the leader that renewed a revoked lease may not have applied the revocation yet. */
+    static boolean unappliedRevocation(Violation violation) {
+        RunRecord run = violation.run();
+        List<RecordedCall> shown = RecordedCall.of(violation.evidence().operations(), run.history());
+        RecordedCall revoke = last(shown, "revoke").orElse(null);
+        RecordedCall renewal = last(shown, "renew").orElse(null);
+        if (revoke == null
+                || renewal == null
+                || run.info().versions().values().stream()
+                        .anyMatch(setting -> setting.contains("FastLeaseKeepAlive=false"))) {
+            return false;
+        }
+        String leader = leader(run, renewal.end()).orElse("");
+        boolean applied = Stream.concat(
+                        Stream.of(revoke),
+                        RecordedCall.of(run.history()).stream()
+                                .filter(call -> call.start() > revoke.end() && call.end() < renewal.start()))
+                .anyMatch(call -> call.outcome() == Operation.Type.OK
+                        && APPLIED_LOCALLY.contains(call.invocation().f())
+                        && run.info().nodeOf(call.invocation().process()).equals(leader));
+        return !leader.isEmpty() && !applied && renewal.start() <= appliedBy(run, leader, revoke.end());
+    }
+
+    private static Optional<RecordedCall> last(List<RecordedCall> calls, String f) {
+        return calls.stream()
+                .filter(call -> call.invocation().f().equals(f) && call.outcome() == Operation.Type.OK)
+                .max(Comparator.comparingLong(RecordedCall::end));
+    }
+
+    /** Returns by when a node has applied an entry, given the faults on it that begin before it has. */
+    private static long appliedBy(RunRecord run, String node, long committed) {
+        return run.faults().stream()
+                        .filter(fault -> fault.verified()
+                                && fault.begun() != null
+                                && fault.targets().contains(node))
+                        .filter(fault -> fault.start() <= committed + APPLY_DELAY)
+                        .mapToLong(fault -> fault.endOr(Long.MAX_VALUE - APPLY_DELAY))
+                        .reduce(committed, Math::max)
+                + APPLY_DELAY;
+    }
+
+    /** Returns whether a keep-alive within the last TTL was waiting at a leader with a disk fault when the lease was due. */
+    static boolean renewedWhileExpiring(Violation violation) {
+        if (violation.cause().isPresent()) {
+            return false; // a former leader revoked the lease
+        }
+        List<LeaseRenewal> renewals =
+                LeaseRenewal.of(violation.evidence(), violation.run().history());
+        return IntStream.range(1, renewals.size()).anyMatch(i -> {
+            LeaseRenewal previous = renewals.get(i - 1);
+            LeaseRenewal renewal = renewals.get(i);
+            return renewal.sent() < previous.acknowledged() + previous.ttl()
+                    && renewal.acknowledged() > previous.earliestExpiry()
+                    && renewal.earliestExpiry() > violation.time()
+                    && waitedForDisk(violation.run(), renewal);
+        });
+    }
+
+    private static boolean waitedForDisk(RunRecord run, LeaseRenewal renewal) {
+        String leader = leader(run, renewal.acknowledged()).orElse("");
+        return run.faults().stream()
+                .anyMatch(fault -> fault.verified()
+                        && fault.is(Family.DISK)
+                        && fault.targets().contains(leader)
+                        && fault.start() < renewal.acknowledged()
+                        && fault.endOr(Long.MAX_VALUE) > renewal.sent());
+    }
+
+    /** Returns the node that was last elected before a time. */
+    private static Optional<String> leader(RunRecord run, long time) {
+        return run.roles().stream()
+                .filter(change -> change.role() == RoleChange.Role.LEADER && change.time() < time)
+                .max(Comparator.comparingLong(RoleChange::time))
+                .map(RoleChange::node);
+    }
+
+    /**
+     * Returns whether the lease lasted for the TTL that its client had asked for, and only a response with a longer one
+     * promised more, while the election timeouts differed.
+     */
+    static boolean lastedRequestedTtl(Violation violation) {
+        List<RecordedCall> renewals =
+                RecordedCall.of(
+                                violation.evidence().operations(),
+                                violation.run().history())
+                        .stream()
+                        .filter(call -> LeaseRenewal.renews(call.invocation()) && call.outcome() == Operation.Type.OK)
+                        .toList();
+        return renewals.stream()
+                .filter(call -> call.invocation().f().equals("grant"))
+                .anyMatch(grant -> {
+                    long requested = ttl(grant.invocation());
+                    long expired = violation.time();
+                    return requested > 0
+                            && renewals.stream().anyMatch(call -> ttl(call.completion()) > requested)
+                            && renewals.stream()
+                                    .filter(call -> call.start() + ttl(call.completion()) > expired)
+                                    .allMatch(call -> call.start() + requested <= expired)
+                            && timeoutsMayDiffer(violation.run(), grant.start(), expired);
+                });
+    }
+
+    private static long ttl(@Nullable Operation operation) {
+        return operation != null
+                        && operation.value() instanceof Map<?, ?> value
+                        && value.get("seconds") instanceof Number seconds
+                ? Duration.ofSeconds(seconds.longValue()).toNanos()
+                : 0;
+    }
+
+    /**
+     * Returns whether a retune may have given the members different election timeouts during an interval. A failed
+     * retune does not record which settings it changed, so it counts too.
+     */
+    private static boolean timeoutsMayDiffer(RunRecord run, long from, long to) {
+        return run.faults().stream()
+                .filter(fault -> fault.is(FaultPeriod.Family.RETUNE) && mayAct(fault, from, to))
+                .map(FaultPeriod::measures)
+                .anyMatch(changed -> changed.isEmpty() || changed.containsKey(EtcdSettings.ELECTION_TIMEOUT.name()));
+    }
+
+    /** An aborted injection never begins, but may have had an effect between its planned start and its rollback. */
+    private static boolean mayAct(FaultPeriod fault, long from, long to) {
+        Long planned = fault.planned();
+        return fault.begun() == null
+                ? planned != null && planned <= to && fault.lastSeen() >= from
+                : fault.from() <= to && fault.endOr(Long.MAX_VALUE) >= from;
+    }
+
+    /** Returns whether a lock changed hands only after the lease of its holder could have expired. */
+    static boolean expiredLock(Violation violation) {
+        long held = violation.cause().map(Cause::from).orElse(0L);
+        List<RecordedCall> acquired = RecordedCall.of(violation.run().history()).stream()
+                .filter(call -> call.outcome() == Operation.Type.OK
+                        && call.invocation().f().equals("acquire"))
+                .toList();
+        long requested = acquired.stream()
+                .filter(call -> call.end() == held)
+                .mapToLong(RecordedCall::start)
+                .min()
+                .orElse(held);
+        return acquired.stream().noneMatch(call -> call.end() > held && call.end() < requested + LOCK_TTL);
+    }
+}

@@ -1,0 +1,248 @@
+# The known bugs of Apache Ratis. See docs/reference/baseline.md for the format.
+# A bug that crashes or hangs a server has no reproducer.
+
+- id: ratis-linearizable-reads
+  reason: A partitioned leader serves a stale linearizable read
+  description: >-
+    Reads at the same commit index share one round of heartbeats, so responses to earlier heartbeats confirm a new
+    read. See [the report](../found/ratis-stale-linearizable-reads.md).
+  versions: [3.2.1, 3.3.0]
+  settings: {read: [linearizable, lease]}
+  match:
+    - anomaly: read-index-confirmed
+      evidence: {reportedCommitted: true}
+    - anomaly: read-index-current
+      settings: {read: linearizable}
+      evidence: {staleLeader: true}
+    - anomaly: "*"
+      settings: {read: linearizable}
+      cause: stale-leader
+      after: {fault: any, within: 19s, node: any}
+    # An expired lease falls back to the same heartbeats. In a custom build, a lease that lasts too long looks the same.
+    - anomaly: read-index-current
+      settings: {read: lease, build: release}
+      evidence: {staleLeader: true}
+    - anomaly: "*"
+      settings: {read: lease, build: release}
+      cause: stale-leader
+      after: {fault: any, within: 19s, node: any}
+  workaround: run with --set read=logged
+  standalone: docs/found/ratis
+  reproducer: {nodes: 3, rate: 300, concurrency: 20n, time-limit: 23s, plan: builtin:drop-inbound-then-partition-leader}
+  control: {set: {read: logged}}
+  reproduced: 4 of 5
+
+- id: ratis-early-read-index
+  reason: A new leader returns a read index below its commit index
+  versions: [3.3.0]
+  match:
+    - anomaly: [read-index-current, read-index-confirmed]
+      evidence: {firstEntry: true, staleLeader: absent}
+  workaround: run with --set read=logged
+
+- id: ratis-unwritten-acks
+  reason: After a truncation, a follower acknowledges entries that it has not written
+  versions: [3.3.0]
+  settings: {append: direct}
+  match:
+    - anomaly: ack-synced
+      evidence: {replacedEntry: true, recovered: absent}
+    # The acknowledgement that was lost has broken ack-synced, which fails the run if it was not this bug.
+    - anomaly: [ack-survives-restart, election-restriction]
+      evidence: {neverSynced: true, restarted: true, votedFirst: absent}
+
+- id: ratis-composed-appends
+  reason: With composed appends, a follower acknowledges an entry that it never writes
+  description: See [the report](../found/ratis-lost-writes.md).
+  versions: [3.3.0]
+  settings: {append: composed}
+  match:
+    - anomaly: ack-synced
+      evidence: {replacedEntry: true, recovered: absent}
+  workaround: leave out --set append=composed
+
+- id: ratis-unsynced-term
+  reason: A candidate responds to leaders with its new term before syncing it
+  description: No harm is known.
+  versions: [3.3.0]
+  match:
+    - anomaly: [term-synced, term-survives-restart]
+      evidence: {rejection: true, recovered: absent}
+    - anomaly: term-synced
+      evidence: {candidateHeartbeat: true, recovered: absent}
+    - anomaly: term-survives-restart
+      evidence: {neverSynced: true}
+
+- id: ratis-forgotten-vote
+  reason: A power failure undoes the term and the vote of a server
+  description: A server renames `raft-meta` into place without syncing its directory, so a term can get two leaders.
+  versions: [3.3.0]
+  match:
+    - anomaly: [vote-survives-restart, term-survives-restart, one-vote-per-term, one-leader-per-term]
+      evidence: {powerLost: true}
+    - anomaly: election-restriction
+      evidence: {powerLost: true, votedFirst: true}
+    - anomaly: [term-decreased, vote-changed, two-leaders]
+      after: {fault: power, within: 20s, node: involved}
+  workaround: leave out --faults power
+
+- id: ratis-skipped-joint-consensus
+  reason: A new leader leaves a joint configuration that is not committed
+  versions: [3.3.0]
+  match:
+    - anomaly: joint-consensus
+      evidence: {firstEntry: true}
+
+- id: ratis-ignored-configuration
+  reason: A server acts on an outdated configuration
+  description: A real-time run cannot tell it from `ratis-reverted-configuration`, and gives both this name.
+  versions: [3.3.0]
+  match:
+    - anomaly: [configuration-matches, candidate-asks-voters]
+      settings: {build: release}
+      evidence: {outdatedConfiguration: true}
+
+- id: ratis-reverted-configuration
+  reason: A late message makes a server return to an earlier configuration
+  versions: [3.3.0]
+
+- id: ratis-append-after-vote
+  reason: A former candidate acknowledges an entry after voting in a later term
+  versions: [3.3.0]
+  match:
+    - anomaly: election-restriction
+      settings: {build: release}
+      evidence: {votedFirst: true, restarted: absent}
+    # The acknowledgement can overtake a vote request that was built first.
+    - anomaly: election-restriction
+      settings: {build: release}
+      evidence: {ownVote: true, restarted: absent}
+
+- id: ratis-stale-entries-after-snapshot
+  reason: A server keeps conflicting entries when it installs a snapshot
+  versions: [3.3.0]
+
+- id: ratis-retry-applied-twice
+  reason: A leader that has restarted from a snapshot applies a retried write again
+  versions: [3.3.0]
+  settings: {client: ratis}
+  match:
+    - anomaly: duplicate-write
+      matcher: elected-from-snapshot
+  reproducer: {nodes: 3, set: {client: ratis}, time-limit: 13s, plan: builtin:restart-from-snapshots}
+  control: {plan: builtin:restart-from-logs}
+  reproduced: 2 of 2
+
+- id: ratis-reordered-writes
+  reason: A new leader reorders the asynchronous writes of one client
+  versions: [3.3.0]
+  settings: {client: ratis}
+  match:
+    - anomaly: reordered-writes
+      matcher: elected-in-flight
+  reproducer: {nodes: 3, set: {client: ratis}, time-limit: 45s}
+  control: {faults: none}
+  reproduced: 1 of 1
+
+- id: ratis-lease-reads
+  reason: Lease reads are suspected to be stale
+  description: >-
+    No run has shown it. Ratis measures the lease on the monotonic clock, so neither a pause nor a wall-clock jump
+    extends it. One gap remains: a follower that still receives heartbeats votes for an up-to-date candidate with a
+    higher term.
+  versions: [3.3.0]
+  reproducer:
+    set: {read: lease}
+    faults: pause@leader,partition@leader,clock:bump,clock:strobe
+    targets: leader
+    fault-interval: 2s
+    time-limit: 15s
+  control: {set: {read: logged}}
+  reproduced: 0 of 4
+
+- id: ratis-unsynced-snapshot
+  reason: A server cannot start because its snapshot file is empty
+  versions: [3.3.0]
+  match:
+    - anomaly: [crash*, failed-restart*]
+      evidence: {errors: {text: "*java.io.EOFException*"}, log: "*ReplicatedStore.load(*"}
+      after: {fault: any, within: 5m, measured: {lostFiles: "*/sm/snapshot.*"}}
+  workaround: give the group an empty member in place of that server
+
+- id: ratis-stuck-after-snapshot
+  reason: A follower installs a snapshot and never applies another entry
+  description: The nodes work around it by default.
+  versions: [3.3.0]
+  settings: {snapshot-install: plain}
+  match:
+    - anomaly: no-progress*
+      settings: {build: release}
+      evidence: {lastSnapshot: "*", appliedIndex: "*"}
+  workaround: give raft.server.log.purge.upto.snapshot.index its default value, false
+
+- id: ratis-stuck-first-leader
+  reason: The first leader of a group never catches up with its successors
+  description: The nodes work around it by default.
+  versions: [3.3.0]
+  settings: {bootstrap: per-node}
+  match:
+    - anomaly: no-progress*
+      evidence: {appliedIndex: "<1"}
+  max-violations: 1
+  workaround: give the group an empty member in place of that server
+
+- id: ratis-stale-reads
+  documented: true
+  canary: true
+  reason: With read=stale, a partitioned server reads from its local state
+  reproducer: {nodes: 3, set: {read: stale}, faults: partition@one, fault-interval: 3s, time-limit: 12s}
+  control: {set: {read: logged}}
+
+- id: ratis-default-reads
+  documented: true
+  reason: With Ratis' default reads, a stale leader reads from its local state
+  versions: [3.3.0]
+  settings: {read: default}
+  match:
+    - anomaly: "*"
+      cause: stale-leader
+  workaround: run with --set read=logged
+  reproducer:
+    nodes: 3
+    set: {read: default}
+    rate: 300
+    concurrency: 20n
+    time-limit: 23s
+    plan: builtin:drop-inbound-then-partition-leader
+  control: {set: {read: logged}}
+  reproduced: 2 of 2
+
+- id: ratis-leader-lease
+  documented: true
+  reason: With read=lease, a lease replaces the heartbeats that confirm a read index
+  settings: {read: lease}
+  match:
+    - anomaly: read-index-confirmed
+  workaround: run with --set read=linearizable
+
+- id: ratis-unsafe-flush
+  documented: true
+  reason: With flush=unsafe, a power failure loses acknowledged writes
+  description: The window is short, so the reproducer widens it by slowing down fsync.
+  settings: {flush: unsafe}
+  match:
+    - anomaly: [ack-synced, leader-synced]
+    - anomaly: [crash*, failed-restart*]
+      after: {fault: power, within: 30s}
+    - anomaly: "*"
+      cause: power-loss
+  workaround: leave out --set flush=unsafe
+  reproducer:
+    nodes: 3
+    set: {flush: unsafe}
+    workload: set
+    concurrency: 1
+    time-limit: 6s
+    plan: builtin:power-failure-while-syncing
+  control: {set: {flush: safe}}
+  reproduced: 9 of 12
