@@ -48,7 +48,7 @@ record KnownBugList(Plugins plugins, List<String> globalOptions) {
         rows.put("reported", bug.issue());
         rows.put("workaround", bug.workaround());
         rows.put("standalone", bug.standalone());
-        rows.put("reproduced", bug.reproduced());
+        rows.put("reproducer", reproducer(bug));
         bug.reproducer().filter(test -> test.inlinePlan().isEmpty()).ifPresent(test -> {
             rows.put("reproduce", command(test));
             bug.control()
@@ -72,15 +72,19 @@ record KnownBugList(Plugins plugins, List<String> globalOptions) {
     private static String listing(List<KnownBug> entries) {
         String documented =
                 entries.stream().filter(KnownBug::documented).map(KnownBug::id).collect(Collectors.joining(", "));
-        List<Function<KnownBug, String>> columns = List.of(
-                KnownBug::id,
-                KnownBug::software,
-                bug -> bug.reproducer().isEmpty() && bug.reproducerFile().isEmpty() ? "none" : bug.reproduced(),
-                KnownBug::reason);
+        List<Function<KnownBug, String>> columns =
+                List.of(KnownBug::id, KnownBug::software, KnownBugList::reproducer, KnownBug::reason);
         return Formats.table(
                         List.of("NAME", "SOFTWARE", "REPRODUCER", "SYMPTOM"),
                         entries.stream().filter(entry -> !entry.documented()).toList(),
                         columns)
                 + (documented.isEmpty() ? "" : "\nDocumented behavior: " + documented + "\n");
+    }
+
+    private static String reproducer(KnownBug bug) {
+        if (bug.reproducer().isEmpty()) {
+            return bug.reproducerFile().isEmpty() ? "none" : "schedule";
+        }
+        return bug.reproduced().isEmpty() ? "test" : "failed " + bug.reproduced();
     }
 }

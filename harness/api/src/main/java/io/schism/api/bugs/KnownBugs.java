@@ -6,9 +6,12 @@ import io.schism.results.Cause;
 import io.schism.results.RecordedCall;
 import io.schism.results.RunRecord;
 import io.schism.results.spec.KnownBug;
+import io.schism.results.spec.TestFile;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -60,21 +63,39 @@ public interface KnownBugs {
 
     /**
      * Reads the bugs of a system from the resource {@code META-INF/schism/bugs/SYSTEM.yaml}, which has the format of a
-     * baseline. Their ids must be unique among all systems.
+     * baseline. Their ids must be unique among all systems. A reproducer that names a test file is replaced by its content.
      *
      * @throws IllegalArgumentException if the resource is malformed
      */
     static List<KnownBug> listedBy(DatabaseProvider provider) {
-        String resource = "/META-INF/schism/bugs/" + provider.name() + ".yaml";
-        try (InputStream in = provider.getClass().getResourceAsStream(resource)) {
-            if (in == null) {
-                return List.of();
-            }
-            return KnownBug.parse(new String(in.readAllBytes(), StandardCharsets.UTF_8)).stream()
-                    .map(bug -> bug.with("system", provider.name()).with("builtin", true))
+        String name = provider.name() + ".yaml";
+        try {
+            return KnownBug.parse(resource(provider, name).orElse("")).stream()
+                    .map(bug -> withTest(provider, bug)
+                            .with("system", provider.name())
+                            .with("builtin", true))
                     .toList();
-        } catch (IOException | IllegalArgumentException e) {
-            throw new IllegalArgumentException(resource + ", " + e.getMessage(), e);
+        } catch (IllegalArgumentException e) {
+            throw new IllegalArgumentException("META-INF/schism/bugs/" + name + ", " + e.getMessage(), e);
+        }
+    }
+
+    private static KnownBug withTest(DatabaseProvider provider, KnownBug bug) {
+        return bug.reproducerFile()
+                .filter(file -> TestFile.hasExtension(Path.of(file)))
+                .map(file -> resource(provider, file)
+                        .orElseThrow(
+                                () -> new IllegalArgumentException("the reproducer " + file + " is missing; add it")))
+                .map(text -> bug.with("reproducer", TestFile.parse(text).toMap()))
+                .orElse(bug);
+    }
+
+    /** Reads a file in a system's {@code META-INF/schism/bugs}; empty if it does not exist. */
+    static Optional<String> resource(DatabaseProvider provider, String name) {
+        try (InputStream in = provider.getClass().getResourceAsStream("/META-INF/schism/bugs/" + name)) {
+            return in == null ? Optional.empty() : Optional.of(new String(in.readAllBytes(), StandardCharsets.UTF_8));
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
         }
     }
 }

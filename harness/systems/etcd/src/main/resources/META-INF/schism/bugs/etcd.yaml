@@ -135,6 +135,7 @@
   issue: https://github.com/etcd-io/etcd/issues/22442
   versions: [3.4, 3.5, 3.6, 3.7]
   workaround: write a key just before a planned restart, so that a snapshot is unlikely to end the log
+  reproducer: etcd-resurrected-entries.schedule
 
 - id: etcd-first-event-lacks-previous-value
   reason: The first events of a new watch lack their prev_kv

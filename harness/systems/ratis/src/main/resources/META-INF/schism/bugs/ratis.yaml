@@ -92,6 +92,7 @@
   match:
     - anomaly: joint-consensus
       evidence: {firstEntry: true}
+  reproducer: ratis-skipped-joint-consensus.schedule
 
 - id: ratis-ignored-configuration
   reason: A server acts on an outdated configuration
@@ -101,10 +102,12 @@
     - anomaly: [configuration-matches, candidate-asks-voters]
       settings: {build: release}
       evidence: {outdatedConfiguration: true}
+  reproducer: ratis-ignored-configuration.schedule
 
 - id: ratis-reverted-configuration
   reason: A late message makes a server return to an earlier configuration
   versions: [3.3.0]
+  reproducer: ratis-reverted-configuration.schedule
 
 - id: ratis-append-after-vote
   reason: A former candidate acknowledges an entry after voting in a later term
@@ -117,10 +120,12 @@
     - anomaly: election-restriction
       settings: {build: release}
       evidence: {ownVote: true, restarted: absent}
+  reproducer: ratis-append-after-vote.schedule
 
 - id: ratis-stale-entries-after-snapshot
   reason: A server keeps conflicting entries when it installs a snapshot
   versions: [3.3.0]
+  reproducer: ratis-stale-entries-after-snapshot.schedule
 
 - id: ratis-retry-applied-twice
   reason: A leader that has restarted from a snapshot applies a retried write again

@@ -1,5 +1,6 @@
 package io.schism.explore.internal.command;
 
+import io.schism.api.bugs.KnownBugs;
 import io.schism.api.environment.EnvironmentException;
 import io.schism.api.system.DatabaseProvider;
 import io.schism.checkers.CheckResult;
@@ -15,6 +16,7 @@ import io.schism.explore.internal.run.ScheduleReplay;
 import io.schism.explore.internal.schedule.ScheduleFile;
 import io.schism.results.spec.TestFile;
 import io.schism.results.spec.TestKey;
+import io.schism.results.spec.TestSpec;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -42,13 +44,9 @@ public final class ScheduleReplayer implements Replayer, Replayer.Stepwise {
 
     @Override
     public Optional<Recording> read(Path path, Options options) throws IOException {
-        Path file = Files.isDirectory(path) ? path.resolve("reproducer.schedule") : path;
-        if (!Files.isRegularFile(file) || Files.size(file) > MAX_FILE_BYTES) {
-            return Optional.empty();
-        }
-        String text = new String(Files.readAllBytes(file), StandardCharsets.UTF_8);
-        if (TestFile.hasExtension(file) || text.stripLeading().startsWith("{")) {
-            return Optional.empty(); // a test file or a plan
+        String text = text(path, options.plugins()).orElse(null);
+        if (text == null || TestFile.hasExtension(path) || text.stripLeading().startsWith("{")) {
+            return Optional.empty(); // missing, a test file or a plan
         }
         List<TestKey<?>> unsupported =
                 options.overrides().without(TestKey.SET, TestKey.TARGET_NAME).keys();
@@ -57,6 +55,22 @@ public final class ScheduleReplayer implements Replayer, Replayer.Stepwise {
                     "a schedule takes no " + unsupported.get(0).option() + "; remove it");
         }
         return Optional.of(new RecordedSchedule(ScheduleFile.parse(text), options));
+    }
+
+    /** Returns the text of a file, of the reproducer of a run, or of the schedule of a known bug. */
+    private static Optional<String> text(Path path, Plugins plugins) throws IOException {
+        if (path.toString().startsWith(TestSpec.BUILTIN)) {
+            return plugins.systems().stream()
+                    .flatMap(system -> KnownBugs.listedBy(system).stream()
+                            .filter(bug -> path.toString().equals(TestSpec.BUILTIN + bug.id()))
+                            .flatMap(bug ->
+                                    bug.reproducerFile().flatMap(file -> KnownBugs.resource(system, file)).stream()))
+                    .findFirst();
+        }
+        Path file = Files.isDirectory(path) ? path.resolve("reproducer.schedule") : path;
+        return Files.isRegularFile(file) && Files.size(file) <= MAX_FILE_BYTES
+                ? Optional.of(new String(Files.readAllBytes(file), StandardCharsets.UTF_8))
+                : Optional.empty();
     }
 
     private record RecordedSchedule(ScheduleFile schedule, Options options) implements Recording {

@@ -25,7 +25,9 @@ public final class RunReplayer implements Replayer {
                 .filter(name -> name.startsWith(TestSpec.BUILTIN))
                 .flatMap(name -> BugCatalog.of(options.plugins()).find(name.substring(TestSpec.BUILTIN.length())));
         if (bug.isPresent()) {
-            return Optional.of(new KnownBugReplay(bug.get(), options));
+            // A reproducer that has remained a file is a schedule.
+            return bug.filter(found -> found.reproducerFile().isEmpty())
+                    .map(found -> new KnownBugReplay(found, options));
         }
         Optional<RunReproducer> reproducer = Files.isDirectory(path) || RunStore.isFaultLog(path)
                 ? readRun(path, options.plugins())
