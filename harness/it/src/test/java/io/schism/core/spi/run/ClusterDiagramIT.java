@@ -3,6 +3,7 @@ package io.schism.core.spi.run;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.schism.api.bugs.KnownBugs;
 import io.schism.checkers.Budget;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.history.FaultPeriod;
@@ -282,7 +283,7 @@ class ClusterDiagramIT {
                 Resources.NONE,
                 List.of(),
                 null);
-        return run.withCause(Causes.ofFirst(run, List::of));
+        return run.withCause(Causes.ofFirst(run, new KnownBugs() {}));
     }
 
     private static RoleChange role(String node, long millis, Role role, long term) {

@@ -13,8 +13,8 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Plays the test of a known bug, with seeds from 1 on each build. Unlike a file, the test comes from installed code, and so
- * may select a binary.
+ * Plays the test of a known bug, with seeds from 1 on each build. Unlike a file, the test is trusted, and so may
+ * select a binary.
  */
 final class KnownBugReplay implements Replayer.Recording {
 

@@ -1,5 +1,6 @@
 package io.schism.nightly.internal.campaign;
 
+import io.schism.api.bugs.KnownBugs;
 import io.schism.api.environment.EnvironmentException;
 import io.schism.core.spi.plugin.Plugins;
 import io.schism.core.spi.run.Replayer;
@@ -10,9 +11,11 @@ import io.schism.nightly.internal.report.CampaignDirectory;
 import io.schism.nightly.internal.report.CampaignReport;
 import io.schism.nightly.internal.report.CampaignRun;
 import io.schism.nightly.internal.report.Gate;
+import io.schism.results.RunInfo;
 import io.schism.results.spec.KnownBug;
 import io.schism.results.spec.TestKey;
 import io.schism.results.spec.TestSpec;
+import io.schism.results.spi.store.Json;
 import io.schism.results.spi.store.RunStore;
 import io.schism.results.spi.store.RunStoreException;
 import java.nio.file.Path;
@@ -47,7 +50,12 @@ final class Triage {
     /** The runs with one failure that are compared before it is left undecided. */
     private static final int MAX_COMPARISONS = 3;
 
+    /** The reproducers of entries may take {@code budget / CANARY_BUDGET_DIVISOR}. */
+    private static final int CANARY_BUDGET_DIVISOR = 5;
+
     private final Plugins plugins;
+    private final BugCatalog catalog;
+    private final EntryCanaries canaries;
     private final List<String> schism;
     private final List<CampaignTarget> targets;
     private final CampaignDirectory campaignDirectory;
@@ -71,11 +79,17 @@ final class Triage {
         this.targets = List.copyOf(targets);
         this.time = time;
         this.progress = progress;
+        this.catalog = BugCatalog.of(plugins);
+        this.canaries = new EntryCanaries(
+                time.total().dividedBy(CANARY_BUDGET_DIVISOR),
+                () -> time.hasTimeForRun(Duration.ZERO),
+                line -> progress.accept("        " + line));
     }
 
     /** Stops the current search, if there is one. */
     void stop() {
         stopTrials.run();
+        canaries.stop();
     }
 
     /**
@@ -91,9 +105,7 @@ final class Triage {
     }
 
     private Baseline bugsOfReference(CampaignTarget target) {
-        return target.builds().released()
-                ? BaselineFile.load(plugins, List.of(BaselineFile.KNOWN_BUGS))
-                : Baseline.EMPTY;
+        return target.builds().released() ? new Baseline(catalog.baseline()) : Baseline.EMPTY;
     }
 
     private Stream<Attribution> attributions(String target) {
@@ -127,11 +139,17 @@ final class Triage {
         return presumed;
     }
 
-    /** Tries the failures on their references that have not been, including those from before an interruption. */
+    /**
+     * Tries the failures on their references that have not been, including those from before an interruption, and verifies
+     * the entries that accept the others.
+     */
     void comparePending(Gate gate) {
         for (CampaignRun run : campaignDirectory.runs()) {
             for (Baseline.Decision decision : gate.decide(run)) {
-                if (!decision.accepted() && !time.stopped() && needsTrials(run, decision.id())) {
+                if (decision.accepted()) {
+                    lapse(run, decision.id(), gate.baseline())
+                            .ifPresent(lapsed -> campaignDirectory.attribute(run, lapsed));
+                } else if (!time.stopped() && needsTrials(run, decision.id())) {
                     Attribution found = compare(run, decision, gate);
                     campaignDirectory.attribute(run, found);
                     progress.accept("        " + found.id() + " is "
@@ -139,6 +157,38 @@ final class Triage {
                 }
             }
         }
+    }
+
+    /** Returns the attribution of an accepted failure whose entry has a reproducer that passes. */
+    private Optional<Attribution> lapse(CampaignRun run, String id, Baseline baseline) {
+        CampaignTarget target = CampaignTarget.named(run.target(), targets).orElse(null);
+        if (target == null || run.number() <= 0 || run.exploration() || time.stopped()) {
+            return Optional.empty();
+        }
+        Optional<KnownBug> own = baseline.find(id)
+                .filter(entry -> !entry.builtin() && entry.reproducer().isPresent());
+        // The settings of a target could keep a shipped reproducer from showing a bug that the build has.
+        TestSpec overrides = own.isPresent()
+                ? target.replayOverrides()
+                : target.replayOverrides().without(TestKey.SET);
+        Replayer.Options options = new Replayer.Options(
+                plugins, schism, overrides, campaignDirectory.path().resolve("reproducers"));
+        return own.or(() -> catalog.find(id)
+                        .filter(bug -> bug.reproducer().isPresent() && !bug.documented() && isCustomBuild(run)))
+                .flatMap(bug -> canaries.lapse(
+                        target.name(),
+                        bug.with("system", target.options().get(TestKey.SYSTEM)),
+                        own.isEmpty(),
+                        options));
+    }
+
+    /** An unmodified release keeps the bugs that are listed for its version. */
+    private boolean isCustomBuild(CampaignRun run) {
+        return run.trustedDirectory()
+                .flatMap(directory -> Json.readFile(
+                        campaignDirectory.path().resolve(directory).resolve("run.json"), RunInfo.class))
+                .filter(info -> !KnownBugs.RELEASE.equals(info.versions().get(KnownBugs.BUILD)))
+                .isPresent();
     }
 
     private boolean needsTrials(CampaignRun run, String id) {

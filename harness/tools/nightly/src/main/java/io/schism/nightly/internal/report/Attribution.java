@@ -30,7 +30,9 @@ public record Attribution(
         /** Only the tested build has the failure. */
         NEW,
         /** The reference has the failure too. */
-        OLD
+        OLD,
+        /** An entry accepts the failure, but the reproducer of that entry passes on the tested build. */
+        LAPSED
     }
 
     public Attribution {

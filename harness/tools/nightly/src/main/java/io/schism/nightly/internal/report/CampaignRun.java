@@ -222,8 +222,8 @@ public record CampaignRun(
 
     /** Returns a copy in which an attribution replaces the one with its id. */
     CampaignRun attributing(Attribution later) {
-        return withAttributions(attributions().stream()
-                .map(own -> own.id().equals(later.id()) ? later : own)
+        return withAttributions(Stream.concat(
+                        attributions().stream().filter(own -> !own.id().equals(later.id())), Stream.of(later))
                 .toList());
     }
 

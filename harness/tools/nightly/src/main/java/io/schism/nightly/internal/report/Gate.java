@@ -29,15 +29,15 @@ public record Gate(Baseline baseline, LocalDate today, double maxUnknown) {
                 run.result(),
                 Classification.of(failures),
                 baseline.decide(run.target(), run.verifiedFaults(), failures, today).stream()
-                        .map(decision -> acceptIfOld(decision, run))
+                        .map(decision -> applyAttribution(decision, run))
                         .toList(),
                 run.failedFast());
     }
 
-    private static Decision acceptIfOld(Decision decision, CampaignRun run) {
+    private static Decision applyAttribution(Decision decision, CampaignRun run) {
         return run.attribution(decision.id())
-                .filter(found -> found.old() && !decision.accepted())
-                .map(found -> new Decision(decision.id(), decision.failure(), true, found.evidence()))
+                .filter(found -> found.origin() == Attribution.Origin.LAPSED || (found.old() && !decision.accepted()))
+                .map(found -> new Decision(decision.id(), decision.failure(), found.old(), found.evidence()))
                 .orElse(decision);
     }
 

@@ -84,4 +84,14 @@ class GateDecisionTest {
         assertThat(List.of(run(1, ""), run(1, "", LEASE), run(1, "no memory", LOST), run(1, "no final read", CRASH)))
                 .noneMatch(gate::retries);
     }
+
+    @Test
+    void lapsedEntryAcceptsNothingEvenIfTheReferenceHasItsBug() {
+        CampaignRun lapsed =
+                run(1, "", LEASE).attributing(new Attribution("lease-bug", Attribution.Origin.LAPSED, "passed"));
+        CampaignRun old = run(2, "", LEASE).attributing(new Attribution("lease-bug", Attribution.Origin.OLD, "known"));
+
+        assertThat(gate.rejects(old)).isFalse();
+        assertThat(Attribution.share(List.of(lapsed, old))).allMatch(gate::rejects);
+    }
 }

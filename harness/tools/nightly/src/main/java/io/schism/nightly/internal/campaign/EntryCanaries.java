@@ -1,0 +1,109 @@
+package io.schism.nightly.internal.campaign;
+
+import io.schism.api.environment.EnvironmentException;
+import io.schism.core.spi.run.Replayer;
+import io.schism.core.spi.run.Replayer.Finding;
+import io.schism.nightly.internal.report.Attribution;
+import io.schism.nightly.internal.report.Attribution.Origin;
+import io.schism.results.spec.KnownBug;
+import io.schism.results.spec.TestKey;
+import io.schism.results.spi.store.RunStoreException;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+
+/**
+ * Plays the reproducer of each entry that accepts a failure, once per target. If it passes, the build no longer has that
+ * bug, so the entry lapses: what it accepted is another bug. Only {@link #stop} is thread-safe.
+ */
+final class EntryCanaries {
+    /** A rate from another machine can be too optimistic, so even the most reliable reproducer must pass this often. */
+    private static final int MIN_PASSES = 5;
+
+    /** The time that a trial may take besides its load. */
+    private static final Duration TRIAL_OVERHEAD = Duration.ofSeconds(15);
+
+    private final BooleanSupplier hasTime;
+    private final Consumer<String> progress;
+    private final Map<List<String>, Optional<Attribution>> results = new HashMap<>();
+    private Duration allowance;
+    private volatile Runnable stopTrial = () -> {};
+
+    /**
+     * Creates the canaries of one campaign.
+     *
+     * @param allowance the time that all trials together may take
+     * @param hasTime whether the campaign can start another trial
+     */
+    EntryCanaries(Duration allowance, BooleanSupplier hasTime, Consumer<String> progress) {
+        this.allowance = allowance;
+        this.hasTime = hasTime;
+        this.progress = progress;
+    }
+
+    /**
+     * Returns the attribution that ends an entry on a target; empty if the entry stays.
+     *
+     * @param bug an entry with a reproducer, which is not trusted to name programs or hosts unless it is {@code shipped}
+     * @param options their overrides select the build of the target
+     */
+    Optional<Attribution> lapse(String target, KnownBug bug, boolean shipped, Replayer.Options options) {
+        return results.computeIfAbsent(List.of(target, bug.id()), first -> {
+            try {
+                return play(bug, shipped, options);
+            } catch (EnvironmentException | RunStoreException | IllegalArgumentException e) {
+                return stays(bug, "unverified: " + e.getMessage());
+            }
+        });
+    }
+
+    private Optional<Attribution> play(KnownBug bug, boolean shipped, Replayer.Options options) {
+        RunReproducer test =
+                RunReproducer.untrusted(bug.reproducer().orElseThrow().without(TestKey.BINARY));
+        if (!shipped) {
+            test.validate(options);
+        }
+        int passes = Math.max(MIN_PASSES, bug.attempts());
+        Duration cost = test.timeLimit().plus(TRIAL_OVERHEAD);
+        if (cost.multipliedBy(passes).compareTo(allowance) > 0) {
+            return stays(bug, "unverified: the budget is too short for " + passes + " runs of its reproducer");
+        }
+
+        progress.accept("playing the reproducer of " + bug.id() + ", to see whether this build still has that bug");
+        Replayer.Recording recording =
+                new KnownBugReplay(bug.with("reproducer", test.test().toMap()), options);
+        stopTrial = recording::stop;
+        int passed = 0;
+        for (int trial = 0; trial < 2 * passes && cost.compareTo(allowance) <= 0 && hasTime.getAsBoolean(); trial++) {
+            allowance = allowance.minus(cost);
+            Finding finding =
+                    recording.play(options.overrides().find(TestKey.BINARY)).finding();
+            if (finding == Finding.FAILED) {
+                return stays(bug, "because its reproducer still fails");
+            }
+            passed += finding == Finding.PASSED ? 1 : 0;
+            if (passed == passes) {
+                String evidence =
+                        "the entry has lapsed: its reproducer passed " + passes + " times, so this is another bug";
+                progress.accept(bug.id() + ": " + evidence);
+                return Optional.of(new Attribution(bug.id(), Origin.LAPSED, evidence));
+            }
+        }
+        return stays(
+                bug, "unverified: its reproducer passed only " + passed + " of the " + passes + " runs that end it");
+    }
+
+    private Optional<Attribution> stays(KnownBug bug, String why) {
+        progress.accept("the entry " + bug.id() + " stays, " + why);
+        return Optional.empty();
+    }
+
+    /** Ends the current trial early. */
+    void stop() {
+        stopTrial.run();
+    }
+}
