@@ -41,9 +41,7 @@ final class MetadataJournal {
     /** A removed directory, or a removed file with its content. */
     private record Removed(
             Path path,
-            Object mode,
-            Object owner,
-            Object group,
+            Map<String, Object> attributes,
             @Nullable Content content) implements Entry {}
 
     /** The open channel keeps the data of a removed file. */
@@ -55,8 +53,13 @@ final class MetadataJournal {
 
     /** Returns the state of a regular file. A file that has not been seen before is entirely durable. */
     Durability durability(Path file) throws IOException {
+        long number = inode(file);
+        Durability known = byInode.get(number);
+        if (known != null) {
+            return known;
+        }
         long size = Files.size(file);
-        return byInode.computeIfAbsent(inode(file), inode -> new Durability(size));
+        return byInode.computeIfAbsent(number, inode -> new Durability(size));
     }
 
     /** Returns whether a regular file was created or resized past this journal, and makes it durable if so. */
@@ -181,11 +184,10 @@ final class MetadataJournal {
             removal.apply();
             return null;
         }
+        Map<String, Object> attributes = Files.readAttributes(path, "unix:mode,uid,gid");
         Removed removed = new Removed(
                 path,
-                Files.getAttribute(path, "unix:mode"),
-                Files.getAttribute(path, "unix:uid"),
-                Files.getAttribute(path, "unix:gid"),
+                attributes,
                 Files.isDirectory(path) ? null : new Content(FileChannel.open(path), durability(path)));
         try {
             removal.apply();
@@ -205,9 +207,9 @@ final class MetadataJournal {
             Files.copy(Channels.newInputStream(content.channel()), path);
             byInode.put(inode(path), content.durability().copy());
         }
-        Files.setAttribute(path, "unix:mode", removed.mode());
-        Files.setAttribute(path, "unix:uid", removed.owner());
-        Files.setAttribute(path, "unix:gid", removed.group());
+        for (Map.Entry<String, Object> attribute : removed.attributes().entrySet()) {
+            Files.setAttribute(path, "unix:" + attribute.getKey(), attribute.getValue());
+        }
     }
 
     private static void release(Entry entry) throws IOException {

@@ -142,6 +142,10 @@ public final class SteppedProcess implements AutoCloseable {
     public void awaitIdle(IntSupplier heldSyncs) throws IOException {
         long start = System.nanoTime();
         long pause = FIRST_POLL_NANOS;
+        if (clockMoved && threads.unchanged()) {
+            threads.interruptPolls();
+            clockMoved = false;
+        }
         while (exitStatus.isEmpty()) {
             boolean idle = clock != null && threads.idle(heldSyncs.getAsInt());
             // Look for a stop last, because a stopped thread seems to be in its last system call.

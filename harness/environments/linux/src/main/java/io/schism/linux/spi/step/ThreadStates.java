@@ -3,18 +3,24 @@ package io.schism.linux.spi.step;
 import java.io.File;
 import java.io.IOException;
 import java.io.RandomAccessFile;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.EnumSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
+import java.util.stream.Collectors;
 
 /**
  * Tells from {@code /proc/PID/task} whether a process is idle. It is if every thread waits for input, for a lock or for
  * time to pass, none is runnable, and none ran during the scan. Not thread-safe.
  *
  * <p>That takes two files per thread. {@code stat} shows a thread that waits for a disk as asleep. {@code syscall} shows
- * a thread that has been woken as still blocked, until its core has handled the wake-up ({@code TASK_WAKING}).
+ * a thread that has been woken as still blocked, until its core has handled the wake-up ({@code TASK_WAKING}). That cannot
+ * happen if the observer shares a single core with the process, and {@code syscall} then suffices.
  */
 final class ThreadStates implements AutoCloseable {
     private static final Set<SystemCall> POLLS =
@@ -29,7 +35,14 @@ final class ThreadStates implements AutoCloseable {
     private final List<Task> threads = new ArrayList<>();
 
     /** Holds the start of a file, which in {@code stat} is the thread's ID, a name of up to 15 bytes, and the state. */
-    private final byte[] buffer = new byte[32];
+    private final ByteBuffer buffer = ByteBuffer.allocateDirect(32);
+
+    private final boolean sharesCore = Tracer.affinity().cardinality() == 1;
+
+    /** The CPU time of the process when it was last found idle without a held sync. */
+    private long idleAt = Long.MIN_VALUE;
+
+    private boolean threadExited;
 
     private static final class Task implements AutoCloseable {
         final int id;
@@ -79,22 +92,31 @@ final class ThreadStates implements AutoCloseable {
     boolean idle(int heldSyncs) throws IOException {
         long before = tracer.cpuNanos();
         int syncs = 0;
-        for (Task thread : threads) {
+        for (int i = 0; i < threads.size(); i++) {
+            Task thread = threads.get(i);
             thread.call = currentCall(thread);
             if (thread.isIn(SYNCS)) {
                 syncs++;
             } else if (!thread.isIn(LOCKS) && !thread.isIn(POLLS) && !thread.isIn(SLEEPS)) {
+                // It is the most likely one to be busy in the next scan too.
+                Collections.swap(threads, 0, i);
                 return false;
             }
         }
         if (syncs > heldSyncs
-                || threads.stream().anyMatch(this::isRunnable)
+                || (!sharesCore && threads.stream().anyMatch(this::isRunnable))
                 || findThreads()
                 || tracer.cpuNanos() != before) {
             return false;
         }
+        idleAt = syncs == 0 ? before : Long.MIN_VALUE;
         // A runtime with green threads notices a blocked system call only when its monitor thread wakes up.
         return syncs == 0 || !interrupt(SLEEPS);
+    }
+
+    /** Returns whether it is certain that no thread has run since the process was last found idle. */
+    boolean unchanged() {
+        return sharesCore && tracer.cpuNanos() == idleAt;
     }
 
     /** Makes the threads of an idle process that wait for input look at the clock again. */
@@ -115,51 +137,60 @@ final class ThreadStates implements AutoCloseable {
             int length = readStart(thread.syscall);
             int number = 0;
             int digits = 0;
-            while (digits < length && Character.isDigit(buffer[digits])) {
-                number = 10 * number + buffer[digits++] - '0';
+            while (digits < length && Character.isDigit(buffer.get(digits))) {
+                number = 10 * number + buffer.get(digits++) - '0';
             }
             return digits == 0 ? NO_CALL : number;
         } catch (IOException exited) {
-            return SystemCall.FUTEX.number(); // findThreads() notices that it is gone
+            threadExited = true;
+            return SystemCall.FUTEX.number();
         }
     }
 
     /** Parses {@code TID (NAME) STATE} from {@code stat}. The name may itself contain parentheses. */
     private boolean isRunnable(Task thread) {
         try {
-            String start = new String(buffer, 0, Math.max(0, readStart(thread.stat)), StandardCharsets.ISO_8859_1);
+            var unused = readStart(thread.stat);
+            String start = StandardCharsets.ISO_8859_1.decode(buffer.flip()).toString();
             return start.startsWith(") R", start.lastIndexOf(')'));
         } catch (IOException exited) {
-            return false; // findThreads() notices that it is gone
+            threadExited = true;
+            return false;
         }
     }
 
     private int readStart(RandomAccessFile file) throws IOException {
-        file.seek(0);
-        return file.read(buffer);
+        return file.getChannel().read(buffer.clear(), 0);
     }
 
     /** Updates the list of threads, and returns whether it has changed. */
     private boolean findThreads() throws IOException {
-        String[] ids = tasks.list();
-        if (ids == null) {
+        try {
+            // The directory has a link for each thread, and two more.
+            if (!threadExited && (Integer) Files.getAttribute(tasks.toPath(), "unix:nlink") == threads.size() + 2) {
+                return false;
+            }
+        } catch (IOException exited) {
             return true;
         }
-        boolean same = ids.length == threads.size();
-        for (int i = 0; same && i < ids.length; i++) {
-            same = Integer.parseInt(ids[i]) == threads.get(i).id;
-        }
-        if (!same) {
-            close();
-            for (String id : ids) {
-                try {
-                    threads.add(new Task(new File(tasks, id)));
-                } catch (IOException e) {
-                    return true; // the thread has just exited
-                }
+        Set<Integer> known = ids();
+        close();
+        for (String id : Objects.requireNonNullElse(tasks.list(), new String[0])) {
+            try {
+                threads.add(new Task(new File(tasks, id)));
+            } catch (IOException e) {
+                return true; // the thread has just exited
             }
         }
-        return !same;
+        threadExited = false;
+        if (known.equals(ids())) {
+            threads.forEach(thread -> thread.call = currentCall(thread));
+        }
+        return threads.isEmpty() || !known.equals(ids());
+    }
+
+    private Set<Integer> ids() {
+        return threads.stream().map(thread -> thread.id).collect(Collectors.toSet());
     }
 
     @Override

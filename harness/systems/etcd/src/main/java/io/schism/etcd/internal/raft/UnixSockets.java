@@ -61,8 +61,9 @@ final class UnixSockets implements AutoCloseable {
         return Optional.of(connection);
     }
 
-    /** Handles all pending input, and returns whether a node may have been woken since the last call. */
+    /** Handles all pending input, and returns whether that may have woken a node. */
     boolean poll() throws IOException {
+        mayHaveWoken = false;
         while (selector.selectNow() > 0) {
             List<SelectionKey> ready = List.copyOf(selector.selectedKeys());
             selector.selectedKeys().clear();
@@ -75,9 +76,7 @@ final class UnixSockets implements AutoCloseable {
                 }
             }
         }
-        boolean result = mayHaveWoken;
-        mayHaveWoken = false;
-        return result;
+        return mayHaveWoken;
     }
 
     private void accept(Listener listener) throws IOException {

@@ -6,8 +6,11 @@ import io.schism.explore.internal.schedule.StepKind;
 import io.schism.nemesis.control.Node;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.Comparator;
+import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
@@ -15,11 +18,13 @@ import java.util.Set;
 public final class HeldMessages {
     private final List<Held> waiting = new ArrayList<>();
 
-    /** The waiting messages and the discarded ones. A schedule records no discard, so its steps count both. */
-    private final List<Held> undelivered = new ArrayList<>();
+    /** The waiting and the discarded messages, by kind and link. A schedule records no discard, so its steps count both. */
+    private final Map<Route, List<Held>> undelivered = new HashMap<>();
 
     private final Set<List<Node>> cut = new LinkedHashSet<>();
-    private long count;
+    private int count;
+
+    private record Route(String kind, List<Node> link) {}
 
     /**
      * A waiting message.
@@ -27,7 +32,7 @@ public final class HeldMessages {
      * @param id counts the messages of the episode
      * @param sentTime the time of its event in the trace
      */
-    public record Held(long id, Message message, long sentTime) {}
+    public record Held(int id, Message message, long sentTime) {}
 
     /** Returns a view of the waiting messages, in the order in which they were sent. */
     public List<Held> all() {
@@ -37,23 +42,21 @@ public final class HeldMessages {
     /** Returns the step that delivers a waiting message. */
     public ScheduleStep stepFor(Held held) {
         Message message = held.message();
-        ScheduleStep newest =
-                new ScheduleStep(StepKind.DELIVER, List.of(message.from(), message.to()), message.kind(), 0);
-        long newer =
-                like(newest).stream().filter(other -> other.id() > held.id()).count();
-        return new ScheduleStep(StepKind.DELIVER, newest.nodes(), message.kind(), (int) newer);
+        List<Node> link = List.of(message.from(), message.to());
+        List<Held> similar = on(message.kind(), link);
+        return new ScheduleStep(StepKind.DELIVER, link, message.kind(), similar.size() - 1 - indexOf(held, similar));
     }
 
     /** Returns the undelivered messages of the kind and link that a delivery names, oldest first. */
     public List<Held> like(ScheduleStep delivery) {
-        return undelivered.stream().filter(held -> matches(delivery, held)).toList();
+        return List.copyOf(on(delivery.argument(), delivery.nodes()));
     }
 
     void add(Message message, long sentTime) {
         Held held = new Held(count++, message, sentTime);
         if (!isCut(held)) {
             waiting.add(held);
-            undelivered.add(held);
+            on(message.kind(), List.of(message.from(), message.to())).add(held);
         }
     }
 
@@ -66,7 +69,7 @@ public final class HeldMessages {
     boolean cut(List<Node> link) {
         boolean changed = cut.add(link);
         waiting.removeIf(this::isCut);
-        undelivered.removeIf(this::isCut);
+        undelivered.keySet().removeIf(route -> route.link().equals(link));
         return changed;
     }
 
@@ -87,18 +90,18 @@ public final class HeldMessages {
     /** Removes and returns the message that a step names. */
     Optional<Held> take(ScheduleStep delivery) {
         Optional<Held> held = discard(delivery);
-        held.ifPresent(undelivered::remove);
+        held.ifPresent(taken -> remove(taken, on(delivery.argument(), delivery.nodes())));
         return held;
     }
 
     /** Like {@link #take}, for a message that cannot be delivered. The steps for the others stay the same. */
     Optional<Held> discard(ScheduleStep delivery) {
-        List<Held> candidates = like(delivery);
+        List<Held> candidates = on(delivery.argument(), delivery.nodes());
         if (delivery.newer() >= candidates.size()) {
             return Optional.empty();
         }
         Held held = candidates.get(candidates.size() - 1 - delivery.newer());
-        waiting.remove(held);
+        remove(held, waiting);
         return Optional.of(held);
     }
 
@@ -107,10 +110,18 @@ public final class HeldMessages {
         undelivered.clear();
     }
 
-    private static boolean matches(ScheduleStep delivery, Held held) {
-        Message message = held.message();
-        return message.kind().equals(delivery.argument())
-                && message.from().equals(delivery.nodes().get(0))
-                && message.to().equals(delivery.nodes().get(1));
+    private List<Held> on(String kind, List<Node> link) {
+        return undelivered.computeIfAbsent(new Route(kind, link), first -> new ArrayList<>());
+    }
+
+    private static void remove(Held held, List<Held> ordered) {
+        int index = indexOf(held, ordered);
+        if (index >= 0) {
+            ordered.remove(index);
+        }
+    }
+
+    private static int indexOf(Held held, List<Held> ordered) {
+        return Collections.binarySearch(ordered, held, Comparator.comparingInt(Held::id));
     }
 }

@@ -13,8 +13,8 @@ import java.util.Map;
  * #renew} is thread-safe.
  */
 final class NodeLoaders implements AutoCloseable {
-    /** Warming up a loader costs about as much as ten episodes. */
-    private static final int EPISODES_PER_LOADER = 250;
+    /** Warming up a loader costs about as much as a hundred episodes. */
+    private static final int EPISODES_PER_LOADER = 2_000;
 
     /** The loaders that episodes share, by node class and class path. */
     private final Map<List<Object>, RewritingLoader> warm = new HashMap<>();

@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 
 /** Selects the exceptions that a node of a stalled cluster has logged, which often name the cause. */
 final class StallLog {
@@ -32,7 +33,11 @@ final class StallLog {
     }
 
     private static void collect(String log, boolean duringHeal, Map<String, LoggedError> latest) {
-        for (Matcher exception = EXCEPTION.matcher(log); exception.find(); ) {
+        // A stalled node can log megabytes, on which the pattern alone is slow.
+        String candidates = log.lines()
+                .filter(line -> line.contains("Exception: ") || line.contains("Error: "))
+                .collect(Collectors.joining("\n"));
+        for (Matcher exception = EXCEPTION.matcher(candidates); exception.find(); ) {
             String kind = exception.group().replaceAll("\\w*\\d\\w*", "");
             latest.remove(kind);
             latest.put(kind, new LoggedError(CrashReport.printable(exception.group()), duringHeal));

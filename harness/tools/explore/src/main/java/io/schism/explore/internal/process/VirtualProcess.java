@@ -77,6 +77,7 @@ public final class VirtualProcess implements ControlledProcess {
             new PriorityQueue<>(Comparator.comparingLong(Alarm::time).thenComparingLong(Alarm::number));
     private final IdentityHashMap<Object, Object> attachments = new IdentityHashMap<>();
     private final List<AutoCloseable> resources = new ArrayList<>();
+    private final Map<String, Thread> spawned = new HashMap<>();
     private final Thread engine = Thread.currentThread();
     private @Nullable Object node;
     private int turns;
@@ -119,8 +120,13 @@ public final class VirtualProcess implements ControlledProcess {
 
     /** Adds a thread, which runs in the next {@link #awaitIdle}. */
     public void spawn(String name, Task task) {
-        Thread identity = new Thread(name);
-        identity.setContextClassLoader(loader);
+        // Creating a Thread walks the caller's stack, so one that has ended is reused, as in a pool.
+        Thread identity = spawned.get(name);
+        if (identity == null || threads.containsKey(identity)) {
+            identity = new Thread(name);
+            identity.setContextClassLoader(loader);
+            spawned.put(name, identity);
+        }
         start(identity, task);
     }
 

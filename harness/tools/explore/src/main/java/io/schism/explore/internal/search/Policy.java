@@ -248,14 +248,16 @@ abstract sealed class Policy permits SingleSteps, Rounds {
         if (chance(staleResponses)) {
             Set<String> awaited = all.stream()
                     .filter(held -> held.id() > newest)
-                    .map(held -> held.message().kind() + "-response")
+                    .map(held -> held.message().kind())
+                    .filter(kind -> !kind.endsWith("-response"))
+                    .map(kind -> kind + "-response")
                     .collect(Collectors.toSet());
-            do {
+            for (boolean more = !awaited.isEmpty(); more; more = chance(0.7)) {
                 deliverAny(held -> held.id() <= newest
+                        && awaited.contains(held.message().kind())
                         && held.message().to().equals(actor)
-                        && network.isLate(held)
-                        && awaited.contains(held.message().kind()));
-            } while (chance(0.7));
+                        && network.isLate(held));
+            }
         }
     }
 

@@ -6,12 +6,11 @@ import io.schism.explore.internal.schedule.ClusterShape;
 import io.schism.explore.internal.schedule.ScheduleStep;
 import io.schism.nemesis.control.Node;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.function.BiPredicate;
 import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
@@ -32,22 +31,28 @@ final class RandomNetwork {
     private final HeldMessages messages;
     private final RandomGenerator random;
     private final Map<String, Double> delayRates = new HashMap<>();
-    private final Set<Long> delayed = new HashSet<>();
-    private final Set<Channel> blocked = new HashSet<>();
-
-    /** A directed link. Appends count apart, because they often have their own connection. */
-    private record Channel(Node from, Node to, boolean appends) {
-        static Channel of(Held held) {
-            return new Channel(
-                    held.message().from(),
-                    held.message().to(),
-                    held.message().kind().equals("append"));
-        }
-    }
+    private final BitSet delayed = new BitSet();
+    private final BitSet blocked = new BitSet();
 
     RandomNetwork(HeldMessages messages, RandomGenerator random) {
         this.messages = messages;
         this.random = random;
+    }
+
+    /** Numbers the directed links. Appends count apart, because they often have their own connection. */
+    private static int channel(Node from, Node to, boolean appends) {
+        return 2 * (index(from) * NODES.size() + index(to)) + (appends ? 1 : 0);
+    }
+
+    private static int channel(Held held) {
+        return channel(
+                held.message().from(),
+                held.message().to(),
+                held.message().kind().equals("append"));
+    }
+
+    private static int index(Node node) {
+        return node.name().charAt(1) - '1';
     }
 
     /** Replaces the partition. The predicate is asked once for each channel of a link. */
@@ -57,7 +62,7 @@ final class RandomNetwork {
             for (Node to : NODES) {
                 for (boolean appends : List.of(true, false)) {
                     if (link.test(from, to)) {
-                        blocked.add(new Channel(from, to, appends));
+                        blocked.set(channel(from, to, appends));
                     }
                 }
             }
@@ -67,26 +72,26 @@ final class RandomNetwork {
     /** Replaces the partition with one in which a node gets no entries, but all other messages. */
     void blockAppendsTo(Node node) {
         blocked.clear();
-        NODES.forEach(from -> blocked.add(new Channel(from, node, true)));
+        NODES.forEach(from -> blocked.set(channel(from, node, true)));
     }
 
     boolean connects(Node one, Node other) {
-        return !blocked.contains(new Channel(one, other, false)) && !blocked.contains(new Channel(other, one, false));
+        return !blocked.get(channel(one, other, false)) && !blocked.get(channel(other, one, false));
     }
 
     /** Delays most of what waits on blocked links, as when their connections are reset. */
     void resetBlockedLinks() {
-        Map<Channel, Boolean> reset = new HashMap<>();
+        Map<Integer, Boolean> reset = new HashMap<>();
         for (Held held : messages.all()) {
-            Channel channel = Channel.of(held);
-            if (blocked.contains(channel) && reset.computeIfAbsent(channel, first -> random.nextDouble() < 0.7)) {
-                delayed.add(held.id());
+            int channel = channel(held);
+            if (blocked.get(channel) && reset.computeIfAbsent(channel, first -> random.nextDouble() < 0.7)) {
+                delayed.set(held.id());
             }
         }
     }
 
     void delayAll() {
-        messages.all().forEach(held -> delayed.add(held.id()));
+        messages.all().forEach(held -> delayed.set(held.id()));
     }
 
     /** Delays a message at the rate of its kind, and returns whether it did. */
@@ -95,15 +100,20 @@ final class RandomNetwork {
             double[] rates = kind.contains("vote") || kind.startsWith("append") ? LOW_DELAY_RATES : DELAY_RATES;
             return rates[random.nextInt(rates.length)];
         });
-        return random.nextDouble() < rate && delayed.add(held.id());
+        boolean delays = random.nextDouble() < rate && !delayed.get(held.id());
+        if (delays) {
+            delayed.set(held.id());
+        }
+        return delays;
     }
 
     /** Returns the oldest message of each open channel that is on time. */
     List<Held> deliverable() {
-        Set<Channel> seen = new HashSet<>(blocked);
+        BitSet seen = (BitSet) blocked.clone();
         List<Held> heads = new ArrayList<>();
         for (Held held : messages.all()) {
-            if (!delayed.contains(held.id()) && seen.add(Channel.of(held))) {
+            if (!delayed.get(held.id()) && !seen.get(channel(held))) {
+                seen.set(channel(held));
                 heads.add(held);
             }
         }
@@ -117,7 +127,7 @@ final class RandomNetwork {
     }
 
     boolean isLate(Held held) {
-        return delayed.contains(held.id()) || blocked.contains(Channel.of(held));
+        return delayed.get(held.id()) || blocked.get(channel(held));
     }
 
     /** Draws a waiting message. All kinds are equally likely, and within a kind the newer messages are preferred. */
