@@ -11,7 +11,6 @@ import io.schism.results.Incident;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -20,7 +19,7 @@ final class NodeThreads {
     private final SteppedCluster cluster;
 
     /** See {@link Stepper#parkWhere}. */
-    @Nullable Predicate<String> chooser;
+    Preemption.@Nullable Chooser chooser;
 
     NodeThreads(SteppedCluster cluster) {
         this.cluster = cluster;

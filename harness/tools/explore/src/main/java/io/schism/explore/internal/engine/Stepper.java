@@ -10,6 +10,7 @@ import io.schism.checkers.spi.Formats;
 import io.schism.checkers.spi.raft.ProtocolMode;
 import io.schism.checkers.spi.raft.ProtocolReport;
 import io.schism.checkers.spi.raft.RaftChecker;
+import io.schism.explore.internal.process.Preemption;
 import io.schism.explore.internal.schedule.ClusterShape;
 import io.schism.explore.internal.schedule.ScheduleFile.Line;
 import io.schism.explore.internal.schedule.ScheduleStep;
@@ -27,7 +28,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CancellationException;
 import java.util.function.BooleanSupplier;
-import java.util.function.Predicate;
 
 /**
  * Runs one episode: sets up a new cluster, and then applies the steps that a {@link Script} chooses. All calls must come
@@ -271,7 +271,7 @@ public final class Stepper {
      * From now on, parks a thread of a Java node whenever a chooser accepts its site. The schedule then gets the {@code park}
      * step that has the same effect.
      */
-    public void parkWhere(Predicate<String> chooser) {
+    public void parkWhere(Preemption.Chooser chooser) {
         cluster.threads.chooser = chooser;
     }
 

@@ -41,6 +41,7 @@ public final class LockCalls {
                 && strand != null
                 && (lock instanceof ReentrantLock || lock instanceof ReadLock || lock instanceof WriteLock)) {
             strand.locks.add(lock);
+            strand.process.preemption.acquired(strand, lock);
         }
         return locked;
     }
@@ -64,7 +65,7 @@ public final class LockCalls {
         Strand strand = Strand.current();
         if (strand != null) {
             strand.locks.remove(lock);
-            strand.accessed = true;
+            strand.lastAccess = Preemption.WRITE;
         }
     }
 

@@ -3,9 +3,11 @@ package io.schism.explore.internal.process;
 import java.lang.StackWalker.StackFrame;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.IdentityHashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
@@ -16,6 +18,14 @@ import org.jspecify.annotations.Nullable;
  * across steps. Used only by whoever has the turn.
  */
 public final class Preemption {
+    /** A race needs a write, and reads are far more frequent, so the sites next to a write weigh more. */
+    static final double WRITE = 1;
+
+    private static final double READ = 0.15;
+
+    /** Under a lock that other threads use too, most of them would only wait. */
+    private static final double UNDER_LOCK = 0.2;
+
     private static final int MAX_CHOSEN = 2;
 
     /** A high count would not survive shrinking. */
@@ -32,7 +42,16 @@ public final class Preemption {
     private final Map<String, Integer> arrivalsInStep = new HashMap<>();
     private final Map<Strand, String> parked = new LinkedHashMap<>();
     private final List<Stop> stops = new ArrayList<>();
-    private @Nullable Predicate<String> chooser;
+    private @Nullable Chooser chooser;
+
+    /** The only thread that has acquired each monitor or lock; empty once there are two. */
+    private final IdentityHashMap<Object, Optional<Thread>> owners = new IdentityHashMap<>();
+
+    /** Decides where threads park although no site is armed. */
+    public interface Chooser {
+        /** Returns whether a thread parks. The weight, from 0 to 1, estimates how likely a race is at this arrival. */
+        boolean parksAt(String site, double weight);
+    }
 
     /**
      * A strand has been parked.
@@ -50,7 +69,7 @@ public final class Preemption {
     }
 
     /** Begins a step, in which a strand also parks at any site that the chooser accepts. */
-    public void beginStep(@Nullable Predicate<String> newChooser) {
+    public void beginStep(@Nullable Chooser newChooser) {
         chooser = newChooser;
         arrivalsInStep.clear();
     }
@@ -67,6 +86,14 @@ public final class Preemption {
         return List.copyOf(parked.values());
     }
 
+    /** Forgets the objects of a disposed process. */
+    void clear() {
+        chooser = null;
+        armed.clear();
+        parked.clear();
+        owners.clear();
+    }
+
     /** Returns the stops since the last call. */
     public List<Stop> takeStops() {
         List<Stop> taken = List.copyOf(stops);
@@ -74,13 +101,14 @@ public final class Preemption {
         return taken;
     }
 
-    /** Precedes each use of a monitor, lock, volatile field, atomic variable, future, queue or map in the library. */
-    public static void beforeAccess(String site) {
-        Strand strand = Strand.current();
-        if (strand != null) {
-            strand.process.preemption.arrive(strand, site, true);
-            strand.accessed = true;
-        }
+    /** Precedes each read of a volatile field, atomic variable, future, queue or map in the library. */
+    public static void beforeRead(String site) {
+        before(site, READ);
+    }
+
+    /** Precedes each change of these, and each use of a monitor or lock. */
+    public static void beforeWrite(String site) {
+        before(site, WRITE);
     }
 
     /**
@@ -88,21 +116,48 @@ public final class Preemption {
      * follows tells those places apart. Further calls before the next access are equivalent to it, and are never chosen.
      */
     public static void beforeCall(String site) {
+        before(site, 0);
+    }
+
+    private static void before(String site, double access) {
         Strand strand = Strand.current();
         if (strand != null) {
-            strand.process.preemption.arrive(strand, site, strand.accessed);
-            strand.accessed = false;
+            strand.process.preemption.arrive(strand, site, Math.max(access, strand.lastAccess));
+            strand.lastAccess = access;
         }
     }
 
-    private void arrive(Strand strand, String site, boolean distinct) {
+    /** Notes that a strand has acquired a monitor or a lock. */
+    void acquired(Strand strand, Object lock) {
+        if (chooser != null) {
+            owners.merge(
+                    lock,
+                    Optional.of(strand.identity),
+                    (first, latest) -> first.equals(latest) ? first : Optional.empty());
+        }
+    }
+
+    private boolean anyShared(List<?> locks) {
+        for (Object lock : locks) {
+            if (Optional.empty().equals(owners.get(lock))) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private void arrive(Strand strand, String site, double weight) {
         if (!armed.isEmpty() && armed.containsKey(site)) {
             if (armed.merge(site, -1, Integer::sum) < 0) {
                 park(strand, site, OptionalInt.empty());
             }
         } else if (chooser != null && parked.size() < MAX_CHOSEN) {
             int earlier = arrivalsInStep.merge(site, 1, Integer::sum) - 1;
-            if (distinct && earlier <= MAX_CHOSEN_SKIP && chooser.test(site) && !parked.containsValue(site)) {
+            if (weight > 0
+                    && earlier <= MAX_CHOSEN_SKIP
+                    && chooser.parksAt(
+                            site, anyShared(strand.monitors) || anyShared(strand.locks) ? weight * UNDER_LOCK : weight)
+                    && !parked.containsValue(site)) {
                 park(strand, site, OptionalInt.of(earlier));
             }
         }

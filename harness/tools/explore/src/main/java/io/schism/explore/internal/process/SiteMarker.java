@@ -21,6 +21,8 @@ final class SiteMarker {
     private static final String PREEMPTION = Type.getInternalName(Preemption.class);
     private static final Pattern SHARED_TYPES = Pattern.compile(
             "java/util/concurrent/(?!TimeUnit|ThreadLocalRandom|\\w*Exception).*|java/util/\\w*(Map|Queue|Deque)|java/lang/Thread");
+    private static final Pattern READS = Pattern.compile(
+            "get(?!And).*|is.*|contains.*|peek.*|(first|last|floor|ceiling).*|size|values|keySet|entrySet|forEach|stream|iterator|readLock|writeLock");
     private static final Set<String> MONITOR_METHODS = Set.of("wait", "notify", "notifyAll");
 
     private final String simpleName;
@@ -63,7 +65,7 @@ final class SiteMarker {
         @Override
         public void visitInsn(int opcode) {
             if (opcode == Opcodes.MONITORENTER) {
-                site("beforeAccess", "synchronized");
+                site("beforeWrite", "synchronized");
             }
             super.visitInsn(opcode);
         }
@@ -71,7 +73,7 @@ final class SiteMarker {
         @Override
         public void visitFieldInsn(int opcode, String owner, String name, String descriptor) {
             if (!method.equals("<init>") && preempted.test(owner) && isVolatile.test(owner, name)) {
-                site("beforeAccess", name);
+                site(opcode == Opcodes.PUTFIELD || opcode == Opcodes.PUTSTATIC ? "beforeWrite" : "beforeRead", name);
             }
             super.visitFieldInsn(opcode, owner, name, descriptor);
         }
@@ -80,7 +82,7 @@ final class SiteMarker {
         public void visitMethodInsn(int opcode, String owner, String name, String descriptor, boolean isInterface) {
             boolean hasReceiver = opcode == Opcodes.INVOKEVIRTUAL || opcode == Opcodes.INVOKEINTERFACE;
             if (hasReceiver && (SHARED_TYPES.matcher(owner).matches() || MONITOR_METHODS.contains(name))) {
-                site("beforeAccess", name);
+                site(READS.matcher(name).matches() ? "beforeRead" : "beforeWrite", name);
             } else if (preempted.test(owner) && !name.equals("<init>") && !name.startsWith("access$")) {
                 site("beforeCall", name);
             }

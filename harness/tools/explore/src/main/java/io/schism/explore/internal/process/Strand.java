@@ -39,8 +39,8 @@ final class Strand {
     /** Accepts the holders of the monitor or lock that it waits for without a timeout. */
     @Nullable Predicate<Strand> blockedBy;
 
-    /** Whether it has used shared state since its last site; see {@link Preemption#beforeCall}. */
-    boolean accessed = true;
+    /** The weight of its access to shared state since its last site, or 0; see {@link Preemption#beforeCall}. */
+    double lastAccess = Preemption.WRITE;
 
     boolean notified;
     boolean interrupted;
@@ -201,7 +201,7 @@ final class Strand {
         clockReads = 0;
         iterations = 0;
         draws = 0;
-        accessed = true;
+        lastAccess = Preemption.WRITE;
         int holder = monitors.isEmpty() ? 0 : 1;
         process.monitorHolders += holder;
         if (unwindings < MAX_UNWINDINGS) {

@@ -146,6 +146,7 @@ public final class ThreadCalls {
                 awaitMonitor(strand, monitor);
             }
             strand.monitors.add(monitor);
+            strand.process.preemption.acquired(strand, monitor);
         }
     }
 
@@ -154,7 +155,7 @@ public final class ThreadCalls {
         Strand strand = Strand.current();
         if (strand != null) {
             strand.monitors.remove(strand.monitors.size() - 1);
-            strand.accessed = true;
+            strand.lastAccess = Preemption.WRITE;
         }
     }
 

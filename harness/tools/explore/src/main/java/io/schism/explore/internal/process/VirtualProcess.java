@@ -315,8 +315,7 @@ public final class VirtualProcess implements ControlledProcess {
         kill();
         if (!busy) {
             state = State.UNWINDING;
-            preemption.beginStep(null);
-            var unused = preemption.resume("");
+            preemption.clear();
             runStrands();
             kill();
             // A static field of the library may still refer to this process.

@@ -35,14 +35,14 @@ final class RandomPreemption {
     RandomPreemption(Policy policy, Stepper cluster, Set<ExtraSteps> extras) {
         this.policy = policy;
         this.cluster = cluster;
-        double rate = extras.contains(ExtraSteps.PREEMPTION) ? policy.oneOf(0, 0.003, 0.01) : 0;
+        double rate = extras.contains(ExtraSteps.PREEMPTION) ? policy.oneOf(0, 0.03, 0.1) : 0;
         if (rate > 0) {
             long seed = policy.random.nextLong();
-            cluster.parkWhere(site -> {
+            cluster.parkWhere((site, weight) -> {
                 // No sequence of random numbers, which any visit during the initialization of a class would shift.
                 int visit = visits.merge(site, 1, Integer::sum);
                 return new SplittableRandom(seed + ((long) site.hashCode() << Integer.SIZE) + visit).nextDouble()
-                        < rate * FREQUENT / (FREQUENT + visit);
+                        < rate * weight * FREQUENT / (FREQUENT + visit);
             });
         }
     }
