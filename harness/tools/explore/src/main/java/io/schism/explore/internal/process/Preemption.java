@@ -147,6 +147,9 @@ public final class Preemption {
     }
 
     private void arrive(Strand strand, String site, double weight) {
+        if (!parked.isEmpty()) {
+            strand.passedSite();
+        }
         if (!armed.isEmpty() && armed.containsKey(site)) {
             if (armed.merge(site, -1, Integer::sum) < 0) {
                 park(strand, site, OptionalInt.empty());

@@ -21,6 +21,8 @@ final class Strand {
     /** How far such a strand runs in each later step, in which it can notice that its wait is over. */
     private static final int ITERATIONS_PER_STEP = 10_000;
 
+    private static final int ITERATIONS_PER_SITE = 50;
+
     /** A strand that survives this many errors, as by a {@code continue} in a finally block, is left blocked. */
     private static final int MAX_UNWINDINGS = 1_000;
 
@@ -162,6 +164,11 @@ final class Strand {
             awaitInput();
             iterations = MAX_ITERATIONS - ITERATIONS_PER_STEP;
         }
+    }
+
+    /** Ends a busy wait sooner. It may be one for a parked strand, with far more work in each iteration. */
+    void passedSite() {
+        iterations += ITERATIONS_PER_SITE;
     }
 
     /** Blocks a strand that spins until the next step. */

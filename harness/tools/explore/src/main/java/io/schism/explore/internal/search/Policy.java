@@ -201,7 +201,7 @@ abstract sealed class Policy permits SingleSteps, Rounds {
         deliverAny(held -> held.message().to().equals(receiver) && network.isLate(held));
     }
 
-    final void deliverAny(Predicate<Held> eligible) throws IOException {
+    private void deliverAny(Predicate<Held> eligible) throws IOException {
         Optional<Held> drawn = network.draw(eligible);
         if (drawn.isPresent()) {
             var unused = deliver(drawn.get());

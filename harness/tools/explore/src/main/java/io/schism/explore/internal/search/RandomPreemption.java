@@ -1,5 +1,6 @@
 package io.schism.explore.internal.search;
 
+import io.schism.explore.internal.engine.HeldMessages.Held;
 import io.schism.explore.internal.engine.SteppedNode;
 import io.schism.explore.internal.engine.Stepper;
 import io.schism.explore.internal.schedule.ScheduleStep;
@@ -9,6 +10,7 @@ import java.io.IOException;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.SplittableRandom;
 
@@ -23,6 +25,9 @@ final class RandomPreemption {
     /** After this many visits, the probability has halved. */
     private static final int FREQUENT = 2;
 
+    private static final List<StepKind> PROMPTS =
+            List.of(StepKind.TIMEOUT, StepKind.TIMEOUT, StepKind.WRITE, StepKind.READ, StepKind.TICK);
+
     private final Policy policy;
     private final Stepper cluster;
     private final Map<String, Integer> visits = new HashMap<>();
@@ -31,6 +36,7 @@ final class RandomPreemption {
     private final Map<ScheduleStep, Double> releases = new HashMap<>();
 
     private final Map<Node, SteppedNode.RaftState> states = new HashMap<>();
+    private boolean provoking;
 
     RandomPreemption(Policy policy, Stepper cluster, Set<ExtraSteps> extras) {
         this.policy = policy;
@@ -50,10 +56,12 @@ final class RandomPreemption {
     /** Reacts to a step in which a node got an input. */
     void after(Node actor) throws IOException {
         for (SteppedNode node : cluster.running()) {
-            if (node.name().equals(actor)) {
+            if (!provoking && node.name().equals(actor)) {
                 boolean changed = !node.state().equals(states.put(actor, node.state()));
                 for (String site : node.parked()) {
-                    decide(node, ScheduleStep.of(StepKind.UNPARK, actor).with(site), changed);
+                    if (node.parked().contains(site)) {
+                        decide(node, ScheduleStep.of(StepKind.UNPARK, actor).with(site), changed);
+                    }
                 }
             }
         }
@@ -63,8 +71,9 @@ final class RandomPreemption {
         Double release = releases.get(unpark);
         if (release == null && policy.chance(0.8)) {
             releases.put(unpark, policy.oneOf(0.6, 0.25, 0.08));
-            if (policy.chance(0.6)) {
+            if (policy.chance(0.5)) {
                 provoke(node);
+                after(node.name());
             }
         } else if (release == null || policy.chance(release) || (stateChanged && policy.chance(0.5))) {
             // Even a thread that continues at once has let all others go first.
@@ -73,19 +82,30 @@ final class RandomPreemption {
         }
     }
 
+    /** Prompts the node or a peer a few times, and hands the node what that peer sent last. */
     private void provoke(SteppedNode node) throws IOException {
-        SteppedNode peer = policy.anyNode(1, other -> !other.equals(node));
-        switch (policy.random.nextInt(4)) {
-            case 0 -> policy.deliverAny(held -> held.message().to().equals(node.name()));
-            case 1 -> policy.act(policy.drawKind(), node.name());
-            case 2 -> {
-                policy.expireLeaderFor(peer);
-                policy.act(StepKind.TIMEOUT, peer.name());
-            }
-            default ->
-                policy.act(
-                        policy.anyOf(List.of(StepKind.WRITE, StepKind.READ, StepKind.TICK)),
-                        policy.anyNode(1, SteppedNode::leads).name());
+        StepKind kind = policy.chance(0.4) ? policy.drawKind() : policy.anyOf(PROMPTS);
+        SteppedNode source = policy.chance(0.25)
+                ? node
+                : policy.anyNode(
+                        1,
+                        kind == StepKind.TIMEOUT
+                                ? peer -> !peer.equals(node) && !node.seemsAheadOf(peer)
+                                : SteppedNode::leads);
+        provoking = true;
+        if (kind == StepKind.TIMEOUT) {
+            policy.expireLeaderFor(source);
         }
+        do {
+            policy.act(kind, source.name());
+            Optional<Held> newest = cluster.messages().all().stream()
+                    .filter(held -> held.message().to().equals(node.name())
+                            && (source.equals(node) || held.message().from().equals(source.name())))
+                    .reduce((older, newer) -> newer);
+            if (newest.isPresent()) {
+                var unused = policy.deliver(newest.get());
+            }
+        } while (policy.chance(0.4));
+        provoking = false;
     }
 }
