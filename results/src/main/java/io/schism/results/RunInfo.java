@@ -121,6 +121,11 @@ public record RunInfo(
                 : all;
     }
 
+    /** Returns whether the test lists its faults itself, so that only its file describes it completely. */
+    public boolean hasInlinePlan() {
+        return TestFile.NAME.equals(configuration.get(TestKey.PLAN.name()));
+    }
+
     /** Returns a copy with the given end time. */
     public RunInfo endedAt(Instant end) {
         return new RunInfo(

@@ -153,4 +153,13 @@ public final class Formats {
         }
         return amount == 0 ? "0" : amount + UNITS.get(unit);
     }
+
+    /** Escapes one line of text for XML or HTML. Replaces the characters that XML forbids, which a system may return. */
+    public static String xml(String text) {
+        return text.replace("&", "&amp;")
+                .replace("<", "&lt;")
+                .replace(">", "&gt;")
+                .replace("\"", "&quot;")
+                .replaceAll("\\p{C}", "?");
+    }
 }

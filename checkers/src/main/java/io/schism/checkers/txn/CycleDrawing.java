@@ -97,7 +97,7 @@ final class CycleDrawing {
         svg.append("<svg xmlns=\"http://www.w3.org/2000/svg\" width=\"").append(total);
         svg.append("\" height=\"").append(height).append("\" viewBox=\"0 0 ").append(total);
         svg.append(' ').append(height).append("\" role=\"img\" font-family=\"ui-monospace, Menlo, monospace\" ");
-        svg.append("font-size=\"12\">\n<title>").append(escape(title)).append("</title>\n");
+        svg.append("font-size=\"12\">\n<title>").append(Formats.xml(title)).append("</title>\n");
         dark();
         svg.append("<rect width=\"100%\" height=\"100%\" fill=\"#ffffff\"/>\n");
         marker();
@@ -166,7 +166,7 @@ final class CycleDrawing {
                     .append("\" width=\"");
             svg.append(round(chip)).append("\" height=\"22\" rx=\"4\" fill=\"").append(read ? "#ddf4ff" : "#fff1d6");
             svg.append("\" stroke=\"").append(read ? "#54aeff" : "#d4a72c").append("\">");
-            svg.append("<title>").append(escape(microOperation)).append("</title></rect>\n");
+            svg.append("<title>").append(Formats.xml(microOperation)).append("</title></rect>\n");
             text(x + 7, y + 43, "#1f2328", "", truncate(microOperation));
             x += chip + 8;
         }
@@ -219,7 +219,11 @@ final class CycleDrawing {
                 .append(round(y))
                 .append("\" fill=\"")
                 .append(fill);
-        svg.append("\" ").append(attributes).append('>').append(escape(content)).append("</text>\n");
+        svg.append("\" ")
+                .append(attributes)
+                .append('>')
+                .append(Formats.xml(content))
+                .append("</text>\n");
     }
 
     private static int top(int index) {
@@ -260,24 +264,5 @@ final class CycleDrawing {
             case PROCESS -> "#8250df";
             case REALTIME -> "#1a7f37";
         };
-    }
-
-    /** Escapes text for XML, replacing illegal characters with a question mark. */
-    private static String escape(String text) {
-        StringBuilder escaped = new StringBuilder(text.length() + 16);
-        text.codePoints().forEach(c -> {
-            switch (c) {
-                case '&' -> escaped.append("&amp;");
-                case '<' -> escaped.append("&lt;");
-                case '>' -> escaped.append("&gt;");
-                case '"' -> escaped.append("&quot;");
-                default -> escaped.appendCodePoint(legal(c) ? c : '?');
-            }
-        });
-        return escaped.toString();
-    }
-
-    private static boolean legal(int c) {
-        return c >= ' ' && (c < 0xD800 || c > 0xDFFF) && c != 0xFFFE && c != 0xFFFF;
     }
 }

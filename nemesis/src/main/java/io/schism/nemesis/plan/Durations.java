@@ -62,13 +62,6 @@ public final class Durations {
         return nanos % 1_000 == 0 ? nanos / 1_000 + "us" : nanos + "ns";
     }
 
-    /** Parses a duration, using {@code name} to name the value in the error message. */
-    static Duration parse(String name, String text) {
-        return parse(text)
-                .orElseThrow(() -> new IllegalArgumentException(
-                        name + " (" + text + ") must be a duration, written like " + EXAMPLES));
-    }
-
     /**
      * Reads a duration from a file or an option.
      *

@@ -17,6 +17,7 @@ import org.yaml.snakeyaml.nodes.CollectionNode;
 import org.yaml.snakeyaml.nodes.MappingNode;
 import org.yaml.snakeyaml.nodes.Node;
 import org.yaml.snakeyaml.nodes.NodeTuple;
+import org.yaml.snakeyaml.nodes.ScalarNode;
 import org.yaml.snakeyaml.nodes.SequenceNode;
 
 /**
@@ -94,7 +95,7 @@ public final class TestFile {
         return TestSpec.read(input);
     }
 
-    /** Returns the text of a file, with the keys in the order of the help and a line for each fault. */
+    /** Returns the text of a file, with the keys in the order of the help and a line for each fault or step. */
     public static String format(TestSpec test) {
         Map<String, Object> ordered = new LinkedHashMap<>();
         TestKey.all().stream()
@@ -111,7 +112,8 @@ public final class TestFile {
         Yaml yaml = new Yaml(options);
         MappingNode root = (MappingNode) yaml.represent(ordered);
         for (NodeTuple entry : root.getValue()) {
-            if (entry.getValueNode() instanceof SequenceNode list) {
+            if (entry.getValueNode() instanceof SequenceNode list
+                    && !((ScalarNode) entry.getKeyNode()).getValue().equals(TestKey.STEPS.name())) {
                 for (Node item : list.getValue()) {
                     CollectionNode<?> oneLine = item instanceof MappingNode fault ? fault : list;
                     oneLine.setFlowStyle(FlowStyle.FLOW);

@@ -269,6 +269,10 @@ public final class TestKey<T> {
             .declare(
                     "Reference build, named as for --binary. It runs without --set, and the failures that it has too do not fail the run.");
 
+    public static final TestKey<List<String>> STEPS = key(Section.REPRODUCER, "steps", ValueTypes.TEXTS)
+            .declare("The lines of a schedule, which replay plays in lock-step.");
+    public static final TestKey<String> CASE =
+            key(Section.REPRODUCER, "case", ValueTypes.TEXT).declare("The case of the Raft lab that replay runs.");
     public static final TestKey<Expectation> EXPECT = key(Section.REPRODUCER, "expect", new ExpectationType())
             .declare("The failure that this test reproduces, which replay and bisect look for.");
 

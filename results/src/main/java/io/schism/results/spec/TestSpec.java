@@ -190,6 +190,38 @@ public final class TestSpec {
         return find(TestKey.PLAN).filter(FaultPlan.Inline.class::isInstance).map(FaultPlan.Inline.class::cast);
     }
 
+    /** Returns whether steps or a case drive the cluster, in place of a workload and faults. Only a replay runs such a test. */
+    public boolean isScripted() {
+        return has(TestKey.STEPS) || has(TestKey.CASE);
+    }
+
+    /**
+     * Rejects the keys that a command would ignore.
+     *
+     * @param where ends the message, such as {@code in lock-step}
+     * @throws IllegalArgumentException if any other key is set
+     */
+    public void requireOnly(String where, TestKey<?>... supported) {
+        List<TestKey<?>> others = without(supported).keys();
+        if (!others.isEmpty()) {
+            throw new IllegalArgumentException(others.get(0) + " has no effect " + where + "; remove it");
+        }
+    }
+
+    /**
+     * Returns what a replay takes from a test that the user may not trust. Each key that names a program, a file or a host is
+     * removed, and listed under {@link TestKey#NEEDS}. The caller must check the settings.
+     */
+    public TestSpec untrusted() {
+        TestSpec test = only(key -> !key.is(TestKey.Trait.OPERATIONAL));
+        List<String> needs = Stream.concat(
+                        get(TestKey.NEEDS).stream(),
+                        test.external().keys().stream().map(TestKey::name))
+                .distinct()
+                .toList();
+        return test.differenceFrom(test.external()).with(TestKey.NEEDS, needs);
+    }
+
     /** Returns a copy without these keys. */
     public TestSpec without(TestKey<?>... keys) {
         return only(key -> !List.of(keys).contains(key));

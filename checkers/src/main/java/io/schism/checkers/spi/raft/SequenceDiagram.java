@@ -129,7 +129,7 @@ public final class SequenceDiagram {
             svg.append("""
                     <text x="%1$s" y="24" text-anchor="middle" font-weight="bold">%2$s</text>\
                     <path d="M%1$s 34V%3$s" stroke="#bbb"/>
-                    """.formatted(TIME_WIDTH + lane * LANE_WIDTH, escape(members.get(lane)), height - 12));
+                    """.formatted(TIME_WIDTH + lane * LANE_WIDTH, Formats.xml(members.get(lane)), height - 12));
         }
         for (int row = 0; row < steps.size(); row++) {
             Step step = steps.get(row);
@@ -147,15 +147,8 @@ public final class SequenceDiagram {
                             step.timestamp(),
                             shape,
                             labelX,
-                            escape(step.label())));
+                            Formats.xml(step.label())));
         }
         return svg.append("</svg>").toString();
-    }
-
-    private static String escape(String text) {
-        return text.replace("&", "&amp;")
-                .replace("<", "&lt;")
-                .replace(">", "&gt;")
-                .replaceAll("\\p{C}", "\uFFFD");
     }
 }

@@ -77,7 +77,10 @@ class TestFileTest {
             keep-data: true
             target-name: our fork, local
             expect: {guarantee: durability, bug: b, violation: "Lost: x", build: v1, failed: 1, runs: 2, conditions: [c]}
+            against: bin/etcd-old
             needs: [binary]
+            steps: ["timeout n2 -> n2: candidate", "deliver n2 n3"]
+            case: figure-8
             """;
 
     @TempDir
@@ -96,7 +99,8 @@ class TestFileTest {
         assertThat(TestFile.read(write("some/where/else", TestFile.format(test))))
                 .isEqualTo(test);
         assertThat(Json.read(Json.line(test), TestSpec.class)).contains(test);
-        assertThat(given(test.arguments().toArray(String[]::new))).isEqualTo(test.only(TestKey::isOption));
+        TestSpec ofOneRun = test.only(each -> each.section() != TestKey.Section.COMPARISON);
+        assertThat(given(ofOneRun.arguments().toArray(String[]::new))).isEqualTo(ofOneRun.only(TestKey::isOption));
     }
 
     @Test

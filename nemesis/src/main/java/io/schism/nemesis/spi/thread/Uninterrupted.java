@@ -1,8 +1,8 @@
 package io.schism.nemesis.spi.thread;
 
 import io.schism.nemesis.FaultException;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.FutureTask;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 
 /**
  * Runs the rollback of a failed injection on a separate thread. When an injection times out, its thread is interrupted,
@@ -16,28 +16,14 @@ public final class Uninterrupted {
      * the caller holds.
      */
     public static void run(Runnable rollback) {
-        FutureTask<Boolean> task = new FutureTask<>(rollback, true);
-        start(task);
-        boolean interrupted = false;
         try {
-            while (true) {
-                try {
-                    task.get();
-                    return;
-                } catch (InterruptedException e) {
-                    interrupted = true;
-                } catch (ExecutionException e) {
-                    throw failure(e);
-                }
-            }
-        } finally {
-            if (interrupted) {
-                Thread.currentThread().interrupt();
-            }
+            CompletableFuture.runAsync(rollback, Uninterrupted::start).join();
+        } catch (CompletionException e) {
+            throw failure(e);
         }
     }
 
-    private static void start(FutureTask<Boolean> task) {
+    private static void start(Runnable task) {
         Thread thread = DaemonThread.of(Thread.currentThread().getName() + ", rollback", task);
         try {
             thread.start();
@@ -46,7 +32,7 @@ public final class Uninterrupted {
         }
     }
 
-    private static RuntimeException failure(ExecutionException e) {
+    private static RuntimeException failure(CompletionException e) {
         return e.getCause() instanceof RuntimeException known
                 ? known
                 : new FaultException("rollback failed: " + e.getCause(), e);

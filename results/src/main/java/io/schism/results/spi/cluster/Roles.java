@@ -65,16 +65,6 @@ public final class Roles {
         return !survives && roleTaken < (restartsAtOnce(fault) ? fault.from() : fault.start());
     }
 
-    /**
-     * Describes a fault as a step that a person can repeat, such as {@code isolate follower n2}.
-     *
-     * @param nodes the nodes of the cluster
-     * @param roles the role changes of the run in chronological order
-     */
-    public static String describeStep(FaultPeriod fault, List<String> nodes, List<RoleChange> roles) {
-        return FaultStep.describe(fault, nodes, roles);
-    }
-
     private static List<Span> spans(List<RoleChange> changes, List<FaultPeriod> deaths, long end) {
         List<Span> spans = new ArrayList<>();
         for (int i = 0; i < changes.size(); i++) {

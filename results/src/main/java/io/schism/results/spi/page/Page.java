@@ -2,6 +2,7 @@ package io.schism.results.spi.page;
 
 import com.samskivert.mustache.Mustache;
 import io.schism.checkers.Verdict;
+import io.schism.checkers.spi.Formats;
 import io.schism.results.spi.file.ResourceText;
 import io.schism.results.spi.store.Json;
 import java.io.StringReader;
@@ -144,7 +145,7 @@ public final class Page {
                 + "<meta http-equiv=\"Content-Security-Policy\" content=\"" + policy + "\">\n"
                 + "<meta name=\"viewport\" content=\"width=device-width, initial-scale=1\">\n"
                 + "<meta name=\"color-scheme\" content=\"light dark\">\n"
-                + "<title>" + escape(title) + "</title>\n<style>" + style + "</style>\n</head>\n<body>\n"
+                + "<title>" + Formats.xml(title) + "</title>\n<style>" + style + "</style>\n</head>\n<body>\n"
                 + body + "\n" + elements + "</body>\n</html>\n";
     }
 
@@ -155,10 +156,6 @@ public final class Page {
         } catch (NoSuchAlgorithmException e) {
             throw new IllegalStateException("every Java platform has SHA-256", e);
         }
-    }
-
-    private static String escape(String text) {
-        return text.replace("&", "&amp;").replace("<", "&lt;").replace(">", "&gt;");
     }
 
     /** Reads a text resource of this package. */

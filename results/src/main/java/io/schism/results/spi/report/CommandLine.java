@@ -48,12 +48,10 @@ public final class CommandLine {
     /**
      * Returns the command that replays a path with the programs, hosts and settings of a test.
      *
-     * @param original the arguments with which Schism ran the test; a leading {@code --plugin} is repeated
+     * @param original the arguments with which Schism ran the test; the options before the subcommand are repeated
      */
     public static String replay(List<String> original, TestSpec test, String path) {
-        List<String> arguments = new ArrayList<>(original.stream()
-                .limit(original.indexOf("--plugin") == 0 ? 2 : 0)
-                .toList());
+        List<String> arguments = new ArrayList<>(globalOptions(original));
         arguments.addAll(List.of("replay", path));
         arguments.addAll(
                 test.programsAndHosts().withSettings(test.get(TestKey.SET)).arguments());
@@ -76,6 +74,15 @@ public final class CommandLine {
     /** Joins the arguments, quoting those that contain shell metacharacters. */
     public static String of(List<String> arguments) {
         return arguments.stream().map(CommandLine::quote).collect(Collectors.joining(" "));
+    }
+
+    /** Returns the options that precede the subcommand, each of which has a value. */
+    private static List<String> globalOptions(List<String> arguments) {
+        int end = 0;
+        while (end < arguments.size() && arguments.get(end).startsWith("--")) {
+            end += arguments.get(end).contains("=") ? 1 : 2;
+        }
+        return arguments.stream().limit(end).toList();
     }
 
     private static String quote(String argument) {

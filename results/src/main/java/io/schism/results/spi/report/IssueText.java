@@ -43,8 +43,7 @@ final class IssueText {
     /** Returns the report. Its first line is the title. */
     static String of(
             RunRecord run, String title, Optional<BugLabel> bug, RunDiagram diagram, MergedLog logs, Path directory) {
-        IssueText issue =
-                new IssueText(run, LeaseIds.of(run, diagram, logs.format()), new LocalPaths(run.info(), directory));
+        IssueText issue = new IssueText(run, LeaseIds.of(run, logs.format()), new LocalPaths(run.info(), directory));
         issue.paragraph("# " + issue.escape(title));
         issue.outcome(bug, diagram);
         issue.logs(logs);
@@ -160,12 +159,10 @@ final class IssueText {
         }
     }
 
-    /** Adds the stored test if the command names a test file, which the reader does not have. */
+    /** Adds the stored test if it lists faults, which no command line can spell out. */
     private void testFile(Path stored) {
-        List<String> command = paths.portableCommand();
-        int file = Math.max(command.indexOf("test"), command.indexOf("explore")) + 1;
-        if (file < command.size() && command.get(file).matches("[^-].*\\.ya?ml") && Files.isRegularFile(stored)) {
-            paragraph("Save this as " + escape(command.get(file)) + ":");
+        if (info.hasInlinePlan() && Files.isRegularFile(stored)) {
+            paragraph("The test file of that command:");
             code("yaml", paths.removeFrom(TestFile.format(TestFile.read(stored)).stripTrailing()));
         }
     }

@@ -2,34 +2,44 @@ package io.schism.results.spi.report;
 
 import io.schism.results.RunRecord;
 import io.schism.results.logs.LogFormat;
-import io.schism.results.spi.cluster.RunDiagram;
-import java.math.BigInteger;
 import java.util.List;
+import java.util.Map;
 import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
-/** The lease IDs in the first violation of a run that the system prints differently from the history. Immutable. */
+/** The lease IDs in the first violation of each checker that the system prints differently from the history. Immutable. */
 record LeaseIds(List<Id> all) {
     /** Shorter numbers are a workload's own names for its leases. */
-    private static final Pattern LEASE = Pattern.compile("(?i)\\blease[ =:]+(\\d{10,19})\\b");
+    private static final long SMALLEST_ID = 1_000_000_000;
+
+    /** A response can list the keys of hundreds of leases. */
+    private static final int MAX_IDS = 8;
 
     public record Id(String recorded, String printed) {}
 
-    static LeaseIds of(RunRecord run, RunDiagram diagram, LogFormat format) {
-        String text = String.join(
-                "\n",
-                Headline.of(run.result()).reason(),
-                diagram.cause(),
-                String.join("\n", diagram.facts()),
-                String.join("\n", diagram.fullTable()));
-        return new LeaseIds(LEASE.matcher(text)
-                .results()
-                .map(found -> found.group(1))
+    static LeaseIds of(RunRecord run, LogFormat format) {
+        return new LeaseIds(Headline.checkers(run.result()).stream()
+                .flatMap(checker -> checker.allEvidence().limit(1))
+                .flatMap(evidence -> Stream.concat(
+                        evidence.subject().lease().stream(),
+                        evidence.operations().stream().flatMap(operation -> leasesIn(operation.value()))))
+                .filter(id -> id >= SMALLEST_ID)
                 .distinct()
-                .map(id -> new Id(id, format.formatLeaseId(new BigInteger(id).longValue())))
+                .limit(MAX_IDS)
+                .map(id -> new Id(id.toString(), format.formatLeaseId(id)))
                 .filter(id -> !id.recorded.equals(id.printed))
                 .toList());
+    }
+
+    private static Stream<Long> leasesIn(@Nullable Object json) {
+        if (json instanceof Map<?, ?> object) {
+            return object.entrySet().stream()
+                    .flatMap(member -> "lease".equals(member.getKey()) && member.getValue() instanceof Long id
+                            ? Stream.of(id)
+                            : leasesIn(member.getValue()));
+        }
+        return json instanceof List<?> items ? items.stream().flatMap(LeaseIds::leasesIn) : Stream.empty();
     }
 
     /** Returns the text with these IDs as the system prints them. A key that contains an ID keeps its name. */

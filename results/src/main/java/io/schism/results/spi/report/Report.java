@@ -171,7 +171,7 @@ public final class Report {
         Optional<BugLabel> bug = stored.bug().filter(unused -> invalid);
         Optional<Failure.Card> card = stored.card().filter(unused -> invalid);
         String heading = heading(info, headline, evidence);
-        LeaseIds leaseIds = LeaseIds.of(run, cluster, logs.format());
+        LeaseIds leaseIds = LeaseIds.of(run, logs.format());
         Model model = new Model(
                 headline,
                 cluster,

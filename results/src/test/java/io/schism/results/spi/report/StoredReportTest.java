@@ -174,7 +174,7 @@ class StoredReportTest {
                 null,
                 null,
                 command,
-                Map.of(),
+                Map.of("plan", "test.yaml"),
                 Map.of("binary", "/opt/me/server"));
         RunRecord run = new RunRecord(
                 info, History.of(calls), List.of(), violations.result(Map.of(), null, ""), List.of(), List.of());

@@ -1,5 +1,6 @@
 package io.schism.api.spi.admin;
 
+import io.schism.nemesis.plan.Durations;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.regex.Matcher;
@@ -16,9 +17,8 @@ public final class DurationText {
     /** Separates a key from its value in a flag, a variable, YAML, XML, or a list of name and value pairs. */
     private static final String SEPARATOR = "[\"']?(?:\\s+value:|</name>\\s*<value>|\\s*[=:]|\\s)\\s*[\"']?";
 
-    private static final String DURATION_PART = "(\\d{1,18}(?:[.,]\\d+)?)(h|ms|m|s|µs|us|ns)";
-    private static final Pattern PART = Pattern.compile(DURATION_PART);
-    private static final Pattern DURATION = Pattern.compile("(?:" + DURATION_PART + "){1,3}");
+    /** A longer duration indicates a corrupt line, and would overflow later arithmetic. */
+    private static final Duration LONGEST = Duration.ofDays(365);
 
     private DurationText() {}
 
@@ -66,26 +66,7 @@ public final class DurationText {
 
     /** Parses a duration in Go's format, such as {@code 1m2.5s}. Also accepts the decimal comma of some JVM locales. */
     public static Optional<Duration> parse(String text) {
-        if (!DURATION.matcher(text).matches()) {
-            return Optional.empty();
-        }
-        double nanos = 0;
-        Matcher part = PART.matcher(text);
-        while (part.find()) {
-            double unit =
-                    switch (part.group(2)) {
-                        case "h" -> 3600e9;
-                        case "m" -> 60e9;
-                        case "s" -> 1e9;
-                        case "ms" -> 1e6;
-                        case "ns" -> 1;
-                        default -> 1e3;
-                    };
-            nanos += Double.parseDouble(part.group(1).replace(',', '.')) * unit;
-        }
-        // A duration of more than a year indicates a corrupt line, and would overflow later arithmetic.
-        return nanos > Duration.ofDays(365).toNanos()
-                ? Optional.empty()
-                : Optional.of(Duration.ofNanos(Math.round(nanos)));
+        return Durations.parse(text.replace(',', '.'))
+                .filter(time -> !time.isNegative() && time.compareTo(LONGEST) <= 0);
     }
 }

@@ -3,6 +3,7 @@ package io.schism.api.spi.process;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.DigestOutputStream;
@@ -23,16 +24,13 @@ public final class Sha256 {
 
     /** Returns the digest of the concatenated files in hexadecimal. */
     public static String of(List<Path> files) throws IOException {
-        try (DigestOutputStream out =
-                new DigestOutputStream(OutputStream.nullOutputStream(), MessageDigest.getInstance("SHA-256"))) {
+        try (DigestOutputStream out = new DigestOutputStream(OutputStream.nullOutputStream(), newDigest())) {
             for (Path file : files) {
                 try (InputStream in = Files.newInputStream(file)) {
                     in.transferTo(out);
                 }
             }
             return HexFormat.of().formatHex(out.getMessageDigest().digest());
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("every JDK provides SHA-256", e);
         }
     }
 
@@ -43,6 +41,21 @@ public final class Sha256 {
             return file.isPresent() ? Optional.of(of(file.get())) : Optional.empty();
         } catch (IOException unreadable) {
             return Optional.empty();
+        }
+    }
+
+    /** Returns the first hexadecimal digits of the digest of a text in UTF-8. */
+    public static String ofText(String text, int digits) {
+        return HexFormat.of()
+                .formatHex(newDigest().digest(text.getBytes(StandardCharsets.UTF_8)))
+                .substring(0, digits);
+    }
+
+    private static MessageDigest newDigest() {
+        try {
+            return MessageDigest.getInstance("SHA-256");
+        } catch (NoSuchAlgorithmException e) {
+            throw new IllegalStateException("every JDK provides SHA-256", e);
         }
     }
 }

@@ -41,6 +41,10 @@ public final class RunOptions {
      * @throws IllegalArgumentException if a value is not allowed
      */
     public RunConfiguration build() {
+        if (test.isScripted()) {
+            throw new IllegalArgumentException(
+                    "a test with steps or a case has no workload; run it with schism replay FILE");
+        }
         test.requireNeedsIn(test);
         if (test.has(TestKey.AGAINST)) {
             throw new IllegalArgumentException(

@@ -4,12 +4,15 @@ import io.schism.checkers.Verdict;
 import io.schism.core.internal.faults.PlanFile;
 import io.schism.core.spi.plugin.Plugins;
 import io.schism.core.spi.verdict.Baseline;
+import io.schism.nemesis.input.InputValue;
+import io.schism.results.spec.TestFile;
 import io.schism.results.spec.TestKey;
 import io.schism.results.spec.TestSpec;
 import io.schism.results.spi.store.RunStore;
 import io.schism.results.spi.store.RunStoreException;
 import io.schism.results.spi.viewer.ViewerRecording;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -63,6 +66,18 @@ public interface Replayer {
         }
         throw new IllegalArgumentException(path + " is nothing that this Schism can replay; specify a run directory,"
                 + " a test file, a plan or a schedule");
+    }
+
+    /**
+     * Returns the content of a test file, or of that of a run; empty if the path is neither.
+     *
+     * @throws IllegalArgumentException if it is not YAML
+     */
+    static Optional<InputValue> testAt(Path path) throws IOException {
+        Path file = Files.isDirectory(path) ? path.resolve(TestFile.NAME) : path;
+        return TestFile.hasExtension(file) && Files.isRegularFile(file) && Files.size(file) <= MAX_FILE_BYTES
+                ? Optional.of(InputValue.parse(new String(Files.readAllBytes(file), StandardCharsets.UTF_8)))
+                : Optional.empty();
     }
 
     /**

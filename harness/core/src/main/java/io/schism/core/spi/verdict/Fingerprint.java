@@ -1,17 +1,15 @@
 package io.schism.core.spi.verdict;
 
+import io.schism.api.spi.process.Sha256;
 import io.schism.checkers.Anomaly;
 import io.schism.results.Cause;
 import io.schism.results.Failure;
 import io.schism.results.RunInfo;
+import io.schism.results.spec.Expectation;
 import io.schism.results.spec.TestKey;
 import io.schism.results.spec.TestSpec;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.ArrayList;
-import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -23,7 +21,7 @@ import java.util.TreeMap;
  * and the target. Users commit fingerprints to their baselines, so the computation must never change.
  */
 public final class Fingerprint {
-    private static final int BYTES = 4;
+    private static final int DIGITS = 8;
 
     private Fingerprint() {}
 
@@ -67,6 +65,26 @@ public final class Fingerprint {
         return failure.anomaly().guarantee().orElseGet(failure::name);
     }
 
+    /** Returns whether a failure is the one that a reproducer expects. */
+    public static boolean meets(Expectation expected, Failure failure) {
+        // An anomaly stands for its guarantee, because one bug shows as different anomalies from run to run.
+        String guarantee = Anomaly.of(expected.guarantee()).guarantee().orElse(expected.guarantee());
+        String bug = expected.bug();
+        if (guarantee.isEmpty()) {
+            return bug.isEmpty() || failure.bug().isEmpty() || failure.bug().equals(bug);
+        }
+        // Only a recording, which describes its violation, says that no known bug explained it.
+        boolean recordedAsNew = bug.isEmpty() && !expected.violation().isEmpty();
+        return (guarantee(failure).equals(guarantee)
+                        || failure.anomaly().id().equals(guarantee)
+                        || (failure.checker() + ": " + failure.anomaly()).equals(guarantee)
+                        || failure.anomaly()
+                                .systemFailure()
+                                .filter(kind -> kind.id().equals(guarantee))
+                                .isPresent())
+                && (!recordedAsNew || failure.bug().isEmpty());
+    }
+
     /** Returns what tells bugs with the same guarantee apart, in parentheses; empty if nothing does. */
     private static String cause(Failure failure) {
         Cause.Rule rule = failure.cause();
@@ -86,12 +104,7 @@ public final class Fingerprint {
         if (!failure.bug().isEmpty()) {
             return failure.bug();
         }
-        try {
-            byte[] text = describe(target, failure).getBytes(StandardCharsets.UTF_8);
-            return HexFormat.of().formatHex(MessageDigest.getInstance("SHA-256").digest(text), 0, BYTES);
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("every Java platform has SHA-256", e);
-        }
+        return Sha256.ofText(describe(target, failure), DIGITS);
     }
 
     /** Returns what a fingerprint covers, such as {@code durability on ratis 3.3, local}. */

@@ -9,12 +9,9 @@ import io.schism.linux.spi.machine.MachineShell;
 import io.schism.linux.spi.machine.ShellProcess;
 import io.schism.nemesis.FaultException;
 import io.schism.nemesis.control.Node;
+import io.schism.results.spi.file.ResourceText;
 import java.io.IOException;
-import java.io.InputStream;
-import java.io.UncheckedIOException;
-import java.nio.charset.StandardCharsets;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
@@ -87,11 +84,7 @@ final class Tracers {
     }
 
     private static String functions() {
-        try (InputStream in = Objects.requireNonNull(Tracers.class.getResourceAsStream("tracer.sh"))) {
-            return new String(in.readAllBytes(), StandardCharsets.UTF_8);
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+        return ResourceText.read(Tracers.class, "tracer.sh");
     }
 
     private Tracer tracer(Node node, long pid) {

@@ -13,6 +13,7 @@ import io.schism.nemesis.Polling;
 import io.schism.nemesis.control.Node;
 import io.schism.nemesis.control.ProcessControl.State;
 import io.schism.nemesis.spi.thread.Uninterrupted;
+import io.schism.results.spi.file.DirectoryTree;
 import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -22,7 +23,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.Deque;
 import java.util.List;
 import java.util.Map;
@@ -186,13 +186,7 @@ final class NodeProcess {
             Subprocess.kill(waiting);
             await(10 * SECOND, () -> !waiting.isAlive());
         }
-        if (Files.exists(scratch())) {
-            try (Stream<Path> files = Files.walk(scratch())) {
-                for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
-                    Files.delete(file);
-                }
-            }
-        }
+        DirectoryTree.remove(scratch());
     }
 
     private Path scratch() {

@@ -15,7 +15,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 
 /**
  * A local program that runs beside the nodes, such as a proxy. If it exits, it is restarted after a second, as a
@@ -37,7 +36,6 @@ public final class RestartingProcess implements AutoCloseable {
             shift 2
             while :; do
               "$@" </dev/null &
-              echo $! >"$dir/pid"
               wait $!
               status=$?
               echo "the process exited with status $status"
@@ -51,7 +49,6 @@ public final class RestartingProcess implements AutoCloseable {
 
     private final LineProcess process;
     private final Path log;
-    private final Path pidFile;
 
     /** Has one line per exit: the status, and the size of the log at that time. */
     private final Path exitsFile;
@@ -76,7 +73,7 @@ public final class RestartingProcess implements AutoCloseable {
                     "running " + command.get(0) + " needs setsid (Debian: apt-get install util-linux)");
         }
         this.log = log;
-        this.pidFile = directory.resolve("pid");
+
         this.exitsFile = directory.resolve("exits");
         Files.createDirectories(log.getParent());
         List<String> arguments = new ArrayList<>(List.of(name, directory.toString(), log.toString()));
@@ -119,17 +116,6 @@ public final class RestartingProcess implements AutoCloseable {
 
     private List<String> readExits() {
         return ExitWatch.readLog(exitsFile, 0, exitsFile.toFile().length());
-    }
-
-    /** Returns the PID of the most recently started process, or empty while one is starting. */
-    public Optional<Long> pid() {
-        try {
-            return Optional.of(Files.readString(pidFile).strip())
-                    .filter(pid -> !pid.isEmpty())
-                    .map(Long::valueOf);
-        } catch (IOException e) {
-            return Optional.empty();
-        }
     }
 
     @Override

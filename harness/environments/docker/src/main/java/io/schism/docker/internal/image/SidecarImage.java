@@ -7,6 +7,7 @@ import io.schism.docker.internal.tunnel.Tunnel;
 import io.schism.linux.spi.image.ImageSpec;
 import io.schism.linux.spi.image.RootFilesystem;
 import io.schism.linux.spi.network.ContainerNetwork;
+import io.schism.results.spi.file.ResourceText;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -17,7 +18,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.TreeMap;
 import java.util.function.Supplier;
 import java.util.jar.JarFile;
@@ -89,11 +89,7 @@ final class SidecarImage {
     }
 
     private static String dockerfile() {
-        try (InputStream in = Objects.requireNonNull(SidecarImage.class.getResourceAsStream("Dockerfile"))) {
-            return new String(in.readAllBytes(), StandardCharsets.UTF_8);
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+        return ResourceText.read(SidecarImage.class, "Dockerfile");
     }
 
     private static RootFilesystem localPrograms() {

@@ -5,8 +5,10 @@ import io.schism.api.environment.EnvironmentException;
 import io.schism.api.system.DatabaseProvider;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Verdict;
+import io.schism.core.spi.options.TestNames;
 import io.schism.core.spi.plugin.Plugins;
 import io.schism.core.spi.run.Replayer;
+import io.schism.core.spi.verdict.Fingerprint;
 import io.schism.core.spi.verdict.RunOutcome;
 import io.schism.explore.internal.engine.Episode;
 import io.schism.explore.internal.run.FailureStory;
@@ -14,9 +16,11 @@ import io.schism.explore.internal.run.InteractivePlayer;
 import io.schism.explore.internal.run.LockStepTarget;
 import io.schism.explore.internal.run.ScheduleReplay;
 import io.schism.explore.internal.schedule.ScheduleFile;
+import io.schism.nemesis.input.InputValue;
 import io.schism.results.spec.TestFile;
 import io.schism.results.spec.TestKey;
 import io.schism.results.spec.TestSpec;
+import io.schism.results.spi.store.RunStore;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -44,17 +48,37 @@ public final class ScheduleReplayer implements Replayer, Replayer.Stepwise {
 
     @Override
     public Optional<Recording> read(Path path, Options options) throws IOException {
+        Optional<InputValue> stepped =
+                Replayer.testAt(path).filter(input -> TestFile.read(input).has(TestKey.STEPS));
+        if (stepped.isPresent()) {
+            TestSpec test = TestNames.read(stepped.get(), TestSpec.EMPTY, options.plugins())
+                    .untrusted();
+            test.requireOnly(
+                    "with steps",
+                    TestKey.SYSTEM,
+                    TestKey.NODES,
+                    TestKey.SET,
+                    TestKey.STEPS,
+                    TestKey.TARGET_NAME,
+                    TestKey.EXPECT,
+                    TestKey.NEEDS);
+            return Optional.of(recording(ScheduleFile.of(stepped.get()), test, options));
+        }
         String text = text(path, options.plugins()).orElse(null);
         if (text == null || TestFile.hasExtension(path) || text.stripLeading().startsWith("{")) {
             return Optional.empty(); // missing, a test file or a plan
         }
+        return Optional.of(recording(ScheduleFile.parse(text), TestSpec.EMPTY, options));
+    }
+
+    private static Recording recording(ScheduleFile schedule, TestSpec test, Options options) {
         List<TestKey<?>> unsupported =
                 options.overrides().without(TestKey.SET, TestKey.TARGET_NAME).keys();
         if (!unsupported.isEmpty()) {
             throw new IllegalArgumentException(
                     "a schedule takes no " + unsupported.get(0).option() + "; remove it");
         }
-        return Optional.of(new RecordedSchedule(ScheduleFile.parse(text), options));
+        return new RecordedSchedule(schedule, test, options);
     }
 
     /** Returns the text of a file, of the reproducer of a run, or of the schedule of a known bug. */
@@ -73,7 +97,7 @@ public final class ScheduleReplayer implements Replayer, Replayer.Stepwise {
                 : Optional.empty();
     }
 
-    private record RecordedSchedule(ScheduleFile schedule, Options options) implements Recording {
+    private record RecordedSchedule(ScheduleFile schedule, TestSpec test, Options options) implements Recording {
         @Override
         public String system() {
             return schedule.system();
@@ -91,18 +115,26 @@ public final class ScheduleReplayer implements Replayer, Replayer.Stepwise {
 
         @Override
         public Trial play(Optional<String> binary) {
+            test.requireNeedsIn(TestSpec.EMPTY.withOptional(TestKey.BINARY, binary));
             DatabaseProvider system = options.plugins().system(schedule.system());
             LockStepCommand.requireLockStep(options.plugins(), system);
             LockStepTarget target = new LockStepTarget(
                     system,
                     binary,
                     options.settings(),
-                    options.targetName(),
+                    options.targetName().or(() -> test.find(TestKey.TARGET_NAME)),
                     options.baseline(),
                     options.runs(),
                     options.commandLine());
             try {
-                return trial(new ScheduleReplay(target, schedule).execute(1));
+                ScheduleReplay.Result result = new ScheduleReplay(target, schedule).execute(1);
+                RunStore.open(result.outcome().directory())
+                        .writeTest(test.without(TestKey.NODES, TestKey.NEEDS)
+                                .overriddenBy(schedule.toTest())
+                                .overriddenBy(options.overrides())
+                                .withOptional(TestKey.BINARY, binary)
+                                .resolvedAgainst(Path.of("")));
+                return trial(result);
             } catch (IOException e) {
                 throw new EnvironmentException("the replay could not be stored: " + e.getMessage(), e);
             }
@@ -135,7 +167,11 @@ public final class ScheduleReplayer implements Replayer, Replayer.Stepwise {
         /** A fixed build must react differently, so it has met the bug's condition if it took every step. */
         private Finding finding(ScheduleReplay.Result result) {
             Verdict verdict = result.outcome().verdict().verdict();
-            if (verdict == Verdict.INVALID) {
+            boolean expected = test.find(TestKey.EXPECT)
+                    .map(sought -> result.outcome().verdict().rejected().stream()
+                            .anyMatch(decision -> Fingerprint.meets(sought, decision.failure())))
+                    .orElse(true);
+            if (verdict == Verdict.INVALID && expected) {
                 return Finding.FAILED;
             }
             boolean tookEveryStep = result.episode()

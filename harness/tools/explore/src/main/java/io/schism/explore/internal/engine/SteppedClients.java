@@ -227,8 +227,8 @@ final class SteppedClients {
                 && !read.elements().subList(0, common).equals(other.elements().subList(0, common))) {
             String message = "Replicas diverged: %s returned the writes %s, but %s had returned %s."
                     .formatted(read.node, read.elements(), other.node, other.elements());
-            divergence = Optional.of(
-                    new Evidence(Anomaly.of("diverged-replicas"), message, message, List.of(), Map.of(), null)
+            divergence =
+                    Optional.of(new Evidence(Anomaly.REPLICAS_DIVERGED, message, message, List.of(), Map.of(), null)
                             .withNodes(List.of(read.node.name(), other.node.name()))
                             .withTime(log.now()));
         }

@@ -1,6 +1,10 @@
 package io.schism.explore.internal.schedule;
 
 import io.schism.checkers.Anomaly;
+import io.schism.nemesis.input.InputValue;
+import io.schism.results.spec.TestFile;
+import io.schism.results.spec.TestKey;
+import io.schism.results.spec.TestSpec;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -92,6 +96,43 @@ public record ScheduleFile(String system, ClusterShape shape, List<Line> lines, 
             }
         }
         return parser.finish();
+    }
+
+    /**
+     * Reads the steps of a test file. They may start with the lines that precede the steps in a schedule file.
+     *
+     * @throws IllegalArgumentException if they are malformed; the message names the line
+     */
+    public static ScheduleFile of(InputValue test) {
+        Parser parser = new Parser();
+        parser.system = Optional.of(test.get(TestKey.SYSTEM.name()).text());
+        parser.settings.putAll(TestFile.read(test).get(TestKey.SET));
+        test.find(TestKey.NODES.name())
+                .ifPresent(nodes -> nodes.check(() -> parser.add("cluster voters=" + nodes.text())));
+        InputValue steps = test.get(TestKey.STEPS.name());
+        for (InputValue step : steps.items()) {
+            String line = step.text().strip();
+            step.check(() -> parser.add(line));
+        }
+        if (parser.cluster.isEmpty() || parser.lines.isEmpty()) {
+            throw steps.invalid("needs the size of the cluster, such as nodes: 3, and at least one step");
+        }
+        return parser.finish();
+    }
+
+    /** Returns the test from which {@link #of} reads an equal schedule. */
+    public TestSpec toTest() {
+        return TestSpec.EMPTY
+                .with(TestKey.SYSTEM, system)
+                .withSettings(shape.settings())
+                .with(
+                        TestKey.STEPS,
+                        format(List.of())
+                                .lines()
+                                .filter(line -> !line.isEmpty()
+                                        && !SYSTEM.matcher(line).matches()
+                                        && !SETTING.matcher(line).matches())
+                                .toList());
     }
 
     private static final class Parser {

@@ -7,10 +7,10 @@ import io.schism.cli.spi.console.Subcommand;
 import io.schism.cli.spi.console.UsageException;
 import io.schism.maelstromcli.internal.lab.CaseOutcome;
 import io.schism.maelstromcli.internal.lab.LabCase;
-import io.schism.maelstromcli.internal.lab.LabJunit;
 import io.schism.maelstromcli.internal.lab.RaftLab;
 import io.schism.nemesis.spi.thread.DaemonThread;
 import io.schism.results.spi.report.CommandLine;
+import io.schism.results.spi.report.JunitXml;
 import io.schism.results.spi.store.Json;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -45,6 +45,7 @@ import picocli.CommandLine.Parameters;
         footer = {"", "Exit codes: 0 all passed, 1 a case failed, 2 a case is unknown, 64 usage error."})
 final class RaftLabCommand extends Subcommand {
     private static final String INDENT = " ".repeat(9);
+    private static final String SUITE = "schism.raft";
     private static final Path DEFAULT_RUNS = Path.of("runs");
 
     @Option(
@@ -99,7 +100,13 @@ final class RaftLabCommand extends Subcommand {
         out.flush();
         if (junit != null) {
             Files.createDirectories(junit.toAbsolutePath().resolveSibling(""));
-            Files.writeString(junit, LabJunit.of(outcomes));
+            Files.writeString(
+                    junit,
+                    JunitXml.of(
+                            SUITE,
+                            outcomes.stream()
+                                    .map(outcome -> outcome.testCase(SUITE))
+                                    .toList()));
         }
         return ExitCode.of(verdict).number();
     }
@@ -169,15 +176,14 @@ final class RaftLabCommand extends Subcommand {
                         outcome.status().toUpperCase(Locale.ROOT), labCase.id(), labCase.summary(), labCase.section()));
         // Advice about the mapping is the same for every case, except for the message that it quotes.
         boolean repeated = outcome.verdict() == Verdict.UNKNOWN
-                && earlier.stream().anyMatch(other -> advice(other).equals(advice(outcome)));
+                && earlier.stream()
+                        .anyMatch(other -> outcome.untranslated()
+                                ? other.untranslated()
+                                : other.reason().equals(outcome.reason()));
         if (outcome.verdict() != Verdict.VALID && !repeated) {
             outcome.details().forEach(line -> out.println(INDENT + line));
         }
         out.flush();
-    }
-
-    private static String advice(CaseOutcome outcome) {
-        return outcome.reason().replaceFirst(".*--mapping", "");
     }
 
     private String tally(List<CaseOutcome> outcomes) {

@@ -2,6 +2,7 @@ package io.schism.maelstromcli.internal.lab;
 
 import io.schism.checkers.Verdict;
 import io.schism.checkers.raft.RaftRule;
+import io.schism.results.spi.report.JunitXml;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -14,6 +15,7 @@ import java.util.stream.Stream;
  *
  * @param reason the violation, or why the verdict is unknown
  * @param anomaly the id of the broken rule, or of another violation; empty unless the verdict is invalid
+ * @param untranslated whether the lab could not understand a message of the node
  * @param report the case's {@code report.html}, which opens at the violation
  */
 public record CaseOutcome(
@@ -21,6 +23,7 @@ public record CaseOutcome(
         Verdict verdict,
         String reason,
         Optional<String> anomaly,
+        boolean untranslated,
         Path report,
         Instant started,
         Duration time) {
@@ -43,6 +46,18 @@ public record CaseOutcome(
     /** Returns the reason, the rule with its source, and the link, one per line. */
     public List<String> details() {
         return rule().map(rule -> List.of(reason, rule.describe(), link())).orElseGet(() -> List.of(reason, link()));
+    }
+
+    /** Returns it for JUnit XML. An unknown case is an error, because graders count a skipped test as passed. */
+    public JunitXml.Case testCase(String group) {
+        JunitXml.Outcome outcome =
+                switch (verdict) {
+                    case VALID -> JunitXml.Outcome.PASSED;
+                    case INVALID -> JunitXml.Outcome.FAILURE;
+                    case UNKNOWN -> JunitXml.Outcome.ERROR;
+                };
+        return new JunitXml.Case(
+                group, labCase.id(), started, time, outcome, reason, String.join("\n", details()), List.of());
     }
 
     /** Returns the URL of the viewer. */

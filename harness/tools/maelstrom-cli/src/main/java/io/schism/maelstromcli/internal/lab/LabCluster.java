@@ -71,7 +71,12 @@ final class LabCluster implements RaftNetwork.Router {
     record Seen(RaftMessage message, long time, int next) {}
 
     /** What a case recorded. */
-    record Recorded(History history, List<FaultPeriod> faults, List<RoleChange> roles, List<CheckResult> results) {}
+    record Recorded(
+            boolean untranslated,
+            History history,
+            List<FaultPeriod> faults,
+            List<RoleChange> roles,
+            List<CheckResult> results) {}
 
     LabCluster(RaftNetwork system, List<String> nodes, ProcessControl processes, BooleanSupplier cancelled) {
         this.system = system;
@@ -247,6 +252,7 @@ final class LabCluster implements RaftNetwork.Router {
     synchronized Recorded finish() {
         network.apply(Optional.of(new Rule("", List.of(), message -> Fate.HOLD)));
         List.copyOf(pending.values()).forEach(open -> complete(open.withType(Operation.Type.INFO)));
-        return new Recorded(History.of(operations), network.faults(), trace.roles(), trace.results());
+        return new Recorded(
+                trace.gap().isPresent(), History.of(operations), network.faults(), trace.roles(), trace.results());
     }
 }

@@ -8,11 +8,11 @@ import io.schism.api.spi.process.CrashReport;
 import io.schism.api.system.Database;
 import io.schism.api.system.Lifecycle;
 import io.schism.api.system.SystemOptions;
-import io.schism.checkers.Anomaly;
 import io.schism.checkers.Budget;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Checker;
 import io.schism.checkers.Evidence;
+import io.schism.checkers.SystemFailure;
 import io.schism.checkers.Verdict;
 import io.schism.checkers.catalog.CheckerCatalog;
 import io.schism.checkers.catalog.CheckerOptions;
@@ -27,6 +27,7 @@ import io.schism.maelstromcli.internal.lab.LabCluster.NotSetUpException;
 import io.schism.nemesis.control.Node;
 import io.schism.results.RunInfo;
 import io.schism.results.RunRecord;
+import io.schism.results.spec.TestKey;
 import io.schism.results.spi.store.Json;
 import io.schism.results.spi.store.RoleLog;
 import io.schism.results.spi.store.RunDirectory;
@@ -46,7 +47,7 @@ import java.util.stream.IntStream;
 
 /** Runs each case on a new cluster, and stores it as a run of its own. Thread-safe. */
 public final class RaftLab {
-    private static final String SYSTEM = "maelstrom";
+    static final String SYSTEM = "maelstrom";
     private static final String MODEL = "cas-register";
     /** The name of the result that says whether the script reached its end. */
     private static final String SCRIPT = "case";
@@ -97,6 +98,10 @@ public final class RaftLab {
         RunInfo info = describe(labCase, nodes, system);
         RunStore store = RunStore.at(setup.runs());
         RunDirectory directory = store.create(info);
+        directory.writeTest(info.test()
+                .with(TestKey.CASE, labCase.id())
+                .with(TestKey.TIME_LIMIT, setup.timeLimit())
+                .resolvedAgainst(Path.of("")));
         LabCluster cluster;
         CheckResult script;
         List<Checker> systemCheckers;
@@ -189,7 +194,7 @@ public final class RaftLab {
                 SCRIPT,
                 message,
                 Map.of(),
-                List.of(new Evidence(Anomaly.of("crash"), message, log, List.of(), Map.of(), null)));
+                List.of(new Evidence(SystemFailure.CRASH.anomaly(), message, log, List.of(), Map.of(), null)));
     }
 
     private CaseOutcome conclude(
@@ -241,6 +246,7 @@ public final class RaftLab {
                 decisive.allEvidence()
                         .findFirst()
                         .map(evidence -> evidence.anomaly().id()),
+                recorded.untranslated(),
                 directory.reportFile(),
                 info.started(),
                 Duration.between(info.started(), Instant.now()));

@@ -1,6 +1,7 @@
 package io.schism.nightly.internal.campaign;
 
 import io.schism.api.environment.EnvironmentException;
+import io.schism.api.spi.file.ScratchFiles;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Verdict;
 import io.schism.checkers.history.FaultPeriod;
@@ -98,7 +99,7 @@ final class RunReplay implements Replayer.Recording {
         List<String> command = new ArrayList<>(List.of(CampaignRun.TEST));
         options.baselineSources().forEach(source -> command.addAll(List.of("--baseline", source)));
         try {
-            Path scratch = Files.createTempDirectory("schism-replay");
+            Path scratch = ScratchFiles.directory("replay");
             try {
                 RunProcess process = new RunProcess(options.schism(), scratch, options.runs());
                 process.failFast(failFast);

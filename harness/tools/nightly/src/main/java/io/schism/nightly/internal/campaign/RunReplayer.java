@@ -29,6 +29,12 @@ public final class RunReplayer implements Replayer {
             return bug.filter(found -> found.reproducerFile().isEmpty())
                     .map(found -> new KnownBugReplay(found, options));
         }
+        if (Replayer.testAt(path)
+                .map(TestFile::read)
+                .filter(TestSpec::isScripted)
+                .isPresent()) {
+            return Optional.empty();
+        }
         Optional<RunReproducer> reproducer = Files.isDirectory(path) || RunStore.isFaultLog(path)
                 ? readRun(path, options.plugins())
                 : readTest(path, options).map(RunReproducer::untrusted);

@@ -1,7 +1,6 @@
 package io.schism.nightly.internal.campaign;
 
 import io.schism.api.system.DatabaseProvider;
-import io.schism.checkers.Anomaly;
 import io.schism.checkers.spi.Formats;
 import io.schism.core.spi.plugin.Plugins;
 import io.schism.core.spi.run.Replayer;
@@ -31,18 +30,9 @@ record RunReproducer(TestSpec test) {
     private static final int MAX_DESCRIBED_FAULTS = 3;
     private static final Pattern NAME = Pattern.compile("\\w[\\w.-]*");
 
-    /**
-     * Takes a test from a source that the user may not trust. Each key that names a program, a file or a host is removed,
-     * and listed among those that the user must give.
-     */
+    /** Takes a test from a source that the user {@linkplain TestSpec#untrusted may not trust}. */
     static RunReproducer untrusted(TestSpec recorded) {
-        TestSpec test = recorded.only(key -> !key.is(TestKey.Trait.OPERATIONAL));
-        List<String> needs = Stream.concat(
-                        test.get(TestKey.NEEDS).stream(),
-                        test.external().keys().stream().map(TestKey::name))
-                .distinct()
-                .toList();
-        return new RunReproducer(test.differenceFrom(test.external()).with(TestKey.NEEDS, needs));
+        return new RunReproducer(recorded.untrusted());
     }
 
     /** Returns the failure to look for; by default, any. */
@@ -52,23 +42,7 @@ record RunReproducer(TestSpec test) {
 
     /** Returns whether a failure is the expected one. */
     boolean isReproducedBy(Failure failure) {
-        // An anomaly stands for its guarantee, because one bug shows as different anomalies from run to run.
-        String guarantee =
-                Anomaly.of(expected().guarantee()).guarantee().orElse(expected().guarantee());
-        String bug = expected().bug();
-        if (guarantee.isEmpty()) {
-            return bug.isEmpty() || failure.bug().isEmpty() || failure.bug().equals(bug);
-        }
-        // Only a recording, which describes its violation, says that no known bug explained it.
-        boolean recordedAsNew = bug.isEmpty() && !expected().violation().isEmpty();
-        return (Fingerprint.guarantee(failure).equals(guarantee)
-                        || failure.anomaly().id().equals(guarantee)
-                        || (failure.checker() + ": " + failure.anomaly()).equals(guarantee)
-                        || failure.anomaly()
-                                .systemFailure()
-                                .filter(kind -> kind.id().equals(guarantee))
-                                .isPresent())
-                && (!recordedAsNew || failure.bug().isEmpty());
+        return Fingerprint.meets(expected(), failure);
     }
 
     /** Returns the faults that the test lists. */

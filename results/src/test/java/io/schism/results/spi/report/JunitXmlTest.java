@@ -1,8 +1,8 @@
-package io.schism.nightly.internal.report;
+package io.schism.results.spi.report;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.schism.nightly.internal.report.JunitXml.Outcome;
+import io.schism.results.spi.report.JunitXml.Outcome;
 import java.io.StringReader;
 import java.time.Duration;
 import java.time.Instant;

@@ -1,4 +1,4 @@
-package io.schism.nightly.internal.report;
+package io.schism.results.spi.report;
 
 import java.io.StringWriter;
 import java.time.Duration;

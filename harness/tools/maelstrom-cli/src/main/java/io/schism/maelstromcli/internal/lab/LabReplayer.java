@@ -1,0 +1,91 @@
+package io.schism.maelstromcli.internal.lab;
+
+import io.schism.core.spi.run.Replayer;
+import io.schism.results.spec.TestFile;
+import io.schism.results.spec.TestKey;
+import io.schism.results.spec.TestSpec;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/** Runs a case of the Raft lab again. Its program, and the settings that hold its arguments and mapping, come from the user. */
+public final class LabReplayer implements Replayer {
+    @Override
+    public Optional<Recording> read(Path path, Options options) throws IOException {
+        return Replayer.testAt(path)
+                .map(TestFile::read)
+                .filter(test -> test.has(TestKey.CASE))
+                .map(test -> new RecordedCase(test.untrusted(), options));
+    }
+
+    private static final class RecordedCase implements Recording {
+        private final TestSpec test;
+        private final LabCase labCase;
+        private final Options options;
+        private volatile Optional<RaftLab> playing = Optional.empty();
+
+        RecordedCase(TestSpec recorded, Options options) {
+            this.test = recorded.overriddenBy(options.overrides());
+            this.labCase = LabCase.named(test.get(TestKey.CASE));
+            this.options = options;
+            test.requireOnly("in the Raft lab", TestKey.CASE, TestKey.SET, TestKey.TIME_LIMIT, TestKey.NEEDS);
+            recorded.get(TestKey.SET).forEach((name, value) -> {
+                if (!options.settings().containsKey(name)) {
+                    throw new IllegalArgumentException(
+                            "it sets " + name + ", which could name a file; read it, and repeat it with --set " + name
+                                    + "=VALUE if you trust it");
+                }
+            });
+        }
+
+        @Override
+        public String system() {
+            return RaftLab.SYSTEM;
+        }
+
+        @Override
+        public boolean lockStep() {
+            return false;
+        }
+
+        @Override
+        public Trial play(Optional<String> binary) {
+            String program = binary.orElseThrow(
+                    () -> new IllegalArgumentException("the case needs your node; add --binary FILE"));
+            RaftLab lab = new RaftLab(
+                    options.plugins(),
+                    new RaftLab.Setup(
+                            program,
+                            options.settings(),
+                            test.get(TestKey.TIME_LIMIT),
+                            options.runs(),
+                            options.commandLine()));
+            playing = Optional.of(lab);
+            CaseOutcome outcome = lab.run(labCase);
+            Finding finding =
+                    switch (outcome.verdict()) {
+                        case INVALID -> Finding.FAILED;
+                        case VALID -> Finding.PASSED;
+                        case UNKNOWN -> Finding.INCONCLUSIVE;
+                    };
+            List<String> summary = new ArrayList<>(List.of(outcome.verdict().name() + "  " + labCase.id(), ""));
+            summary.addAll(outcome.details());
+            return new Trial(
+                    finding,
+                    outcome.verdict(),
+                    outcome.reason(),
+                    Optional.empty(),
+                    Optional.ofNullable(outcome.report().getParent()),
+                    summary,
+                    Map.of());
+        }
+
+        @Override
+        public void stop() {
+            playing.ifPresent(RaftLab::stop);
+        }
+    }
+}
