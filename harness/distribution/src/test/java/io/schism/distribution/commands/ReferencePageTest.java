@@ -74,6 +74,9 @@ class ReferencePageTest {
         pages.put(
                 "reference/schemas/test.schema.json",
                 TestSchema.text(schism.getSubcommands().get("test").getCommandSpec()));
+        pages.put(
+                "reference/schemas/nightly.schema.json",
+                TestSchema.matrix(schism.getSubcommands().get("test").getCommandSpec()));
         LessonPages.all(DOCS.resolve("learn")).forEach((file, text) -> pages.put("learn/" + file, text));
         return pages;
     }

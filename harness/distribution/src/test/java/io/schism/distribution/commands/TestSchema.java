@@ -1,9 +1,15 @@
 package io.schism.distribution.commands;
 
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.SerializationFeature;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.schism.nightly.internal.campaign.MatrixOptions;
 import io.schism.results.spec.TestKey;
 import io.schism.results.spec.TestSpec;
+import io.schism.results.spi.file.ResourceText;
+import java.io.UncheckedIOException;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -45,5 +51,21 @@ final class TestSchema {
                         .valueToTree(schema)
                         .toPrettyString()
                 + "\n";
+    }
+
+    /** Returns the schema of a matrix: its own keys, and those that it shares with a test. */
+    static String matrix(CommandSpec test) {
+        try {
+            ObjectMapper json = new ObjectMapper();
+            JsonNode ofTest = json.readTree(text(test));
+            ObjectNode schema = json.createObjectNode()
+                    .put("$comment", ofTest.path("$comment").asText());
+            schema.setAll((ObjectNode) json.readTree(ResourceText.read(TestSchema.class, "nightly-own-keys.json")));
+            MatrixOptions.TEST_KEYS.forEach(key -> schema.withObject("/$defs/test/properties")
+                    .set(key.name(), ofTest.path("properties").path(key.name())));
+            return schema.toPrettyString() + "\n";
+        } catch (JsonProcessingException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 }

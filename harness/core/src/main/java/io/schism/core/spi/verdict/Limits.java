@@ -7,8 +7,6 @@ import io.schism.checkers.spi.Formats;
 import io.schism.checkers.stats.StatisticsMetrics;
 import io.schism.results.Assessment;
 import io.schism.results.Failure;
-import io.schism.results.spec.TestKey;
-import io.schism.results.spec.TestSpec;
 import java.math.BigDecimal;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -48,14 +46,6 @@ public record Limits(Optional<Duration> p99, Optional<Duration> outage, Optional
     /** Formats a percentage without the sign, an exponent or trailing zeros. */
     public static String plain(double percent) {
         return BigDecimal.valueOf(percent).stripTrailingZeros().toPlainString();
-    }
-
-    /** Returns a test with these limits in place of any that it has. */
-    public TestSpec applyTo(TestSpec test) {
-        return test.only(key -> key.section() != TestKey.Section.LIMITS)
-                .withOptional(TestKey.MAX_P99, p99)
-                .withOptional(TestKey.MAX_OUTAGE, outage)
-                .withOptional(TestKey.MAX_ERRORS, errors.map(limit -> plain(limit) + "%"));
     }
 
     /**

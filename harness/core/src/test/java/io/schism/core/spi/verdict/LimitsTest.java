@@ -9,7 +9,6 @@ import io.schism.checkers.stats.StatisticsMetrics;
 import io.schism.checkers.stats.UnexpectedErrors;
 import io.schism.results.Assessment;
 import io.schism.results.Failure;
-import io.schism.results.spec.TestSpec;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -67,12 +66,6 @@ class LimitsTest {
 
         assertThat(result.verdict()).isEqualTo(Verdict.UNKNOWN);
         assertThat(result.reason()).isEqualTo("harness: the proxy died");
-    }
-
-    @Test
-    void replacesTheLimitsOfATest() {
-        assertThat(LIMITS.applyTo(TestSpec.parse("--max-p99 1ms --seed 1")))
-                .isEqualTo(TestSpec.parse("--seed 1 --max-p99 2s --max-outage 5s --max-errors 0.5%"));
     }
 
     private static List<String> verdicts(CheckResult result) {

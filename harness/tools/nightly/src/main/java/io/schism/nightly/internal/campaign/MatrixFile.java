@@ -1,197 +1,267 @@
 package io.schism.nightly.internal.campaign;
 
-import com.fasterxml.jackson.core.JsonLocation;
-import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.core.JsonToken;
-import com.fasterxml.jackson.databind.InjectableValues;
-import com.fasterxml.jackson.databind.JsonMappingException;
-import com.fasterxml.jackson.databind.ObjectReader;
-import com.fasterxml.jackson.databind.exc.UnrecognizedPropertyException;
-import com.fasterxml.jackson.databind.node.ObjectNode;
-import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
+import io.schism.api.environment.provider.EnvironmentProvider;
+import io.schism.api.environment.provider.Placement;
+import io.schism.api.spi.client.ClientProgramProvider;
+import io.schism.core.spi.options.RunConfiguration;
 import io.schism.core.spi.plugin.Plugins;
-import io.schism.nightly.internal.campaign.Matrix.InvalidValueException;
+import io.schism.core.spi.verdict.Limits;
+import io.schism.nemesis.catalog.FaultCatalog;
+import io.schism.nemesis.input.InputValue;
+import io.schism.nemesis.input.Spelling;
+import io.schism.nemesis.plan.FaultLabel;
+import io.schism.nightly.internal.campaign.Matrix.Entry;
 import io.schism.nightly.internal.report.CampaignDirectory;
+import io.schism.results.spec.TestFile;
+import io.schism.results.spec.TestKey;
+import io.schism.results.spec.TestSpec;
+import io.schism.results.spi.store.Json;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.HashMap;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
-import java.util.stream.Collectors;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.Function;
+import java.util.stream.Stream;
 
 /**
- * A {@code nightly.yaml} with the line number of each value, for error messages. Immutable.
+ * A {@code nightly.yaml}. Besides its own keys, it takes {@linkplain MatrixOptions#TEST_KEYS those of a test}: at the top for all
+ * targets, or in one target. Immutable.
  *
- * @param lines the line numbers by JSON pointer, such as {@code /targets/0/set/read}
+ * <pre>{@code
+ * targets:
+ *   - {system: etcd, binary: "3.5"}
+ *   - {system: ratis, set: {read: default}, weight: 2}
+ * workloads: [store, register]
+ * faults: [partition, kill@all, power]
+ * max-p99: 2s
+ * }</pre>
+ *
+ * @param path empty if there is no file
+ * @param overrides the keys that the command line sets in the only target, which they add if there is none
  */
-record MatrixFile(Path path, String text, Map<String, Integer> lines) {
-    /** The placeholder for a campaign without a matrix file. */
-    static final MatrixFile NONE = new MatrixFile(Path.of("nightly.yaml"), "", Map.of());
-
-    /** Stands for the file of a matrix that {@link #withTarget} has made. */
-    private static final Path COMMAND_LINE = Path.of("");
-
+record MatrixFile(Optional<Path> path, String text, InputValue root, TestSpec overrides) {
     private static final String COPY = "nightly.yaml";
+    private static final String TARGETS = "targets";
+    private static final List<String> OWN_KEYS =
+            List.of(TARGETS, "workloads", "faults", "explore", "max-unknown", "waive");
+    private static final double DEFAULT_MAX_UNKNOWN = 5;
 
-    private static final YAMLMapper YAML = YAMLMapper.builder()
-            .enable(JsonParser.Feature.STRICT_DUPLICATE_DETECTION)
-            .build();
-
-    MatrixFile {
-        lines = Map.copyOf(lines);
+    static Matrix read(Plugins plugins, Path file) {
+        return read(plugins, Optional.of(file), TestSpec.EMPTY);
     }
 
     /**
-     * Reads a matrix.
+     * Reads a matrix, without running any program that it names.
      *
      * @throws IllegalArgumentException if the file is unreadable or invalid; the message names the line
      */
-    static Matrix read(Plugins plugins, Path file) {
-        String text;
+    static Matrix read(Plugins plugins, Optional<Path> file, TestSpec overrides) {
         try {
-            text = Files.readString(file);
+            String text = file.isPresent() ? Files.readString(file.get()) : "";
+            return new MatrixFile(file, text, InputValue.parse(text), overrides).matrix(plugins);
         } catch (IOException e) {
             throw new IllegalArgumentException(
-                    "--matrix " + file + " cannot be read; check the path and its permissions", e);
+                    "--matrix " + file.orElseThrow() + " cannot be read; check the path and its permissions", e);
+        } catch (IllegalArgumentException e) {
+            throw in(file, e);
         }
-        return parse(plugins, file, text);
-    }
-
-    /**
-     * Returns a copy of a matrix in which the command line has set keys of the only target, or has added that target.
-     *
-     * @throws IllegalArgumentException if the matrix has several targets, or a value is invalid
-     */
-    static Matrix withTarget(Matrix matrix, Map<String, String> keys) {
-        if (matrix.targets().size() > 1) {
-            throw new IllegalArgumentException("--system, --binary and --target-name select one target, but "
-                    + matrix.file().path + " has several; remove all but one");
-        }
-        try {
-            ObjectNode root =
-                    YAML.readTree(matrix.file().text) instanceof ObjectNode given ? given : YAML.createObjectNode();
-            keys.forEach(root.withObject("/targets/0")::put);
-            return parse(matrix.plugins(), COMMAND_LINE, YAML.writeValueAsString(root));
-        } catch (JsonProcessingException e) {
-            throw new IllegalStateException("the matrix has been parsed before", e);
-        }
-    }
-
-    private static Matrix parse(Plugins plugins, Path file, String text) {
-        MatrixFile read = new MatrixFile(file, text, Map.of());
-        try {
-            read = lines(file, text);
-            Matrix matrix = reader(plugins).readValue(text);
-            return matrix == null ? Matrix.all(plugins) : matrix.in(read);
-        } catch (UnrecognizedPropertyException e) {
-            throw read.invalid(
-                    pointer(e),
-                    "'" + e.getPropertyName() + "' is not a known key; expected one of "
-                            + e.getKnownPropertyIds().stream()
-                                    .map(String::valueOf)
-                                    .sorted()
-                                    .collect(Collectors.joining(", ")));
-        } catch (JsonMappingException e) {
-            Throwable cause = e.getCause();
-            throw cause instanceof InvalidValueException invalid
-                    ? read.invalid(pointer(e) + invalid.pointer, String.valueOf(invalid.getMessage()))
-                    : read.invalid(
-                            pointer(e),
-                            cause != null ? String.valueOf(cause.getMessage()) : expectedFormat(pointer(e)));
-        } catch (JsonProcessingException e) {
-            throw malformed(file, e);
-        } catch (IOException e) {
-            throw new UncheckedIOException(e); // unreachable: the text is in memory
-        }
-    }
-
-    /** Returns a one-line exception for a YAML syntax error. */
-    static IllegalArgumentException malformed(Path file, JsonProcessingException e) {
-        JsonLocation location = e.getLocation();
-        // The YAML parser's message quotes the file in indented lines. Drop those lines.
-        String reason = e.getOriginalMessage()
-                .lines()
-                .filter(line -> !line.isBlank() && !line.startsWith(" "))
-                .collect(Collectors.joining(": "));
-        return new IllegalArgumentException(
-                file + (location == null ? "" : ", line " + location.getLineNr()) + ": " + reason, e);
-    }
-
-    /** Returns the parser of a matrix whose names are looked up in the given registry. */
-    static ObjectReader reader(Plugins plugins) {
-        return YAML.readerFor(Matrix.class).with(new InjectableValues.Std().addValue(Plugins.class, plugins));
     }
 
     /** Returns the matrix of the campaign in this directory. */
     static Matrix of(Plugins plugins, CampaignDirectory directory) {
-        Path copy = directory.path().resolve(COPY);
-        return Files.exists(copy) ? read(plugins, copy) : Matrix.all(plugins);
+        return read(plugins, Optional.of(directory.path().resolve(COPY)).filter(Files::exists), TestSpec.EMPTY);
     }
 
-    /** Copies the file into the campaign's directory. */
+    private Matrix matrix(Plugins plugins) {
+        TestSpec common = test(root, OWN_KEYS);
+        List<InputValue> listed = list(TARGETS);
+        if (listed.size() > 1 && !overrides.equals(TestSpec.EMPTY)) {
+            throw root.get(TARGETS)
+                    .invalid("has several entries, but "
+                            + overrides.keys().get(0).option() + " is for one; remove the others");
+        }
+        List<Entry> targets = new ArrayList<>();
+        for (InputValue target : listed) {
+            int weight = target.find("weight")
+                    .map(value -> value.number(Integer::valueOf))
+                    .orElse(1);
+            if (weight < 1) {
+                throw target.get("weight").invalid("must be at least 1");
+            }
+            targets.add(entry(plugins, target, common.overriddenBy(test(target, List.of("weight"))), weight));
+        }
+        if (listed.isEmpty() && selectsTarget(common.overriddenBy(overrides))) {
+            targets.add(entry(plugins, root, common, 1));
+        }
+        double maxUnknown = root.find("max-unknown")
+                .map(value -> Limits.percentage(value.text())
+                        .orElseThrow(() -> value.invalid("is not a percentage; write it as 1% or 0.5%")))
+                .orElse(DEFAULT_MAX_UNKNOWN);
+        return new Matrix(
+                common,
+                List.copyOf(targets),
+                names(list("workloads"), plugins::workload),
+                names(list("faults"), fault -> lookUp(plugins.faults(), FaultLabel.parse(fault))).stream()
+                        .map(fault -> FaultLabel.parse(fault).toString())
+                        .toList(),
+                root.find("explore").map(InputValue::isTrue),
+                maxUnknown,
+                new Requirements(
+                        names(root.find("waive").map(InputValue::items).orElse(List.of()), Requirements::requireKnown)),
+                this,
+                plugins);
+    }
+
+    private static TestSpec test(InputValue mapping, List<String> ownKeys) {
+        mapping.requireKeysAmong(
+                Stream.concat(ownKeys.stream(), MatrixOptions.TEST_KEYS.stream().map(TestKey::name))
+                        .toList());
+        InputValue keys = mapping.without(ownKeys);
+        TestSpec test = keys.members().isEmpty() ? TestSpec.EMPTY : TestFile.read(keys);
+        for (TestKey<?> key : test.keys()) {
+            if (Duration.ZERO.equals(test.get(key)) || (key.equals(TestKey.NODES) && test.get(TestKey.NODES) < 1)) {
+                throw keys.get(key.name()).invalid("must be above zero");
+            }
+        }
+        return test;
+    }
+
+    /** Returns whether a test has keys that cannot apply to every installed system and environment. */
+    private static boolean selectsTarget(TestSpec test) {
+        return !test.external().equals(TestSpec.EMPTY)
+                || Stream.of(TestKey.SYSTEM, TestKey.ENV, TestKey.SET, TestKey.TARGET_NAME)
+                        .anyMatch(test::has);
+    }
+
+    private Entry entry(Plugins plugins, InputValue target, TestSpec written, int weight) {
+        TestSpec test = written.overriddenBy(overrides);
+        test.find(TestKey.TARGET_NAME)
+                .filter(name -> !name.matches("[A-Za-z0-9][\\w.-]*"))
+                .ifPresent(name -> {
+                    throw source(target, TestKey.TARGET_NAME)
+                            .error("target-name (" + name
+                                    + ") must be letters, digits, dots and dashes, such as our-fork");
+                });
+        if (test.has(TestKey.COMPOSE) && (test.has(TestKey.IMAGE) || test.has(TestKey.NODES))) {
+            throw source(target, TestKey.COMPOSE)
+                    .error("compose defines the nodes and their images; remove image and nodes");
+        }
+        Map<String, String> settings = new TreeMap<>(test.get(TestKey.SET));
+        test.find(TestKey.CLIENT).ifPresent(client -> settings.put(ClientProgramProvider.SETTING, client));
+        return new Entry(
+                TestSpec.EMPTY
+                        .with(TestKey.SYSTEM, source(target, TestKey.SYSTEM).interpret(() -> system(plugins, test)))
+                        .with(TestKey.ENV, source(target, TestKey.ENV).interpret(() -> environment(plugins, test)))
+                        .overriddenBy(test.without(TestKey.SYSTEM, TestKey.ENV, TestKey.CLIENT, TestKey.SET))
+                        .withSettings(settings),
+                weight);
+    }
+
+    private static String system(Plugins plugins, TestSpec test) {
+        if (test.has(TestKey.CLIENT)) {
+            if (test.has(TestKey.SYSTEM) || !test.has(TestKey.COMPOSE)) {
+                throw new IllegalArgumentException(
+                        "client replaces system and needs a cluster; set compose, and no system");
+            }
+            return plugins.systemForClientPrograms().name();
+        }
+        String name = test.find(TestKey.SYSTEM)
+                .orElseThrow(
+                        () -> new IllegalArgumentException("a target has no system; set system or --system to one of "
+                                + String.join(", ", plugins.systemNames())));
+        return plugins.findSystem(name)
+                .orElseThrow(() -> new IllegalArgumentException(
+                        "system (" + name + ") is unknown" + Spelling.hint(name, plugins.systemNames())))
+                .name();
+    }
+
+    private static String environment(Plugins plugins, TestSpec test) {
+        boolean usesImages = test.has(TestKey.COMPOSE) || test.has(TestKey.IMAGE);
+        EnvironmentProvider provider = test.find(TestKey.ENV)
+                .map(plugins::environment)
+                .orElseGet(usesImages ? plugins::environmentForContainers : plugins::defaultEnvironment);
+        if (provider.placement() == Placement.ENDPOINTS) {
+            throw new IllegalArgumentException(
+                    "a campaign starts its own clusters; test a running one with schism test --endpoints");
+        }
+        if (usesImages && provider.placement() != Placement.CONTAINERS) {
+            throw new IllegalArgumentException("compose and image need containers; remove env");
+        }
+        RunConfiguration.checkHosts(
+                plugins,
+                provider,
+                test.get(TestKey.HOSTS),
+                test.find(TestKey.NODES).orElse(1));
+        return provider.name();
+    }
+
+    /** Rejects an empty list, which would unexpectedly select everything, as an omitted one does. */
+    private List<InputValue> list(String key) {
+        Optional<List<InputValue>> items = root.find(key).map(InputValue::items);
+        if (items.filter(List::isEmpty).isPresent()) {
+            throw root.get(key).invalid("is empty; omit it to test everything");
+        }
+        return items.orElse(List.of());
+    }
+
+    private static List<String> names(List<InputValue> items, Function<String, ?> lookUp) {
+        for (InputValue item : items) {
+            String name = item.text();
+            var unused = item.interpret(() -> lookUp.apply(name));
+        }
+        return items.stream().map(InputValue::text).toList();
+    }
+
+    private static Object lookUp(FaultCatalog catalog, FaultLabel label) {
+        return label.variant().isEmpty()
+                ? catalog.family(label.fault())
+                : catalog.variant(label.fault(), label.variant());
+    }
+
+    /** Copies the file into the campaign's directory, with the keys from the command line. */
     void write(CampaignDirectory directory) {
-        if (!text.isEmpty()) {
+        if (!overrides.equals(TestSpec.EMPTY)) {
+            Map<Object, Object> target = new LinkedHashMap<>();
+            list(TARGETS).forEach(only -> target.putAll((Map<?, ?>) only.toJson()));
+            target.putAll(overrides.toMap());
+            Map<Object, Object> all = new LinkedHashMap<>((Map<?, ?>) root.toJson());
+            all.put(TARGETS, List.of(target));
+            directory.write(COPY, Json.indented(all) + "\n"); // JSON is also YAML
+        } else if (!text.isEmpty()) {
             directory.write(COPY, text);
         }
     }
 
-    /** Returns the JSON pointer of the error, such as {@code /targets/0/weight}. */
-    private static String pointer(JsonMappingException e) {
-        return e.getPath().stream()
-                .map(step -> "/" + (step.getFieldName() == null ? step.getIndex() : step.getFieldName()))
-                .collect(Collectors.joining());
+    /** Returns where a key of a target is written, or else the target. */
+    private InputValue source(InputValue target, TestKey<?> key) {
+        return overrides.has(key)
+                ? InputValue.of(key.option(), overrides.get(key))
+                : target.find(key.name()).or(() -> root.find(key.name())).orElse(target);
     }
 
-    private static String expectedFormat(String pointer) {
-        String name = pointer.replaceAll("(/\\d+)?$", "").replaceAll(".*/", "");
-        return switch (name) {
-            case "targets" -> "targets must be a list such as [{system: ratis}, {system: etcd, version: \"3.5\"}]";
-            case "workloads", "faults", "waive" -> name + " must be a list of names, such as [a, b]";
-            case "set" -> "set must be a map of settings, such as {read: default}";
-            case "limits" -> "limits must be a map such as {p99: 2s, outage: 15s, errors: 1%}";
-            case "explore" -> "explore must be true or false";
-            case "weight", "nodes" -> name + " must be a whole number";
-            case "" -> "the file must have keys such as targets, workloads and faults";
-            default -> name + " must be a single value";
-        };
+    private InputValue source(int target, TestKey<?> key) {
+        return source(list(TARGETS).isEmpty() ? root : list(TARGETS).get(target), key);
     }
 
-    private static MatrixFile lines(Path file, String text) throws IOException {
-        Map<String, Integer> lines = new HashMap<>();
-        try (JsonParser parser = YAML.createParser(text)) {
-            boolean ended = false;
-            while (parser.nextToken() != null) {
-                if (ended) {
-                    throw new IllegalArgumentException(
-                            file + ", line " + parser.currentTokenLocation().getLineNr()
-                                    + ": a matrix must be one YAML document; remove the '---' before this line");
-                }
-                ended = parser.getParsingContext().inRoot();
-                String pointer = parser.getParsingContext().pathAsPointer().toString();
-                lines.putIfAbsent(pointer, parser.currentTokenLocation().getLineNr());
-                if (parser.currentToken() == JsonToken.VALUE_NULL) {
-                    throw new MatrixFile(file, text, lines)
-                            .invalid(
-                                    pointer,
-                                    pointer.substring(pointer.lastIndexOf('/') + 1)
-                                            + " has no value; set one or remove the key");
-                }
-            }
-        }
-        return new MatrixFile(file, text, lines);
+    /** Returns an exception that names the line of a key of a target, which is counted from 0. */
+    IllegalArgumentException invalid(int target, TestKey<?> key, String reason) {
+        return in(path, source(target, key).error(reason));
     }
 
-    /** Returns an exception that names the line of a value, or of its nearest ancestor if the value is absent. */
-    IllegalArgumentException invalid(String pointer, String reason) {
-        if (path.equals(COMMAND_LINE)) {
-            return new IllegalArgumentException(reason);
-        }
-        String ancestor = pointer;
-        while (!ancestor.isEmpty() && !lines.containsKey(ancestor)) {
-            ancestor = ancestor.substring(0, ancestor.lastIndexOf('/'));
-        }
-        return new IllegalArgumentException(path + ", line " + lines.getOrDefault(ancestor, 1) + ": " + reason);
+    /** Like {@link #invalid}, for one of the target's settings. */
+    IllegalArgumentException invalidSetting(int target, String name, String reason) {
+        InputValue settings = source(target, TestKey.SET);
+        return in(path, settings.find(name).orElse(settings).error(reason));
+    }
+
+    private static IllegalArgumentException in(Optional<Path> file, IllegalArgumentException error) {
+        return file.map(name -> new IllegalArgumentException(name + ", " + error.getMessage(), error))
+                .orElse(error);
     }
 }

@@ -1,9 +1,10 @@
 package io.schism.nightly.internal.campaign;
 
 import io.schism.core.spi.plugin.Plugins;
+import io.schism.results.spec.TestKey;
+import io.schism.results.spec.TestSpec;
 import java.nio.file.Path;
-import java.util.LinkedHashMap;
-import java.util.Map;
+import java.util.List;
 import java.util.Optional;
 
 /**
@@ -18,6 +19,19 @@ public record MatrixOptions(
         Optional<String> binary,
         Optional<String> targetName,
         Optional<String> against) {
+    /** The keys of a test that a matrix can set. A campaign chooses the workload, the faults, the seed and the files of each run. */
+    public static final List<TestKey<?>> TEST_KEYS = TestKey.all().stream()
+            .filter(key -> key.isOption() && key.section() != TestKey.Section.FAULTS)
+            .filter(key -> !List.<TestKey<?>>of(
+                            TestKey.WORKLOAD,
+                            TestKey.SEED,
+                            TestKey.ENDPOINTS,
+                            TestKey.RUNS,
+                            TestKey.FAIL_FAST,
+                            TestKey.KEEP_DATA)
+                    .contains(key))
+            .toList();
+
     /** Returns the options that select a file as it is, or else everything. */
     public static MatrixOptions of(Optional<Path> file) {
         return new MatrixOptions(file, Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty());
@@ -29,20 +43,13 @@ public record MatrixOptions(
      * @throws IllegalArgumentException if it is invalid
      */
     Matrix read(Plugins plugins) {
-        Matrix matrix = file.map(path -> MatrixFile.read(plugins, path)).orElseGet(() -> Matrix.all(plugins));
-        Map<String, String> keys = new LinkedHashMap<>();
-        targetName.ifPresent(name -> keys.put("name", name));
-        system.ifPresent(name -> keys.put("system", name));
-        binary.ifPresent(program -> keys.put("version", program));
-        against.ifPresent(program -> keys.put("against", program));
-        if (keys.isEmpty()) {
-            return matrix;
-        }
-        if (system.isEmpty() && matrix.targets().isEmpty()) {
-            throw new IllegalArgumentException(
-                    "--binary, --against and --target-name need a system; add --system with one of "
-                            + String.join(", ", plugins.systemNames()));
-        }
-        return MatrixFile.withTarget(matrix, keys);
+        return MatrixFile.read(
+                plugins,
+                file,
+                TestSpec.EMPTY
+                        .withOptional(TestKey.SYSTEM, system)
+                        .withOptional(TestKey.BINARY, binary)
+                        .withOptional(TestKey.TARGET_NAME, targetName)
+                        .withOptional(TestKey.AGAINST, against));
     }
 }

@@ -14,6 +14,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.stream.Collectors;
@@ -45,6 +46,10 @@ record PlannedRun(
 
     /** A sweep crashes one node at a time and then waits for all, so more nodes and their clients only slow it down. */
     private static final int SWEEP_NODES = 3;
+
+    /** The keys of a target that also apply in lock-step. */
+    private static final Set<TestKey<?>> LOCK_STEP_KEYS =
+            Set.of(TestKey.SYSTEM, TestKey.BINARY, TestKey.SET, TestKey.NODES, TestKey.TIME_LIMIT);
 
     /** The time limit of a search in lock-step, which needs almost no time for setup and checking. */
     private static final Duration EXPLORE_TIME_LIMIT = Duration.ofSeconds(30);
@@ -139,9 +144,9 @@ record PlannedRun(
 
     /** Returns a run of {@code schism explore} on a target that {@linkplain CampaignTarget#explores is explored}. */
     static PlannedRun exploring(CampaignTarget target, long seed) {
-        TestSpec test = target.optionsWithoutEnvironment()
+        TestSpec test = target.options()
+                .only(LOCK_STEP_KEYS::contains)
                 .with(TestKey.SEED, seed)
-                .without(TestKey.AGAINST)
                 .withOptional(
                         TestKey.AGAINST, Optional.of(target.builds().against()).filter(program -> !program.isEmpty()));
         return new PlannedRun(

@@ -224,19 +224,16 @@ final class RunExecutor {
                 .anyMatch(Incident.Inconclusive.class::isInstance);
     }
 
-    /** Executes the run with the limits of {@code nightly.yaml}, which apply only to planned runs in real time. */
     private CampaignRun execute(int number, PlannedRun planned, Instant started, Gate gate) {
-        TestSpec test = number <= 0 || planned.exploration()
-                ? planned.test()
-                : matrix.limits().applyTo(planned.test());
+
         Optional<CampaignTarget> target = CampaignTarget.named(planned.target(), targets);
         Optional<CampaignTarget> inRealTime =
                 target.filter(found -> found.name().equals(planned.target()));
         Outcome outcome;
         try {
             List<String> command = new ArrayList<>(planned.command());
-            TestSpec inCampaign =
-                    test.withOptional(TestKey.CRASH_POINTS, planned.crashPointsFile(campaignDirectory.path()));
+            TestSpec inCampaign = planned.test()
+                    .withOptional(TestKey.CRASH_POINTS, planned.crashPointsFile(campaignDirectory.path()));
             if (number != 0) {
                 // A run ends at its first new failure, so it must reach the same ids and decisions as the campaign.
                 inCampaign = inCampaign.with(TestKey.TARGET_NAME, planned.target());
@@ -253,7 +250,7 @@ final class RunExecutor {
             // A full disk or a lack of memory ends this run, but not the campaign.
             outcome = new Outcome(null, String.valueOf(e.getMessage()), null, Duration.between(started, Instant.now()));
         }
-        return recordOf(number, planned.withTest(test), started, outcome, gate);
+        return recordOf(number, planned, started, outcome, gate);
     }
 
     /** A survey continues past every failure. Other local runs keep their data, in case their failure is new. */

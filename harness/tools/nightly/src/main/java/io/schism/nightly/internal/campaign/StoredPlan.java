@@ -1,17 +1,14 @@
 package io.schism.nightly.internal.campaign;
 
+import io.schism.api.spi.process.Sha256;
 import io.schism.core.spi.plugin.Plugins;
 import io.schism.nightly.internal.report.CampaignDirectory;
 import io.schism.nightly.internal.report.EarlierCampaigns;
 import io.schism.nightly.internal.report.Gate;
 import io.schism.results.spi.store.Json;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
-import java.util.HexFormat;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -30,7 +27,7 @@ record StoredPlan(
         String name, long seed, List<CampaignTarget> targets, List<Rerun> reruns, RunChooser.History history) {
     static final String FILE = "plan.json";
 
-    private static final int DIGEST_BYTES = 6;
+    private static final int DIGEST_DIGITS = 12;
 
     StoredPlan {
         targets = List.copyOf(targets);
@@ -125,12 +122,7 @@ record StoredPlan(
                         target.exploredAs(),
                         target.builds()))
                 .toList();
-        byte[] content = Json.line(List.of(name, seed, usable, reruns, history)).getBytes(StandardCharsets.UTF_8);
-        try {
-            return HexFormat.of().formatHex(MessageDigest.getInstance("SHA-256").digest(content), 0, DIGEST_BYTES);
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("every Java platform has SHA-256", e);
-        }
+        return Sha256.ofText(Json.line(List.of(name, seed, usable, reruns, history)), DIGEST_DIGITS);
     }
 
     /** Describes the plan in one line, for the start of a campaign's output. */

@@ -92,21 +92,22 @@ final class TargetResolver {
         List<CampaignTarget> targets = new ArrayList<>();
         for (int i = 0; i < matrix.targets().size(); i++) {
             Entry entry = matrix.targets().get(i);
-            String pointer = "/targets/" + i;
+
             boolean probe = trusted || !(entry.mayNameExecutables() || buildsImages(entry.environment()));
-            check(matrix.plugins().system(entry.system()), entry, pointer, matrix.file(), probe);
+            check(matrix.plugins().system(entry.system()), entry, i, matrix.file(), probe);
             CampaignTarget target;
             try {
                 target = probe ? probed(entry) : unprobed(entry);
             } catch (EnvironmentException | IllegalArgumentException e) {
-                throw matrix.file().invalid(pointer + "/environment", String.valueOf(e.getMessage()));
+                throw matrix.file().invalid(i, TestKey.ENV, String.valueOf(e.getMessage()));
             }
             if (targets.stream().anyMatch(other -> other.name().equals(target.name()))) {
                 throw matrix.file()
                         .invalid(
-                                pointer,
+                                i,
+                                TestKey.TARGET_NAME,
                                 "duplicate target " + target.name()
-                                        + "; give each its own name, or set weight: 2 to run one more often");
+                                        + "; give each its own target-name, or set weight: 2 to run one more often");
             }
             targets.add(target);
         }
@@ -116,24 +117,24 @@ final class TargetResolver {
     /**
      * Validates each field of a matrix entry separately, so that an error names the field's line in the matrix file.
      */
-    private static void check(DatabaseProvider type, Entry entry, String pointer, MatrixFile file, boolean probe) {
+    private static void check(DatabaseProvider type, Entry entry, int index, MatrixFile file, boolean probe) {
         new TreeMap<>(entry.set()).forEach((name, value) -> {
             try {
                 var unused = Settings.of(type.parameters(), Map.of(name, value));
             } catch (IllegalArgumentException e) {
-                throw file.invalid(pointer + "/set/" + name, String.valueOf(e.getMessage()));
+                throw file.invalidSetting(index, name, String.valueOf(e.getMessage()));
             }
         });
         entry.version().flatMap(Binaries.of(type)::unsupportedReason).ifPresent(reason -> {
-            throw file.invalid(pointer + "/version", reason);
+            throw file.invalid(index, TestKey.BINARY, reason);
         });
-        if (!probe || entry.options().usesImages()) {
+        if (!probe || entry.usesImages()) {
             return;
         }
         try {
             var unused = type.create(SystemOptions.local(entry.set(), entry.version()));
         } catch (IllegalArgumentException | EnvironmentException e) {
-            throw file.invalid(pointer + "/version", String.valueOf(e.getMessage()));
+            throw file.invalid(index, TestKey.BINARY, String.valueOf(e.getMessage()));
         }
     }
 
@@ -170,14 +171,12 @@ final class TargetResolver {
             for (Optional<String> program : binaries.programs()) {
                 try {
                     Entry entry = new Entry(
-                            Optional.empty(),
-                            system.name(),
-                            environment,
-                            List.of(),
-                            program,
-                            Map.of(),
-                            1,
-                            TargetOptions.NONE);
+                            TestSpec.EMPTY
+                                    .with(TestKey.SYSTEM, system.name())
+                                    .with(TestKey.ENV, environment)
+                                    .withOptional(TestKey.BINARY, program)
+                                    .overriddenBy(matrix.common()),
+                            1);
                     targets.add(probe ? probed(entry) : unprobed(entry));
                 } catch (EnvironmentException missing) {
                     progress.accept("skipped " + system.name()
@@ -193,16 +192,18 @@ final class TargetResolver {
      * programs that the matrix entry names.
      */
     private CampaignTarget probed(Entry entry) {
-        Doctor doctor = new Doctor(matrix.plugins(), entry.version(), entry.hosts());
+        Doctor doctor =
+                new Doctor(matrix.plugins(), entry.version(), entry.test().get(TestKey.HOSTS));
         RunOptions run = doctor.options(entry.environment(), entry.system())
-                .with(entry.options().test().without(TestKey.AGAINST));
-        Database system = entry.options().usesImages()
+                .with(entry.test()
+                        .only(key -> key.section() == TestKey.Section.CLUSTER)
+                        .without(TestKey.SET));
+        Database system = entry.usesImages()
                 ? run.settings(entry.set()).build().createSystem(false, progress)
                 : matrix.plugins().system(entry.system()).create(SystemOptions.local(entry.set(), entry.version()));
-        List<DoctorCheck> faults =
-                entry.options().usesImages() || entry.options().nodes().isPresent()
-                        ? doctor.faults(run, progress)
-                        : doctor.faults(entry.environment(), entry.system(), progress);
+        List<DoctorCheck> faults = entry.usesImages() || entry.test().has(TestKey.NODES)
+                ? doctor.faults(run, progress)
+                : doctor.faults(entry.environment(), entry.system(), progress);
         String version = system.description().getOrDefault("version", "");
         return target(entry, version, system.capabilities()::containsAll, faults);
     }
@@ -213,7 +214,7 @@ final class TargetResolver {
                 .flatMap(family -> family.variants().stream()
                         .map(variant -> new DoctorCheck(
                                 FaultLabel.of(family.name(), variant.name()),
-                                entry.options().compose().isPresent()
+                                entry.test().has(TestKey.COMPOSE)
                                         || !variant.needs().contains(Control.SERVICES),
                                 "it needs compose")))
                 .toList();
@@ -228,22 +229,19 @@ final class TargetResolver {
             Entry entry, String release, Predicate<List<Class<?>>> supports, List<DoctorCheck> faults) {
         DatabaseProvider type = matrix.plugins().system(entry.system());
         String environment = Fingerprint.environment(
-                entry.environment(), entry.options().compose(), entry.options().image());
-        UnaryOperator<String> nameIn = place -> entry.name()
+                entry.environment(),
+                entry.test().find(TestKey.COMPOSE),
+                entry.test().find(TestKey.IMAGE));
+        UnaryOperator<String> nameIn = place -> entry.test()
+                .find(TestKey.TARGET_NAME)
                 .map(own -> own + ", " + place)
                 .orElseGet(() -> Fingerprint.target(type.name(), release, entry.version(), entry.set(), place));
         String name = nameIn.apply(environment)
-                + entry.options()
-                        .nodes()
+                + entry.test()
+                        .find(TestKey.NODES)
                         .map(count -> ", " + Formats.count(count, "node"))
                         .orElse("");
-        TestSpec options = TestSpec.EMPTY
-                .with(TestKey.SYSTEM, type.name())
-                .with(TestKey.ENV, entry.environment())
-                .with(TestKey.HOSTS, entry.hosts())
-                .overriddenBy(entry.options().test())
-                .withOptional(TestKey.BINARY, entry.version())
-                .withSettings(new TreeMap<>(entry.set()));
+        TestSpec options = entry.test().without(TestKey.TARGET_NAME);
         List<SessionWorkload> requestedWorkloads = matrix.workloads().isEmpty()
                 ? SystemWorkloads.of(type).nightlyWorkloads()
                 : SystemWorkloads.of(type).workloads().stream()

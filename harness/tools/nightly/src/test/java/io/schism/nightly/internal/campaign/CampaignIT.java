@@ -246,9 +246,9 @@ class CampaignIT {
         assertThat(program.toFile().setExecutable(true)).isTrue();
         Files.writeString(matrix, """
                 targets:
-                  - {system: etcd, version: %s}
+                  - {system: etcd, binary: %s}
                   - {system: etcd, set: {upgrade-to: %s}}
-                  - {system: ratis, environment: ssh, hosts: [a.invalid]}
+                  - {system: ratis, env: ssh, hosts: [a.invalid]}
                 faults: [kill]
                 """.formatted(program, program));
 
@@ -265,14 +265,14 @@ class CampaignIT {
         assertThat(lines).filteredOn(line -> line.contains("was not probed")).hasSize(3);
         assertThat(marker).doesNotExist();
 
-        Files.writeString(matrix, "targets: [{system: etcd, version: " + program + "}]\n");
+        Files.writeString(matrix, "targets: [{system: etcd, binary: " + program + "}]\n");
         var unused = TargetResolver.resolve(MatrixFile.read(Plugins.installed(), matrix), line -> {});
         assertThat(marker).as("a real campaign probes the program").exists();
     }
 
     @Test
     void previewExploresOnlyLocalTargetsThatSupportItAndThatTheMatrixLeavesOpen() throws IOException {
-        String etcd = "targets: [{system: etcd, version: /absent/etcd}]\n";
+        String etcd = "targets: [{system: etcd, binary: /absent/etcd}]\n";
 
         assertThat(preview(etcd)).anyMatch(line -> line.matches(" +3 +etcd custom, lock-step +explore"));
         assertThat(preview(etcd + "faults: [kill]\nexplore: true")).anyMatch(line -> line.endsWith(" explore"));
@@ -281,7 +281,7 @@ class CampaignIT {
                 etcd + "explore: false",
                 etcd + "faults: [kill]",
                 etcd + "workloads: [store]",
-                "targets: [{system: etcd, environment: ssh, hosts: [a.invalid]}]")) {
+                "targets: [{system: etcd, env: ssh, hosts: [a.invalid]}]")) {
             assertThat(preview(yaml)).as(yaml).noneMatch(line -> line.contains("explore"));
         }
     }
@@ -323,7 +323,7 @@ class CampaignIT {
     private CampaignReport campaignWhoseExplorationsExitWith(int exitCode) throws IOException {
         Path etcd = Files.writeString(runs.resolve("etcd"), "#!/bin/sh\necho etcd Version: 3.5.1\n");
         assertThat(etcd.toFile().setExecutable(true)).isTrue();
-        Files.writeString(matrix, "targets: [{system: etcd, version: " + etcd + ", against: none}]\n");
+        Files.writeString(matrix, "targets: [{system: etcd, binary: " + etcd + ", against: none}]\n");
         planOptions = new PlanOptions(Optional.empty(), Optional.empty(), 8, 1, 1);
         String rejection =
                 "[ $1 != explore ] || { echo 'schism: no lock-step here; use test' >&2; exit " + exitCode + "; }\n";
@@ -407,7 +407,7 @@ class CampaignIT {
 
     /** Runs two tests and a search on a script that passes for a fork of etcd. */
     private CampaignReport onFork(String commit, String keys, String prologue) throws IOException {
-        Files.writeString(matrix, "targets: [{system: etcd, version: " + etcd("fork", commit) + keys + "}]\n");
+        Files.writeString(matrix, "targets: [{system: etcd, binary: " + etcd("fork", commit) + keys + "}]\n");
         planOptions = new PlanOptions(Optional.of(1L), Optional.empty(), 3, 1, 1);
         return fullCampaign(
                 prologue
@@ -455,7 +455,7 @@ class CampaignIT {
 
     @Test
     void takesCanaryFromFirstTarget() throws IOException {
-        Files.writeString(matrix, "targets: [{system: etcd, version: \"3.6\"}, {system: ratis}]\n");
+        Files.writeString(matrix, "targets: [{system: etcd, binary: \"3.6\"}, {system: ratis}]\n");
         BugCatalog catalog = BugCatalog.of(Plugins.installed());
 
         assertThat(catalog.canary(MatrixFile.read(Plugins.installed(), matrix))
@@ -513,7 +513,7 @@ class CampaignIT {
 
     @Test
     void passesTheLimitsToEveryRunButTheCanary() throws IOException {
-        Files.writeString(matrix, "limits: {p99: 2s}\n", StandardOpenOption.APPEND);
+        Files.writeString(matrix, "max-p99: 2s\n", StandardOpenOption.APPEND);
 
         fullCampaign(FAKE_SCHISM.formatted("valid", "invalid"), BUDGET);
 
@@ -588,7 +588,7 @@ class CampaignIT {
 
     @Test
     void previewProbesNoContainers() throws IOException {
-        preview("targets: [{system: ratis, environment: docker}]");
+        preview("targets: [{system: ratis, env: docker}]");
 
         assertThat(lines).singleElement().asString().contains("ratis, docker was not probed");
     }

@@ -24,9 +24,9 @@ class NightlyCommandTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
-            --binary=bin/etcd                        | need a system; add --system
+            --binary=bin/etcd                        | has no system; set system or --system
             --system=etdc                            | schism: system (etdc) is unknown
-            --system=etcd --target-name=a,b          | schism: name (a,b) must be
+            --system=etcd --target-name=a,b          | schism: target-name (a,b) must be
             --shards=2                               | --shards needs --on kubernetes
             --on=kubernetes --image=a --regressions=b | is not a readable directory
             """)

@@ -115,13 +115,13 @@ class ShardClientTest {
     void resumesOnlyWithTheSameMatrixButWithTheNewRulesForPassing() throws Exception {
         shards.discard();
         shards.close();
-        shards = open("limits: {p99: 2s}\nmax-unknown: 0%\n", "");
+        shards = open("max-p99: 2s\nmax-unknown: 0%\n", "");
         runPod(1, "first", true, 0, 1);
         shards.close();
 
-        assertThatThrownBy(() -> open("limits: {p99: 3s}\n", "")).hasMessageContaining("started with another --matrix");
+        assertThatThrownBy(() -> open("max-p99: 3s\n", "")).hasMessageContaining("started with another --matrix");
 
-        shards = open("limits: {p99: 2s}\nmax-unknown: 50%\n", "");
+        shards = open("max-p99: 2s\nmax-unknown: 50%\n", "");
         runPod(2, "second", true, 0, 2);
         CampaignReport report = shards.merge(Map.of());
         assertThat(report.verdict()).as(report.reason()).isEqualTo(Verdict.VALID);
