@@ -58,7 +58,6 @@ public sealed interface Incident {
                     Optional.ofNullable(facts.appliedIndex),
                     Optional.ofNullable(facts.exitStatus),
                     Optional.ofNullable(facts.lastSnapshot),
-                    Optional.ofNullable(facts.snapshotIndex),
                     signature,
                     facts.errors,
                     log);
@@ -75,7 +74,6 @@ public sealed interface Incident {
      *
      * @param appliedIndex the highest log index that a stuck node reported as applied
      * @param lastSnapshot the log line in which a stuck node last reported that it installed a snapshot
-     * @param snapshotIndex in lock-step, the index of the last snapshot that a stuck node acknowledged
      * @param errors the error with which the node exited or, in lock-step, the latest exceptions of all stuck nodes
      */
     @JsonInclude(JsonInclude.Include.NON_NULL)
@@ -83,10 +81,10 @@ public sealed interface Incident {
             @Nullable Long exitStatus,
             @Nullable Long appliedIndex,
             @JsonSetter(nulls = Nulls.SET) @Nullable String lastSnapshot,
-            @Nullable Long snapshotIndex,
+
             List<LoggedError> errors) {
         /** No facts. */
-        public static final NodeFacts NONE = new NodeFacts(null, null, null, null, List.of());
+        public static final NodeFacts NONE = new NodeFacts(null, null, null, List.of());
 
         public NodeFacts {
             errors = List.copyOf(errors);
@@ -94,22 +92,17 @@ public sealed interface Incident {
 
         /** Returns the facts about a node that has exited. */
         public static NodeFacts exited(@Nullable Integer status) {
-            return new NodeFacts(status == null ? null : status.longValue(), null, null, null, List.of());
+            return new NodeFacts(status == null ? null : status.longValue(), null, null, List.of());
         }
 
         /** Returns the facts about a node that is stuck in a real-time run. */
         public static NodeFacts stuck(@Nullable Long appliedIndex, @Nullable String lastSnapshot) {
-            return new NodeFacts(null, appliedIndex, lastSnapshot, null, List.of());
-        }
-
-        /** Returns the facts about a node that is stuck in lock-step. */
-        public static NodeFacts stuckInLockStep(@Nullable Long snapshotIndex) {
-            return new NodeFacts(null, null, null, snapshotIndex, List.of());
+            return new NodeFacts(null, appliedIndex, lastSnapshot, List.of());
         }
 
         /** Returns a copy with other errors. */
         public NodeFacts withErrors(List<LoggedError> logged) {
-            return new NodeFacts(exitStatus, appliedIndex, lastSnapshot, snapshotIndex, logged);
+            return new NodeFacts(exitStatus, appliedIndex, lastSnapshot, logged);
         }
     }
 
@@ -118,7 +111,7 @@ public sealed interface Incident {
             Optional<Long> appliedIndex,
             Optional<Long> exitStatus,
             Optional<String> lastSnapshot,
-            Optional<Long> snapshotIndex,
+
             String signature,
             List<LoggedError> errors,
             List<String> log) {}
@@ -137,8 +130,6 @@ public sealed interface Incident {
         CLUSTER("cluster"),
         /** No node becomes a working leader. */
         NO_LEADER("no leader"),
-        /** The leader sends only heartbeats, although its last entry is not committed. */
-        IDLE_LEADER("idle leader"),
         /** The leader sends nothing to a member that lags. */
         IGNORED_MEMBER("ignored member"),
         /** A member that lags accepts nothing from its leader. */
@@ -158,9 +149,7 @@ public sealed interface Incident {
         /** A graceful shutdown does not end. */
         SHUTDOWN("shutdown"),
         /** A member does not apply an acknowledged write. */
-        MEMBER("member"),
-        /** The leader has stopped sending to a learner. */
-        IGNORED_LEARNER("ignored learner");
+        MEMBER("member");
 
         private final String signature;
 

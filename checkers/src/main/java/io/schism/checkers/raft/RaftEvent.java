@@ -74,17 +74,8 @@ public sealed interface RaftEvent {
         }
     }
 
-    /**
-     * A member's process is about to start or restart.
-     *
-     * @param snapshot the index of the newest snapshot in its files; 0 if it has none, or if its writes show that
-     */
-    record Started(long time, String member, long snapshot) implements RaftEvent {
-        /** Creates an event that names no snapshot. */
-        public Started(long time, String member) {
-            this(time, member, 0);
-        }
-    }
+    /** A member's process is about to start or restart. */
+    record Started(long time, String member) implements RaftEvent {}
 
     /** A member lost power. Those of its writes that survived are durable. */
     record PowerLost(long time, String member) implements RaftEvent {}

@@ -98,7 +98,7 @@ public final class RaftTraceReader {
                         line.names("voters"),
                         line.names("oldVoters"));
             case "synced" -> new Synced(time, line.text("member"), line.number("file"));
-            case "started" -> new Started(time, line.text("member"), line.number("snapshot"));
+            case "started" -> new Started(time, line.text("member"));
             case "power-lost" -> new PowerLost(time, line.text("member"));
             case "data-lost" -> new DataLost(time, line.text("member"));
             case "gap" -> new Gap(time, line.text("reason"));

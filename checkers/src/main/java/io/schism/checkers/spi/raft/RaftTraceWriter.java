@@ -55,7 +55,7 @@ public final class RaftTraceWriter implements AutoCloseable {
             number("file", sync.file());
         } else if (event instanceof Started start) {
             local("started", start.member());
-            number("snapshot", start.snapshot());
+
         } else if (event instanceof PowerLost loss) {
             local("power-lost", loss.member());
         } else if (event instanceof DataLost loss) {

@@ -6,12 +6,10 @@ import io.schism.results.Cause;
 import io.schism.results.RecordedCall;
 import io.schism.results.RunRecord;
 import io.schism.results.spec.KnownBug;
-import io.schism.results.spec.TestFile;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -68,26 +66,7 @@ public interface KnownBugs {
      * @throws IllegalArgumentException if the resource is malformed
      */
     static List<KnownBug> listedBy(DatabaseProvider provider) {
-        String name = provider.name() + ".yaml";
-        try {
-            return KnownBug.parse(resource(provider, name).orElse("")).stream()
-                    .map(bug -> withTest(provider, bug)
-                            .with("system", provider.name())
-                            .with("builtin", true))
-                    .toList();
-        } catch (IllegalArgumentException e) {
-            throw new IllegalArgumentException("META-INF/schism/bugs/" + name + ", " + e.getMessage(), e);
-        }
-    }
-
-    private static KnownBug withTest(DatabaseProvider provider, KnownBug bug) {
-        return bug.reproducerFile()
-                .filter(file -> TestFile.hasExtension(Path.of(file)))
-                .map(file -> resource(provider, file)
-                        .orElseThrow(
-                                () -> new IllegalArgumentException("the reproducer " + file + " is missing; add it")))
-                .map(text -> bug.with("reproducer", TestFile.parse(text).toMap()))
-                .orElse(bug);
+        return BugLists.of(provider);
     }
 
     /** Reads a file in a system's {@code META-INF/schism/bugs}; empty if it does not exist. */

@@ -25,11 +25,6 @@ public record Violation(RunRecord run, Evidence evidence, Supplier<Optional<Caus
         return evidence.nodes();
     }
 
-    /** Returns the violation's cause if the given rule explains it. Takes time linear in the history's length. */
-    public Optional<Cause> cause(Cause.Rule rule) {
-        return cause().filter(cause -> cause.rule() == rule);
-    }
-
     /** Returns the violation's cause if any rule explains it. Takes time linear in the history's length. */
     public Optional<Cause> cause() {
         return causes.get();

@@ -113,14 +113,6 @@ public interface LockStep extends VariedSettings {
             return false;
         }
 
-        /**
-         * Returns the index of the newest snapshot in the files of a stopped node; 0 if it has none, or by default. A
-         * known bug that needs a snapshot is recognized only with this evidence.
-         */
-        default long snapshotIndex(Node node) throws IOException {
-            return 0;
-        }
-
         /** Closes the connections of a node whose process has ended. Its open requests get no response. */
         void stopped(Node node) throws IOException;
 

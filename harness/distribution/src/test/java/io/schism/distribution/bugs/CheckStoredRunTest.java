@@ -137,6 +137,27 @@ class CheckStoredRunTest extends RecognitionFixture {
         assertThat(check.err()).contains("--baseline applies to a run directory");
     }
 
+    @Test
+    void usersEntryAcceptsOnlyTheViolationThatItDescribes() throws IOException {
+        correctRead();
+        Path trace = Files.writeString(directory.resolve("raft.jsonl"), DOUBLE_VOTE);
+        store(Baseline.EMPTY, false, RaftTraceReader.check(trace).result(ProtocolMode.AUTO));
+        String entry =
+                "- {id: mine, reason: r, system: ratis, match: [{anomaly: one-vote-*, evidence: {restarted: %s}}]}";
+        Path file = directory.resolve("mine.yaml");
+
+        assertCheck(
+                0,
+                "accepted",
+                "--baseline",
+                Files.writeString(file, entry.formatted("absent")).toString());
+        assertCheck(
+                1,
+                "invalid",
+                "--baseline",
+                Files.writeString(file, entry.formatted("true")).toString());
+    }
+
     private void correctRead() {
         call("a", 0, 10, "write", 3L, 3L);
         call("a", 1, 11, "read", null, 3L);

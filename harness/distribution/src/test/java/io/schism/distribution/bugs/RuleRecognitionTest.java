@@ -9,6 +9,7 @@ import io.schism.checkers.spi.raft.ProtocolReport.Finding;
 import io.schism.checkers.spi.raft.ProtocolReport.Occurrence;
 import io.schism.checkers.spi.raft.SequenceDiagram.Step;
 import io.schism.core.internal.recognition.ApplicableBugs;
+import io.schism.results.Failure;
 import io.schism.results.spec.KnownBug;
 import java.util.List;
 import java.util.Map;
@@ -71,7 +72,7 @@ final class RuleRecognitionTest extends RecognitionFixture {
 
     /** The fault hits n3 from second 17 to 22, and so explains the first violation. */
     @ParameterizedTest
-    @CsvSource({"n3, 27, 2, mine", "n3, 27.1, 2, none", "n3, 16, 2, none", "n2, 23, 2, none", "n3, 23, 3, none"})
+    @CsvSource({"n3, 27, 2, mine", "n3, 27.1, 2, ''", "n3, 16, 2, ''", "n2, 23, 2, ''", "n3, 23, 3, ''"})
     void aPrecedingFaultMustExplainEveryViolationOfAFinding(String member, double second, int count, String expected) {
         defined = KnownBug.parse(
                 "- {id: mine, reason: r, system: etcd, match: [{anomaly: ack-kept, after: {fault: kill, within: 5s}}]}");
@@ -83,8 +84,8 @@ final class RuleRecognitionTest extends RecognitionFixture {
                 new Occurrence("n3", nanos(20)),
                 new Occurrence(member, nanos(second))));
 
-        assertThat(outcome("etcd", ETCD)).isEqualTo(expected);
-        assertThat(outcome("ratis", RATIS)).isEqualTo("none");
+        assertThat(classify("etcd", ETCD).failures()).extracting(Failure::bug).containsExactly(expected);
+        assertThat(classify("ratis", RATIS).failures()).extracting(Failure::bug).containsExactly("");
     }
 
     private Finding finding(String rule, String fact, int count, Occurrence... occurrences) {

@@ -19,6 +19,7 @@ import io.schism.results.Failure;
 import io.schism.results.RunRecord;
 import io.schism.results.spec.KnownBug;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -102,8 +103,10 @@ public final class Recognition {
         List<KnownBug> found = violations.stream()
                 .flatMap(failure -> bugs.behind(failure).stream())
                 .distinct()
+                .sorted(Comparator.comparing(bug -> !bug.builtin()))
                 .toList();
-        if (found.isEmpty()) {
+        // A label links to the documentation, which does not have the bugs that a baseline defines.
+        if (found.isEmpty() || !found.get(0).builtin()) {
             return Optional.empty();
         }
         KnownBug first = found.get(0);
@@ -115,9 +118,9 @@ public final class Recognition {
         String together = others.isEmpty() ? "" : " together with " + others;
         Failure principal = Failure.principal(violations);
         if (!principal.bug().isEmpty()) {
-            String reason = run.info().software()
-                    + (first.documented() ? " documents this, which" : " is affected, and the bug")
-                    + " explains every violation";
+            String reason =
+                    run.info().software() + (first.documented() ? " documents it, and it" : " is affected, and the bug")
+                            + " explains every violation";
             return Optional.of(new BugLabel(
                     first.id(), true, reason + together, first.workaround(), first.standalone(), first.documented()));
         }

@@ -205,7 +205,7 @@ public final class StoreRpcs {
     }
 
     /** A sort_target alone means ascending order, but etcd then applies a limit before it sorts. */
-    public static boolean omitsSortOrder(Get get) {
+    private static boolean omitsSortOrder(Get get) {
         return get.order() != null && !get.order().descending() && get.limit() == 0 && get.filter() == null;
     }
 

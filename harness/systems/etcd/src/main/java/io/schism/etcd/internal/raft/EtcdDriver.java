@@ -36,7 +36,6 @@ import java.util.function.Consumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /**
  * Stands in for the peers and clients of every etcd member in lock-step. Each member advertises a Unix socket of this
@@ -46,8 +45,6 @@ import java.util.stream.Stream;
  * for compact appends stays unused, because its messages cannot be reordered. Not thread-safe.
  */
 public final class EtcdDriver implements LockStep.Driver {
-    /** The name of a snapshot has its term and its index. */
-    private static final Pattern SNAPSHOT_FILE = Pattern.compile("[0-9a-f]{16}-([0-9a-f]{16})\\.snap");
 
     private static final Pattern PEER_URL = Pattern.compile("unix://peer-([a-z0-9-]+):1");
     private static final String KEEP_ALIVE = "keep-alive";
@@ -406,21 +403,6 @@ public final class EtcdDriver implements LockStep.Driver {
     @Override
     public boolean poll() throws IOException {
         return sockets.poll();
-    }
-
-    @Override
-    public long snapshotIndex(Node node) throws IOException {
-        Path snapshots = host.dataDirectory(node).resolve("member/snap");
-        if (!Files.isDirectory(snapshots)) {
-            return 0;
-        }
-        try (Stream<Path> files = Files.list(snapshots)) {
-            return files.map(file -> SNAPSHOT_FILE.matcher(file.getFileName().toString()))
-                    .filter(Matcher::matches)
-                    .mapToLong(name -> Long.parseLong(name.group(1), 16))
-                    .max()
-                    .orElse(0);
-        }
     }
 
     @Override

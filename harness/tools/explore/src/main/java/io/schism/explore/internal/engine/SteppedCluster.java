@@ -185,7 +185,7 @@ final class SteppedCluster implements LockStep.Host, AutoCloseable {
 
     private SteppedNode starting(Node name) throws IOException {
         SteppedNode node = find(name).orElseThrow();
-        log.trace.add(new RaftEvent.Started(log.now(), name.name(), driver.snapshotIndex(name)));
+        log.trace.add(new RaftEvent.Started(log.now(), name.name()));
         diskEvents.restarted(node.name());
         node.logOffset = outputSize(node);
         // On a shared clock, a node can be back before the lease that it has granted to its leader ends.

@@ -221,13 +221,15 @@ record FailureKind(
 
     /** Describes the known bug and its workaround. */
     String knownBugNote() {
+        boolean definedByUser =
+                entry != null && !entry.builtin() && !entry.matches().isEmpty();
         CampaignRun.Explanation known = representative.explanation();
         return "Recognized as " + bug()
                 + (known.bug().equals(bug())
                         ? ": " + known.reason()
                                 + (known.workaround().isEmpty() ? "" : ". To avoid it, " + known.workaround())
                         : "")
-                + ". See docs/reference/bugs.md#" + bug() + ".";
+                + (definedByUser ? "." : ". See docs/reference/bugs.md#" + bug() + ".");
     }
 
     /** Returns {@code old}, {@code undecided}, {@code accepted}, {@code expired}, {@code new} or {@code ongoing}. */

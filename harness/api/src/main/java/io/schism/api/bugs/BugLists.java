@@ -1,0 +1,43 @@
+package io.schism.api.bugs;
+
+import io.schism.api.system.DatabaseProvider;
+import io.schism.results.spec.KnownBug;
+import io.schism.results.spec.TestFile;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.WeakHashMap;
+
+/** Parses the list of each system once, because every review of a running test asks for it. Thread-safe. */
+final class BugLists {
+    private static final Map<DatabaseProvider, List<KnownBug>> PARSED = new WeakHashMap<>();
+
+    private BugLists() {}
+
+    static synchronized List<KnownBug> of(DatabaseProvider provider) {
+        return PARSED.computeIfAbsent(provider, BugLists::parse);
+    }
+
+    private static List<KnownBug> parse(DatabaseProvider provider) {
+        String name = provider.name() + ".yaml";
+        try {
+            return KnownBug.parse(KnownBugs.resource(provider, name).orElse("")).stream()
+                    .map(bug -> withTest(provider, bug)
+                            .with("system", provider.name())
+                            .with("builtin", true))
+                    .toList();
+        } catch (IllegalArgumentException e) {
+            throw new IllegalArgumentException("META-INF/schism/bugs/" + name + ", " + e.getMessage(), e);
+        }
+    }
+
+    private static KnownBug withTest(DatabaseProvider provider, KnownBug bug) {
+        return bug.reproducerFile()
+                .filter(file -> TestFile.hasExtension(Path.of(file)))
+                .map(file -> KnownBugs.resource(provider, file)
+                        .orElseThrow(
+                                () -> new IllegalArgumentException("the reproducer " + file + " is missing; add it")))
+                .map(text -> bug.with("reproducer", TestFile.parse(text).toMap()))
+                .orElse(bug);
+    }
+}
