@@ -127,7 +127,7 @@ public final class BaselineFile {
             if (!entry.id().matches(FINGERPRINT) && !bugs.contains(entry.id())) {
                 throw new IllegalArgumentException("id (" + entry.id()
                         + ") is neither a fingerprint such as 3fa9c2d1 nor a known bug, and has no match"
-                        + Spelling.hint(entry.id(), bugs));
+                        + "; copy the id from the failure, or see schism replay --list");
             }
             DEFINITION.stream().filter(entry.toMap()::containsKey).findFirst().ifPresent(key -> {
                 throw new IllegalArgumentException(

@@ -115,13 +115,17 @@ final class NightlyAcceptCommand extends Subcommand {
 
     /** Returns the entry for the options. It keeps the rest of an earlier entry, such as its definition and its reproducer. */
     private KnownBug entry(Baseline present, String id, String description) {
-        return present.find(id)
-                .orElseGet(() -> KnownBug.of(id, reason).with("description", description))
-                .with("reason", reason)
-                .with("issue", issue)
-                .with("until", lastDay(id))
-                .with("faults", String.join(",", faults))
-                .with("max-violations", maxViolations.map(String::valueOf).orElse(""));
+        try {
+            return present.find(id)
+                    .orElseGet(() -> KnownBug.of(id, reason).with("description", description))
+                    .with("reason", reason)
+                    .with("issue", issue)
+                    .with("until", lastDay(id))
+                    .with("faults", String.join(",", faults))
+                    .with("max-violations", maxViolations.map(String::valueOf).orElse(""));
+        } catch (IllegalArgumentException e) {
+            throw new IllegalArgumentException("--" + e.getMessage(), e); // each key is named like its option
+        }
     }
 
     private String lastDay(String id) {

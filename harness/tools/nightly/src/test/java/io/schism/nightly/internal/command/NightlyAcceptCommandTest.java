@@ -72,7 +72,7 @@ class NightlyAcceptCommandTest {
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
             3fa9c2d1                               | --reason
-            lost-write --reason x                  | lost-write is neither a fingerprint
+            lost-write --reason x                  | (lost-write) is neither a fingerprint
             3fa9c2d1 --reason x --until 2020-01-01 | --until (2020-01-01) is in the past
             3fa9c2d1 --reason x --until soon       | --until (soon) must be a date
             3fa9c2d1 --reason x --issue 7          | --issue (7) must be an http or https URL
