@@ -177,7 +177,7 @@ public final class Explorer {
                 throw new IllegalArgumentException(
                         schedule + " is a schedule of " + steps.system() + ", not of " + system.name());
             }
-            ScheduleReplay.Result result = new ScheduleReplay(target(), steps).execute(1);
+            ScheduleReplay.Result result = new ScheduleReplay(target(), steps).execute();
             return requireValid(result.outcome(), "", result.story(), Optional.of(schedule));
         } catch (IOException e) {
             throw new UncheckedIOException(e);

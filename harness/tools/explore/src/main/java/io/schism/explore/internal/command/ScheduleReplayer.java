@@ -127,7 +127,7 @@ public final class ScheduleReplayer implements Replayer, Replayer.Stepwise {
                     options.runs(),
                     options.commandLine());
             try {
-                ScheduleReplay.Result result = new ScheduleReplay(target, schedule).execute(1);
+                ScheduleReplay.Result result = new ScheduleReplay(target, schedule).execute();
                 RunStore.open(result.outcome().directory())
                         .writeTest(test.without(TestKey.NODES, TestKey.NEEDS)
                                 .overriddenBy(schedule.toTest())

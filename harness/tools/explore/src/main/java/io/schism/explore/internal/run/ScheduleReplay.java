@@ -19,7 +19,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Pattern;
 
-/** One run of {@code replay}: plays a schedule one or more times, and compares each episode with the recording. */
+/** One run of {@code replay}: plays a schedule once, and compares the episode with the recording. */
 public final class ScheduleReplay {
     static final String TIME_NOTE = "The cluster ran in lock-step: a time in seconds is the number of a step.";
 
@@ -28,8 +28,6 @@ public final class ScheduleReplay {
 
     private final LockStepTarget target;
     private final ScheduleFile schedule;
-    private final List<Played> played = new ArrayList<>();
-    private volatile boolean stopped;
 
     /**
      * The first step at which an episode differs from the recording.
@@ -41,27 +39,18 @@ public final class ScheduleReplay {
     /**
      * The result of a replay.
      *
-     * @param replays how many episodes were played
-     * @param failed how many of them had a failure
-     * @param diverged how many of them differed from the recording
-     * @param episode the worst episode
+     * @param episode empty if the harness failed
      * @param divergence where that episode differed
      * @param story its earliest failure that the baseline does not accept
      */
     public record Result(
             RunOutcome outcome,
-            int replays,
-            long failed,
-            long diverged,
+
             Optional<Episode> episode,
             Optional<Divergence> divergence,
             Optional<FailureStory> story) {}
 
-    private record Played(Episode episode, Optional<Divergence> divergence) {
-        Verdict verdict() {
-            return episode.result().verdict().and(divergence.isPresent() ? Verdict.UNKNOWN : Verdict.VALID);
-        }
-    }
+    private record Played(Episode episode, Optional<Divergence> divergence) {}
 
     /**
      * Prepares a replay.
@@ -84,17 +73,12 @@ public final class ScheduleReplay {
         });
     }
 
-    /** Ends the replay after the current episode. Thread-safe. */
-    public void stop() {
-        stopped = true;
-    }
-
     /**
      * Plays the schedule. A failure of the harness makes the run unknown, unless it has found a violation.
      *
      * @throws IllegalArgumentException if the system rejects the settings; nothing has been created then
      */
-    public Result execute(int times) throws IOException {
+    public Result execute() throws IOException {
         ClusterShape recorded = schedule.shape();
         Map<String, String> settings = target.over(recorded.settings());
         ClusterShape shape = recorded.withSettings(settings);
@@ -105,19 +89,15 @@ public final class ScheduleReplay {
                     shape.kind(),
                     schedule.lines().stream().map(Line::step).toList());
             LockStepRun run = new LockStepRun(target, "replay", 0, pool, settings);
+            Optional<Played> played = Optional.empty();
             Optional<String> problem = Optional.empty();
             try {
                 pool.open(shape.disks() ? Optional.of(servers) : Optional.empty());
-                while (played.size() < times && !stopped) {
-                    played.add(play(pool, shape));
-                }
-                if (played.size() < times) {
-                    problem = Optional.of("stopped after " + played.size() + " of " + Formats.count(times, "replay"));
-                }
+                played = Optional.of(play(pool, shape));
             } catch (IOException e) {
                 problem = Optional.of(String.valueOf(e.getMessage()));
             }
-            return conclude(run, problem);
+            return conclude(run, played, problem);
         }
     }
 
@@ -145,10 +125,10 @@ public final class ScheduleReplay {
                         + reaction + "\"");
     }
 
-    private Result conclude(LockStepRun run, Optional<String> problem) throws IOException {
-        Optional<Played> worst = played.stream().max(Comparator.comparing(Played::verdict));
-        Optional<Episode> episode = worst.map(Played::episode);
-        Optional<Divergence> divergence = worst.flatMap(Played::divergence);
+    private Result conclude(LockStepRun run, Optional<Played> played, Optional<String> problem) throws IOException {
+
+        Optional<Episode> episode = played.map(Played::episode);
+        Optional<Divergence> divergence = played.flatMap(Played::divergence);
         List<CheckResult> parts = new ArrayList<>(
                 episode.map(shown -> LockStepRun.parts(shown, schedule.old())).orElse(List.of()));
         CheckResult recording = problem.or(() -> divergence.map(found -> "the replay diverged: " + found.description()))
@@ -169,9 +149,6 @@ public final class ScheduleReplay {
         RunOutcome outcome = run.conclude(episode, result, List.of(TIME_NOTE));
         return new Result(
                 outcome,
-                played.size(),
-                played.stream().filter(one -> one.verdict() == Verdict.INVALID).count(),
-                played.stream().filter(one -> one.divergence().isPresent()).count(),
                 episode,
                 divergence,
                 episode.flatMap(shown -> outcome.verdict().rejected().stream()
