@@ -51,10 +51,10 @@ public final class DurationText {
      */
     public static Optional<Duration> configured(String key, String configuration) {
         Matcher matcher = Pattern.compile("(?i)(" + key + ")" + SEPARATOR + "([^\\s\"',<]*)")
-                .matcher(configuration.replaceAll("(?m)^\\s*#.*", ""));
+                .matcher(configuration.replaceAll("(?m)^\\s*#.*|(?s:<!--.*?-->)", ""));
         Optional<Duration> last = Optional.empty();
         while (matcher.find()) {
-            String value = matcher.group(2);
+            String value = matcher.group(2).replaceFirst("(?<=\\ds)ec(onds?)?$|(?<=\\dm)in(utes?)?$", "");
             last = parse(value.matches("\\d+") ? value + "ms" : value).filter(time -> !time.isZero());
             if (last.isEmpty()) {
                 throw new IllegalArgumentException(

@@ -22,14 +22,6 @@ public interface TimeoutModel {
     }
 
     /**
-     * Configuration that the user can copy.
-     *
-     * @param id the stable name that {@code --format} accepts, such as {@code env}
-     * @param title where the text goes, such as {@code Environment variables}
-     */
-    record Snippet(String id, String title, String text) {}
-
-    /**
      * The names of the system's Prometheus metrics. Histograms are in seconds, and named without {@code _bucket}.
      *
      * @param logSync the histogram of fsyncs of the write-ahead log
@@ -62,7 +54,9 @@ public interface TimeoutModel {
     Timer timer();
 
     /** Returns the timeouts that the system uses unless it is configured otherwise. */
-    Timeouts defaults();
+    default Timeouts defaults() {
+        return deployments().get(0).defaults();
+    }
 
     /** Returns the {@code --set} values that start a cluster with these timeouts and with pre-vote. */
     Map<String, String> settings(Timeouts timeouts);
@@ -75,17 +69,8 @@ public interface TimeoutModel {
         return false;
     }
 
-    /**
-     * Extracts the timeouts from flags, environment variables or a configuration file, including every
-     * {@linkplain #configuration snippet}. A timeout that the text omits has its default value.
-     *
-     * @return empty if the text sets no timeout
-     * @throws IllegalArgumentException if a value is malformed
-     */
-    Optional<Timeouts> parse(String configuration);
-
-    /** Returns the ways to configure these timeouts, the most common first. Never empty. */
-    List<Snippet> configuration(Timeouts timeouts);
+    /** Returns the ways to run and configure the system, beginning with the plain system. Never empty. */
+    List<DeploymentProfile> deployments();
 
     /** Formats the timeouts briefly, in the terms of the system's documentation. */
     default String describe(Timeouts timeouts) {
@@ -111,7 +96,10 @@ public interface TimeoutModel {
         return Optional.empty();
     }
 
-    /** Returns what a line of a node's log reports. Known envelopes of log collectors have been removed. */
+    /**
+     * Returns what a line of a node's log reports. Known envelopes of log collectors have been removed. A warning or an
+     * error must yield an event, if only an unknown {@link LogEvent.Symptom}.
+     */
     default List<LogEvent> parseLog(String line) {
         return List.of();
     }

@@ -4,24 +4,27 @@ import static io.schism.api.spi.admin.DurationText.JSON_VALUE;
 import static io.schism.api.spi.admin.DurationText.LOGGED;
 
 import io.schism.api.spi.admin.DurationText;
+import io.schism.api.spi.admin.LogVocabulary;
+import io.schism.api.system.timeouts.DeploymentProfile;
 import io.schism.api.system.timeouts.LogEvent;
 import io.schism.api.system.timeouts.LogEvent.Symptom;
 import io.schism.api.system.timeouts.TimeoutModel;
 import io.schism.api.system.timeouts.Timeouts;
+import io.schism.results.logs.LogLine;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Timer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
+import java.util.stream.IntStream;
 
 /** etcd's {@code --heartbeat-interval} and {@code --election-timeout}, and what its logs and metrics say about them. */
 final class EtcdTimeouts implements TimeoutModel {
-    private static final Timeouts DEFAULTS = new Timeouts(Duration.ofMillis(100), Duration.ofSeconds(1));
+    private static final LogVocabulary VOCABULARY = new LogVocabulary(EtcdTimeouts.class);
     /** The default {@code --leader-elect-renew-deadline} of Kubernetes controllers. */
     private static final Duration RENEW_DEADLINE = Duration.ofSeconds(10);
 
@@ -51,34 +54,20 @@ final class EtcdTimeouts implements TimeoutModel {
     private static final Pattern PEER_CLOSED =
             Pattern.compile("failed to (?:read|dial) (\\p{XDigit}+) on .*(?:EOF|connection refused|connection reset)");
     /** The other member that a line is about, in the structured format or in that of capnslog. */
-    private static final Pattern PEER = Pattern.compile("(?:peer-id" + JSON_VALUE
+    private static final Pattern PEER = Pattern.compile("(?:(?:peer|remote-member)-id" + JSON_VALUE
             + "|(?:peer|member|Vote from|dropped Msg\\w+ to|internal raft message to) )(\\p{XDigit}++)\\b");
-    /** The fragments by which each symptom is recognized, in all formats since etcd 3.2. */
-    private static final Map<Symptom.Kind, String[]> SYMPTOMS = new EnumMap<>(Map.of(
-            Symptom.Kind.PEER_LOST,
-            new String[] {
-                "became inactive",
-                "lost TCP streaming",
-                "lost the TCP streaming",
-                "sending buffer is full",
-                "prober detected unhealthy",
-                "could not connect: ",
-                "lease is not expired"
-            },
-            Symptom.Kind.CLOCK_SKEW,
-            new String[] {"high clock drift", "clock difference"},
-            Symptom.Kind.PEER_ADDED,
-            new String[] {"added member", "promote member", "promoted member"},
-            Symptom.Kind.SLOW_REQUEST,
-            new String[] {"apply request took too long", "apply entries took too long", ") to execute"},
-            Symptom.Kind.FATAL_ERROR,
-            new String[] {
-                "\"level\":\"fatal\"",
-                "\"level\":\"panic\"",
-                " C | ",
-                "etcd.service: Main process exited",
-                "k3s.service: Main process exited"
-            }));
+    /** The level in zap's JSON and console formats, in capnslog, and in the Raft library. The message follows. */
+    private static final Pattern LEVEL =
+            Pattern.compile("\"level\": ?\"(\\w++)\"|\t(debug|info|warn|error|fatal|panic)\t"
+                    + "|\\d ([DINWEC]) \\| |^raft\\S++ \\S++ ([A-Z]++): |^(?=(panic|fatal)(?: error)?: )");
+
+    private static final Map<String, String> CAPNSLOG_LEVELS = Map.of("W", "warn", "E", "error", "C", "fatal");
+    private static final String JSON_STRING = "\": ?\"((?:[^\"\\\\]++|\\\\.)*+)";
+    private static final Pattern MESSAGE = Pattern.compile("\"msg" + JSON_STRING);
+    private static final Pattern ERROR = Pattern.compile("\"(?:error|alarm|reason)" + JSON_STRING);
+    private static final Pattern TEXT_ERROR = Pattern.compile("(?:could not connect: |error[: ]\\W?)([^\"(]*[^\"( ])");
+    private static final Pattern TOOK =
+            Pattern.compile("(?:\"(?:took|timeout)" + JSON_VALUE + "|too long [(\\[])" + LOGGED);
 
     private static final Pattern HIGHER_TERM =
             Pattern.compile("received a MsgAppResp message with higher term from (\\p{XDigit}+) \\[term: (\\d{1,18})");
@@ -89,8 +78,8 @@ final class EtcdTimeouts implements TimeoutModel {
             "(?:\"cluster-id" + JSON_VALUE + "|starting member \\S+ in cluster )([1-9a-f]\\p{XDigit}*+)");
 
     private static final Pattern OWN_LINE = Pattern.compile(
-            "[\"\\t ](?:etcdserver|etcdmain|embed|mvcc|rafthttp|wal|fileutil|traceutil|v3rpc|v3compactor)/\\w+\\.go"
-                    + "|\\d [INWE] \\| ");
+            "[\"\\t ](?:etcdserver|etcdmain|embed|mvcc|rafthttp|wal|fileutil|traceutil|v3rpc|v3compactor|etcdhttp|membership)/\\w+\\.go"
+                    + "|\\d [INWEC] \\| ");
     /** These make up most of a log, and are faster to find than {@link #OWN_LINE}. */
     private static final String[] OWN_MESSAGES = {
         "scheduled compaction", "request took too long", "is starting a new election", "\"traceutil/trace.go"
@@ -119,8 +108,8 @@ final class EtcdTimeouts implements TimeoutModel {
     }
 
     @Override
-    public Timeouts defaults() {
-        return DEFAULTS;
+    public List<DeploymentProfile> deployments() {
+        return List.of(EtcdDeployment.values());
     }
 
     @Override
@@ -134,53 +123,6 @@ final class EtcdTimeouts implements TimeoutModel {
     @Override
     public boolean supportsRollout() {
         return true;
-    }
-
-    @Override
-    public Optional<Timeouts> parse(String configuration) {
-        Optional<Duration> heartbeat = DurationText.configured("heartbeat[-_]interval", configuration);
-        Optional<Duration> election = DurationText.configured("election[-_]timeout", configuration);
-        return heartbeat.isEmpty() && election.isEmpty()
-                ? Optional.empty()
-                : Optional.of(
-                        new Timeouts(heartbeat.orElse(DEFAULTS.heartbeat()), election.orElse(DEFAULTS.election())));
-    }
-
-    @Override
-    public List<Snippet> configuration(Timeouts timeouts) {
-        return Stream.of(
-                        new Snippet(
-                                "flags", "etcd flags", "--heartbeat-interval=%s --election-timeout=%s --pre-vote=true"),
-                        new Snippet("env", "Environment variables", """
-                                ETCD_HEARTBEAT_INTERVAL=%s
-                                ETCD_ELECTION_TIMEOUT=%s
-                                ETCD_PRE_VOTE=true"""),
-                        new Snippet("kubeadm", "kubeadm ClusterConfiguration (v1beta4)", """
-                                etcd:
-                                  local:
-                                    extraArgs:
-                                      - name: heartbeat-interval
-                                        value: "%s"
-                                      - name: election-timeout
-                                        value: "%s\""""),
-                        new Snippet("k3s", "k3s /etc/rancher/k3s/config.yaml", """
-                                etcd-arg:
-                                  - heartbeat-interval=%s
-                                  - election-timeout=%s"""),
-                        new Snippet("talos", "Talos machine configuration", """
-                                cluster:
-                                  etcd:
-                                    extraArgs:
-                                      heartbeat-interval: "%s"
-                                      election-timeout: "%s\""""))
-                .map(template -> new Snippet(
-                        template.id(),
-                        template.title(),
-                        template.text()
-                                .formatted(
-                                        timeouts.heartbeat().toMillis(),
-                                        timeouts.election().toMillis())))
-                .toList();
     }
 
     @Override
@@ -221,7 +163,7 @@ final class EtcdTimeouts implements TimeoutModel {
             events.add(new LogEvent.Identity(id, name));
         }
         if (containsAny(line, OWN_MESSAGES) || OWN_LINE.matcher(line).find()) {
-            events.add(new LogEvent.Routine(containsAny(line, "\"info\"", "\tinfo\t", " I | ", "compaction")));
+            events.add(new LogEvent.Routine(containsAny(line, "\"info\"", "\tinfo\t", " I | ", "compaction"), ""));
         }
         if (line.contains("heartbeat")) {
             DurationText.logged(HEARTBEAT, line).map(LogEvent.Heartbeat::new).ifPresent(events::add);
@@ -237,13 +179,13 @@ final class EtcdTimeouts implements TimeoutModel {
         find(PEER_CLOSED, line, "failed to").ifPresent(peer -> events.add(new LogEvent.PeerClosed(peer)));
         for (String step : START_STEPS) {
             if (line.contains(step)) {
-                events.add(new LogEvent.Start("", START_STEPS.indexOf(step)));
+                events.add(new LogEvent.Start(START_STEPS.indexOf(step)));
             }
         }
         events.addAll(symptoms(line));
         Matcher term = TERM.matcher(line);
         if (line.contains("term") && term.find()) {
-            events.add(new LogEvent.Term("", Long.parseLong(term.group(2)), Optional.ofNullable(term.group(1))));
+            events.add(new LogEvent.Term(Long.parseLong(term.group(2)), Optional.ofNullable(term.group(1))));
         } else if (containsAny(line, "slow fdatasync", "sync duration of")) {
             events.add(stall(line, SLOW_SYNC, LogEvent.Stall.Kind.FSYNC));
         } else if (line.contains("failed to send out heartbeat")) {
@@ -259,7 +201,9 @@ final class EtcdTimeouts implements TimeoutModel {
                 "starts to transfer leadership",
                 "leadership transfer starting",
                 "and starts an election to get leadership")) {
-            events.add(new LogEvent.Transfer(""));
+            events.add(new LogEvent.Transfer());
+        } else {
+            classify(line, events);
         }
         return events;
     }
@@ -267,19 +211,10 @@ final class EtcdTimeouts implements TimeoutModel {
     /** Returns what a line says about the health of the cluster, apart from stalls and leaders. */
     private static List<LogEvent> symptoms(String line) {
         List<LogEvent> events = new ArrayList<>();
-        SYMPTOMS.forEach((kind, fragments) -> {
-            if (!containsAny(line, fragments)) {
-                return;
-            }
-            if (kind == Symptom.Kind.SLOW_REQUEST || kind == Symptom.Kind.FATAL_ERROR) {
-                events.add(new Symptom(kind, ""));
-            } else {
-                find(PEER, line, "").ifPresent(peer -> events.add(new Symptom(kind, peer)));
-            }
-        });
         find(REMOVED, line, "removed member")
-                .map(peer -> new Symptom(Symptom.Kind.PEER_REMOVED, peer))
-                .ifPresent(events::add);
+                .ifPresent(peer -> events.addAll(List.of(
+                        new LogEvent.Routine(false, ""),
+                        new Symptom(Symptom.Kind.PEER_REMOVED, peer, "", Duration.ZERO))));
         find(CLUSTER_ID, line, "cluster-id", "in cluster")
                 .map(LogEvent.ClusterId::new)
                 .ifPresent(events::add);
@@ -291,6 +226,39 @@ final class EtcdTimeouts implements TimeoutModel {
             events.add(new LogEvent.HigherTerm(higher.group(1), Long.parseLong(higher.group(2))));
         }
         return events;
+    }
+
+    /** Adds what the vocabulary says about a line. Keys and values in its other fields must not pass for a message. */
+    private static void classify(String line, List<LogEvent> events) {
+        Matcher header = LEVEL.matcher(line);
+        Optional<String> level = header.find()
+                ? IntStream.rangeClosed(1, header.groupCount())
+                        .mapToObj(header::group)
+                        .filter(Objects::nonNull)
+                        .findFirst()
+                        .map(name -> CAPNSLOG_LEVELS.getOrDefault(name, name))
+                : Optional.empty();
+        Optional<String> field = find(ERROR, line, "\"error\"", "\"alarm\"", "\"reason\"");
+        String message = find(MESSAGE, line, "\"msg\"")
+                .map(text -> text + field.map(": "::concat).orElse(""))
+                .orElseGet(() -> line.substring(level.isPresent() ? header.end() : 0));
+        boolean fatal = level.filter(List.of("fatal", "panic")::contains).isPresent();
+        VOCABULARY.classify(message, level.map(LogLine.Level::named)).ifPresent(found -> {
+            if (VOCABULARY.isOwn(message)) {
+                events.add(new LogEvent.Routine(false, ""));
+            }
+            Symptom.Kind kind =
+                    fatal && found.compareTo(Symptom.Kind.FATAL_ERROR) > 0 ? Symptom.Kind.FATAL_ERROR : found;
+            String detail = fatal || kind.isUnexplained()
+                    ? message
+                    : field.or(() -> find(TEXT_ERROR, message, "error", "connect"))
+                            .orElse("");
+            events.add(new Symptom(
+                    kind,
+                    find(PEER, line, "peer", "member", "Msg", "dropped").orElse(""),
+                    detail,
+                    DurationText.logged(TOOK, line).orElse(Duration.ZERO)));
+        });
     }
 
     private static LogEvent stall(String line, List<Pattern> patterns, LogEvent.Stall.Kind kind) {
@@ -308,7 +276,6 @@ final class EtcdTimeouts implements TimeoutModel {
         }
         long term = Long.parseLong(found.group("term"));
         return new LogEvent.Leader(
-                "",
                 term,
                 found.group("leader") == null ? found.group("member") : found.group("leader"),
                 Optional.ofNullable(found.group("previous")),

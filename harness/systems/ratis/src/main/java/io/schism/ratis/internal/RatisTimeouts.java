@@ -3,13 +3,17 @@ package io.schism.ratis.internal;
 import static io.schism.api.spi.admin.DurationText.LOGGED;
 
 import io.schism.api.spi.admin.DurationText;
+import io.schism.api.spi.admin.LogVocabulary;
+import io.schism.api.system.timeouts.DeploymentProfile;
 import io.schism.api.system.timeouts.LogEvent;
 import io.schism.api.system.timeouts.TimeoutModel;
 import io.schism.api.system.timeouts.Timeouts;
+import io.schism.results.logs.LogLine;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Timer;
 import java.util.regex.Matcher;
@@ -21,7 +25,7 @@ import java.util.stream.Stream;
  * heartbeat every half of the minimum, so the minimum is two {@linkplain Timeouts#heartbeat heartbeat intervals}.
  */
 final class RatisTimeouts implements TimeoutModel {
-    private static final Timeouts DEFAULTS = new Timeouts(Duration.ofMillis(75), Duration.ofMillis(300));
+    private static final LogVocabulary VOCABULARY = new LogVocabulary(RatisTimeouts.class);
     /** The default of {@code raft.server.close.threshold}: a server shuts down after a longer JVM pause. */
     private static final Duration CLOSE_THRESHOLD = Duration.ofSeconds(60);
 
@@ -32,9 +36,26 @@ final class RatisTimeouts implements TimeoutModel {
 
     private static final Pattern LEADER =
             Pattern.compile(": change Leader from (?<previous>\\S+) to (?<leader>\\S+) at term (?<term>\\d{1,18})");
-    private static final Pattern WRITER = Pattern.compile(" ([\\w.-]++)@group-\\w++: ");
+    private static final Pattern WRITER =
+            Pattern.compile("(?:^|[-:\\])] ++|\\d )([\\w.-]++)[@:](group-\\w++)(?:->([\\w.-]+?)-[A-Z][a-z])?");
+    private static final Pattern NEW_GROUP = Pattern.compile("new RaftServerImpl for (group-\\w++)");
+    private static final Pattern VOTERS = Pattern.compile("set configuration [^\\[]*+\\[([^\\]\\[]++)\\]");
+    private static final Pattern FAILED_CAMPAIGN = Pattern.compile("(?:: result|Election) (?:REJECTED|TIMEOUT)");
+    private static final Pattern LONG_SLEEP = Pattern.compile("Unexpected long sleep.* took extra " + LOGGED);
+    private static final Pattern SILENCE = Pattern.compile("lastRpc(?:Elapsed)?Time:" + LOGGED);
+    private static final Pattern ERROR = Pattern.compile("(?:Exception|Error): (?!.*(?:Exception|Error): )(.+)");
+    private static final Pattern CLOSED =
+            Pattern.compile("UNAVAILABLE: (?:io exception|Network closed)|Connection refused");
+
+    /** The first line of a stack trace, or of its cause. */
+    private static final Pattern THROWN =
+            Pattern.compile("(?:Caused by: |Exception in thread .*\" )?[\\w.$]+(?:Exception|Error)\\b");
+
+    /** The thread and the logger, which precede the message in the usual layouts. */
+    private static final Pattern HEADER = Pattern.compile("^.{0,300}?(?: -|:) ++");
+
     private static final Pattern TERM = Pattern.compile(" at term (\\d{1,18})");
-    private static final Pattern GROUP = Pattern.compile("group-\\w+");
+
     private static final Pattern MIN = Pattern.compile("raft\\.server\\.rpc\\.timeout\\.min = " + LOGGED);
     private static final Pattern MAX = Pattern.compile("raft\\.server\\.rpc\\.timeout\\.max = " + LOGGED);
 
@@ -49,8 +70,8 @@ final class RatisTimeouts implements TimeoutModel {
     }
 
     @Override
-    public Timeouts defaults() {
-        return DEFAULTS;
+    public List<DeploymentProfile> deployments() {
+        return List.of(RatisDeployment.values());
     }
 
     @Override
@@ -73,32 +94,6 @@ final class RatisTimeouts implements TimeoutModel {
     }
 
     @Override
-    public Optional<Timeouts> parse(String configuration) {
-        Optional<Duration> min = DurationText.configured("rpc\\.timeout\\.min", configuration);
-        Optional<Duration> max = DurationText.configured("rpc\\.timeout\\.max", configuration);
-        if (min.isEmpty() && max.isEmpty()) {
-            return Optional.empty();
-        }
-        Timeouts timeouts = new Timeouts(
-                min.map(time -> time.dividedBy(2)).orElse(DEFAULTS.heartbeat()), max.orElse(DEFAULTS.election()));
-        if (min(timeouts).compareTo(timeouts.election()) > 0) {
-            throw new IllegalArgumentException("rpc.timeout.min (" + Timeouts.format(min(timeouts))
-                    + ") must not exceed rpc.timeout.max (" + Timeouts.format(timeouts.election()) + ")");
-        }
-        return Optional.of(timeouts);
-    }
-
-    @Override
-    public List<Snippet> configuration(Timeouts timeouts) {
-        long max = timeouts.election().toMillis();
-        return List.of(new Snippet(
-                "properties",
-                "Apache Ratis properties",
-                "raft.server.rpc.timeout.min=" + min(timeouts).toMillis() + "ms\nraft.server.rpc.timeout.max=" + max
-                        + "ms\nraft.server.leaderelection.leader.step-down.wait-time=" + max + "ms"));
-    }
-
-    @Override
     public String describe(Timeouts timeouts) {
         return "min " + Timeouts.format(min(timeouts)) + "/max " + Timeouts.format(timeouts.election());
     }
@@ -117,18 +112,51 @@ final class RatisTimeouts implements TimeoutModel {
 
     @Override
     public List<LogEvent> parseLog(String line) {
+        if (line.startsWith("{\"level\"") || line.startsWith("\tat ")) {
+            return List.of(); // the bulk of other logs, and of stack traces
+        }
         List<LogEvent> events = new ArrayList<>();
         Matcher writer = WRITER.matcher(line);
-        if (line.contains("@group-") && writer.find()) {
+        boolean thrown = THROWN.matcher(line).lookingAt(); // may quote another member
+        boolean named = !thrown && line.contains("group-") && writer.find();
+        if (named) {
             events.add(new LogEvent.Identity(Optional.of(writer.group(1)), Optional.of(writer.group(1))));
         }
-        if (line.contains("@group-")
+        Optional<String> group = named ? Optional.of(writer.group(2)) : find(NEW_GROUP, line);
+        if (group.isPresent()
+                || line.contains("@group-")
                 || line.contains("org.apache.ratis")
                 || PAUSE_DETAIL.matcher(line).lookingAt()) {
-            events.add(new LogEvent.Routine(line.contains("INFO")));
+            events.add(new LogEvent.Routine(line.contains("INFO"), group.orElse("")));
         }
-        events.addAll(events(line));
+        if (!events.addAll(events(line))) {
+            classify(line, thrown, named ? Objects.toString(writer.group(3), "") : "", events);
+        }
         return events;
+    }
+
+    /** Adds what the vocabulary says about a line, which may be one of the product that embeds Ratis. */
+    private static void classify(String line, boolean thrown, String peer, List<LogEvent> events) {
+        LogLine parsed = LogLine.ofText(line);
+        VOCABULARY
+                .classify(line, Optional.of(parsed.level()).filter(any -> !thrown))
+                .filter(kind -> !thrown || !kind.isUnexplained())
+                .ifPresent(kind -> {
+                    if (VOCABULARY.isOwn(line)) {
+                        events.add(new LogEvent.Routine(false, ""));
+                    }
+                    String detail = kind.isUnexplained()
+                            ? HEADER.matcher(parsed.message()).replaceFirst("")
+                            : find(ERROR, line).orElse("");
+                    events.add(new LogEvent.Symptom(
+                            kind,
+                            peer,
+                            detail,
+                            DurationText.logged(SILENCE, line).orElse(Duration.ZERO)));
+                    if (!peer.isEmpty() && CLOSED.matcher(line).find()) {
+                        events.add(new LogEvent.PeerClosed(peer));
+                    }
+                });
     }
 
     private static List<LogEvent> events(String line) {
@@ -140,21 +168,37 @@ final class RatisTimeouts implements TimeoutModel {
                     .<LogEvent>map(length -> new LogEvent.Stall(length, LogEvent.Stall.Kind.PAUSE))
                     .orElseGet(LogEvent.Malformed::new));
         }
+        if (line.contains("Unexpected long sleep")) {
+            return DurationText.logged(LONG_SLEEP, line)
+                    .<LogEvent>map(length -> new LogEvent.Stall(length, LogEvent.Stall.Kind.PAUSE))
+                    .stream()
+                    .toList();
+        }
+        if (line.contains("Lost leadership on term")
+                || (line.contains("changes role") && line.contains("LOST_MAJORITY"))) {
+            return List.of(new LogEvent.QuorumLost());
+        }
+        if (line.contains("LeaderElection") && FAILED_CAMPAIGN.matcher(line).find()) {
+            return List.of(new LogEvent.Campaign(true));
+        }
+        if (line.contains("set configuration")) {
+            return find(VOTERS, line).<LogEvent>map(peers -> new LogEvent.Voters(peers.split(", ", -1).length)).stream()
+                    .toList();
+        }
         if (line.contains(": change Leader from ")) {
             return leader(line);
         }
         if (line.contains("start as a follower") || line.contains("for startAsFollower")) {
-            return List.of(new LogEvent.Start(group(line), line.contains("start as") ? 0 : 1));
+            return List.of(new LogEvent.Start(line.contains("start as") ? 0 : 1));
         }
         if (line.contains("@group-") && line.contains(": changes role from")) {
             return TERM.matcher(line)
                     .results()
-                    .<LogEvent>map(
-                            term -> new LogEvent.Term(group(line), Long.parseLong(term.group(1)), Optional.empty()))
+                    .<LogEvent>map(term -> new LogEvent.Term(Long.parseLong(term.group(1)), Optional.empty()))
                     .toList();
         }
         if (line.contains("start transferring leadership") || line.contains("receive startLeaderElection")) {
-            return List.of(new LogEvent.Transfer(group(line)));
+            return List.of(new LogEvent.Transfer());
         }
         if (line.contains("rpc.timeout.")) {
             return Stream.<LogEvent>concat(
@@ -174,17 +218,12 @@ final class RatisTimeouts implements TimeoutModel {
         }
         long term = Long.parseLong(found.group("term"));
         return found.group("leader").equals("null")
-                ? List.of(new LogEvent.Term(group(line), term, Optional.of(found.group("previous"))))
-                : List.of(new LogEvent.Leader(group(line), term, found.group("leader"), Optional.empty(), term <= 1));
+                ? List.of(new LogEvent.Term(term, Optional.of(found.group("previous"))))
+                : List.of(new LogEvent.Leader(term, found.group("leader"), Optional.empty(), term <= 1));
     }
 
-    /** Returns the last Raft group in the line, because the thread name before the message may contain another. */
-    private static String group(String line) {
-        return GROUP.matcher(line)
-                .results()
-                .map(found -> found.group())
-                .reduce((first, last) -> last)
-                .orElse("");
+    private static Optional<String> find(Pattern pattern, String line) {
+        return pattern.matcher(line).results().map(found -> found.group(1)).findFirst();
     }
 
     @Override
@@ -192,7 +231,7 @@ final class RatisTimeouts implements TimeoutModel {
         return "Apache Ratis logs only JVM pauses above 300 ms (500 ms before version 3).";
     }
 
-    private static Duration min(Timeouts timeouts) {
+    static Duration min(Timeouts timeouts) {
         return timeouts.heartbeat().multipliedBy(2);
     }
 }

@@ -68,9 +68,10 @@ public final class Advisor {
     public Advice advise() {
         Forecast current = simulate(goals.current());
         Duration stall = goals.stalls().longest();
-        Grid grid = new Grid(Grid.candidates(conditions, goals.required(stall), goals.current()).parallelStream()
-                .map(this::simulate)
-                .toList());
+        Grid grid = new Grid(
+                goals.allowed(Grid.candidates(conditions, goals.required(stall), goals.current())).parallelStream()
+                        .map(this::simulate)
+                        .toList());
         if (current.works() && current.toleratedPause().compareTo(stall) >= 0) {
             return grid.best(goals.required(stall))
                     .filter(best -> best.median().toNanos() <= current.median().toNanos() * WORTHWHILE_FAILOVER
@@ -127,6 +128,10 @@ public final class Advisor {
                 : change;
     }
 
+    private static StallForecast.Estimate widen(StallForecast.Estimate estimate, double upwards) {
+        return new StallForecast.Estimate(estimate.mean(), estimate.low(), estimate.high() + upwards);
+    }
+
     private static double downtime(Advice advice, Forecast setting) {
         return advice.outlook(setting)
                 .map(outlook -> outlook.unavailableSeconds().mean())
@@ -137,10 +142,19 @@ public final class Advisor {
     private Advice.Option option(Forecast setting) {
         StallProfile stalls = goals.stalls();
         double failovers = stalls.failoverSeconds(goals.current(), setting);
+        // Any setting may or may not prevent the elections whose cause is unknown.
+        double unexplained = goals.complete()
+                ? 0
+                : stalls.perHorizon(stalls.observed()
+                        .elections(ClusterLogs.Cause.UNEXPLAINED)
+                        .size());
         Function<StallTimeline, StallForecast> outlook = timeline -> {
             StallForecast replayed = replay(timeline, setting.timeouts(), stalls.horizon());
             return new StallForecast(
-                    replayed.elections(), replayed.unavailableSeconds().plus(failovers));
+                    widen(replayed.elections(), unexplained),
+                    widen(
+                            replayed.unavailableSeconds().plus(failovers),
+                            unexplained * setting.median().toMillis() / 1e3));
         };
         return new Advice.Option(
                 setting,
@@ -159,10 +173,18 @@ public final class Advisor {
         Grid fastEnough = grid.filter(each -> each.p90().compareTo(goals.maxOutage()) <= 0);
         Optional<Forecast> best = fastEnough.best(goals.required(stall));
         return best.map(fastest -> fastEnough
-                .filter(each -> canFollow(goals.current(), each.timeouts())
-                        && each.timeouts().election().equals(fastest.timeouts().election()))
-                .best(goals.required(stall))
-                .orElse(fastest));
+                        .filter(each -> canFollow(goals.current(), each.timeouts())
+                                && each.timeouts()
+                                        .election()
+                                        .equals(fastest.timeouts().election()))
+                        .best(goals.required(stall))
+                        .orElse(fastest))
+                // Among a few given settings, one without the margin is better than none.
+                .or(() -> fastEnough.best(stall).filter(any -> hasFewChoices(grid)));
+    }
+
+    private boolean hasFewChoices(Grid grid) {
+        return !goals.choices().isEmpty() || grid.settings().size() <= MAX_OPTIONS;
     }
 
     /** Returns whether a follower gets two heartbeats per election timeout from a leader with another setting. */
@@ -178,9 +200,15 @@ public final class Advisor {
         for (int i = 2; i < MAX_OPTIONS; i++, pause = pause.multipliedBy(2)) {
             grid.best(pause).ifPresent(each -> shown.put(each.timeouts().election(), each));
         }
+        for (Duration less = Grid.max(stall, Goals.ASSUMED_STALL);
+                shown.size() < 3 && less.toMillis() > 0;
+                less = less.dividedBy(2)) {
+            grid.best(less).ifPresent(each -> shown.putIfAbsent(each.timeouts().election(), each));
+        }
         shown.put(current.timeouts().election(), current);
         shown.put(proposed.timeouts().election(), proposed);
-        List<Advice.Option> options = Stream.concat(Stream.of(current), shown.values().stream())
+        List<Advice.Option> options = Stream.concat(
+                        Stream.of(current), (hasFewChoices(grid) ? grid.settings() : shown.values()).stream())
                 .distinct()
                 .sorted(Comparator.comparing(each -> each.timeouts().election()))
                 .parallel()

@@ -1,7 +1,11 @@
 package io.schism.tune.internal;
 
+import io.schism.api.system.timeouts.DeploymentProfile;
 import io.schism.api.system.timeouts.Timeouts;
 import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * What the user wants from the timeouts. Immutable.
@@ -12,6 +16,8 @@ import java.time.Duration;
  *     below what a stall of {@link #ASSUMED_STALL} needs.
  * @param margin the factor by which a new setting must exceed the longest stall; at least 1
  * @param maxOutage the highest p90 failover time that a new setting may have
+ * @param choices the only settings to consider besides the current one; empty for any
+ * @param deployment the deployment whose configuration must be able to express a new setting
  */
 public record Goals(
         Timeouts current,
@@ -19,7 +25,9 @@ public record Goals(
         boolean complete,
         double margin,
         Duration maxOutage,
-        Objective objective) {
+        Objective objective,
+        List<Timeouts> choices,
+        Optional<DeploymentProfile> deployment) {
     /** What a change must reduce. */
     public enum Objective {
         /** The time in which writes are blocked. Elections are avoided only if that costs no time. */
@@ -39,6 +47,26 @@ public record Goals(
         if (!(margin >= 1 && margin <= 100)) {
             throw new IllegalArgumentException("--margin must be a factor from 1x to 100x, such as 2x");
         }
+    }
+
+    /** Creates goals that allow any setting. */
+    public Goals(
+            Timeouts current,
+            StallProfile stalls,
+            boolean complete,
+            double margin,
+            Duration maxOutage,
+            Objective objective) {
+        this(current, stalls, complete, margin, maxOutage, objective, List.of(), Optional.empty());
+    }
+
+    /** Returns the current setting, and those that the user can choose in place of the candidates. */
+    List<Timeouts> allowed(List<Timeouts> candidates) {
+        Stream<Timeouts> others = choices.isEmpty()
+                ? candidates.stream()
+                        .map(each -> deployment.map(own -> own.nearest(each)).orElse(each))
+                : choices.stream();
+        return Stream.concat(others, Stream.of(current)).distinct().toList();
     }
 
     /** Returns the leader stall that a new setting must tolerate, given the longest that occurs. */

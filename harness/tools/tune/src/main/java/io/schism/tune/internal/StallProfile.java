@@ -6,6 +6,7 @@ import io.schism.simulation.StallTimeline;
 import io.schism.simulation.StallTimeline.Undated;
 import io.schism.tune.internal.observation.ClusterLogs;
 import io.schism.tune.internal.observation.ClusterMetrics;
+import io.schism.tune.internal.observation.Finding;
 import io.schism.tune.internal.observation.Histogram;
 import io.schism.tune.internal.observation.Observations;
 import java.time.Duration;
@@ -24,6 +25,7 @@ import java.util.TreeSet;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.apache.commons.statistics.distribution.BinomialDistribution;
 
 /**
@@ -108,10 +110,15 @@ public record StallProfile(
      * bucket of the histograms whose fsyncs they all contain.
      *
      * @param nodes the size of the simulated cluster; members without data are assumed to be like the others
+     * @param pause a leader pause that the data does not show, and that is taken to precede each unexplained election
      */
-    public static StallProfile observed(Observations observed, int nodes) {
+    public static StallProfile observed(Observations observed, int nodes, Optional<Duration> pause) {
         List<ClusterLogs.Stall> logged =
                 new ArrayList<>(observed.logs().map(ClusterLogs::stalls).orElse(List.of()));
+        pause.ifPresent(length -> observed.elections(ClusterLogs.Cause.UNEXPLAINED)
+                .forEach(election -> logged.add(new ClusterLogs.Stall(
+                        election.previous(), length, LogEvent.Stall.Kind.SILENCE, election.time()))));
+        logged.sort(Comparator.comparing(ClusterLogs.Stall::length).reversed());
         logged.removeIf(stall -> stall.length().compareTo(SHORTEST) < 0);
         List<Seen> seen = new ArrayList<>();
         for (List<Seen> bucket : fromMetrics(observed.measured())) {
@@ -154,8 +161,13 @@ public record StallProfile(
                 .map(Seen::disk)
                 .orElse(false);
         return new StallProfile(
-                Optional.of(timeline).filter(any -> observed.span().compareTo(MIN_SPAN) >= 0),
-                seen.stream().map(Seen::longest).toList(),
+                Optional.of(timeline)
+                        .filter(any -> observed.span().compareTo(MIN_SPAN) >= 0)
+                        // Without such an election, it is unknown how often the pause occurs.
+                        .filter(any -> pause.isEmpty()
+                                || !observed.elections(ClusterLogs.Cause.UNEXPLAINED)
+                                        .isEmpty()),
+                Stream.concat(seen.stream().map(Seen::longest), pause.stream()).toList(),
                 disk,
                 slow.filter(node -> seen.stream().anyMatch(each -> each.node.equals(node) && each.disk == disk)),
                 observed);
@@ -311,7 +323,12 @@ public record StallProfile(
                             / seconds(current.election());
             blocked += Math.max(0, Math.min(1, away / factor - 1)) * factor * seconds(election.leaderless());
         }
-        return blocked
+        return perHorizon(blocked);
+    }
+
+    /** Scales an amount from the time that the logs cover to the {@linkplain #horizon horizon}. */
+    double perHorizon(double logged) {
+        return logged
                 * seconds(horizon())
                 / seconds(Grid.max(observed.logs().map(ClusterLogs::span).orElse(MIN_SPAN), MIN_SPAN));
     }
@@ -334,6 +351,9 @@ public record StallProfile(
         return observed.isEmpty()
                 || (complete.membersCovering(DAY.minusHours(1)) >= nodes
                         && late <= explained
+                        && !observed.shows(Finding.Kind.MISSED_HEARTBEATS)
+                        && !observed.shows(Finding.Kind.UNEXPLAINED_ELECTIONS)
+                        && !observed.shows(Finding.Kind.FLAPPING_LINK)
                         && observed.logs()
                                 .filter(logs -> logs.reconnections() > 0)
                                 .isEmpty());

@@ -11,6 +11,7 @@ import io.schism.tune.internal.observation.Period;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Stream;
@@ -80,10 +81,12 @@ class AdvisorTest {
                 .toList();
         Period period = new Period(Instant.EPOCH, Instant.EPOCH.plus(Duration.ofHours(6)));
         List<ClusterLogs.Member> members = Stream.of("n1", "n2", "n3")
-                .map(name -> new ClusterLogs.Member(name, Optional.of(period), 0, 0, Optional.empty(), false))
+                .map(name -> new ClusterLogs.Member(name, Optional.of(period), 0, 0, Optional.empty(), Duration.ZERO))
                 .toList();
         ClusterLogs logs = new ClusterLogs(
                 "etcd",
+                "",
+                Optional.empty(),
                 members,
                 Optional.empty(),
                 stalls,
@@ -93,9 +96,9 @@ class AdvisorTest {
                 0,
                 true,
                 List.of(),
-                List.of(),
+                new ClusterLogs.OtherFiles(List.of(), List.of(), Map.of()),
                 List.of());
-        return StallProfile.observed(new Observations(Optional.of(logs), Optional.empty()), 3);
+        return StallProfile.observed(new Observations(Optional.of(logs), Optional.empty()), 3, Optional.empty());
     }
 
     private static Advisor advisor(Timeouts current, StallProfile stalls, boolean complete) {

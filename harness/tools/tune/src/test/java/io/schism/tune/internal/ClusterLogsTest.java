@@ -95,7 +95,7 @@ class ClusterLogsTest {
         }
 
         // When
-        ClusterLogs pauses = ClusterLogs.read(List.of(directory), SYSTEMS);
+        ClusterLogs pauses = ClusterLogs.read(List.of(directory), SYSTEMS).get(0);
 
         // Then
 
@@ -106,7 +106,8 @@ class ClusterLogsTest {
     @ParameterizedTest
     @CsvSource({"etcd-3.6-slow-fsync, 3", "etcd-3.4-slow-fsync, 3", "ratis-3.3-paused-leader, 1"})
     void attributesRealElectionsToTheirPauses(String run, int stalls) throws IOException {
-        ClusterLogs logs = ClusterLogs.read(List.of(Path.of("src/test/resources/tuning", run)), SYSTEMS);
+        ClusterLogs logs = ClusterLogs.read(List.of(Path.of("src/test/resources/tuning", run)), SYSTEMS)
+                .get(0);
 
         assertThat(logs.pauses().get(0)).isBetween(Duration.ofMillis(2800), Duration.ofMillis(3200));
         assertThat(logs.elections()).hasSize(stalls + 1);
@@ -195,13 +196,21 @@ class ClusterLogsTest {
 
     @Test
     void countsElectionsPerRatisGroup() throws IOException {
-        assertThat(causes(
+        Path log = Files.write(
+                directory.resolve("all.log"),
+                List.of(
                         at("10:00", "n1@group-0A: start transferring leadership to n2"),
                         at("10:01", "n1@group-0B: change Leader from n1 to null at term 5 for updateCurrentTerm"),
                         at("10:01", "n1@group-0B: change Leader from null to n2 at term 5 for appendEntries"),
                         at("10:02", "n1@group-0A: change Leader from null to n2 at term 5 for appendEntries"),
-                        at("10:02", "n2@group-0A: change Leader from null to n2 at term 5 for becomeLeader")))
-                .containsExactly(Cause.UNEXPLAINED, Cause.TRANSFER);
+                        at("10:02", "n2@group-0A: change Leader from null to n2 at term 5 for becomeLeader")));
+
+        assertThat(ClusterLogs.read(List.of(log), SYSTEMS))
+                .extracting(
+                        ClusterLogs::group,
+                        group -> group.elections().stream().map(Election::cause).toList())
+                .containsExactly(
+                        tuple("group-0A", List.of(Cause.TRANSFER)), tuple("group-0B", List.of(Cause.UNEXPLAINED)));
     }
 
     @Test
@@ -248,8 +257,9 @@ class ClusterLogsTest {
         Files.createSymbolicLink(run.resolve("loop"), run);
         Files.createSymbolicLink(run.resolve("dangling"), run.resolve("missing"));
 
-        assertThat(ClusterLogs.read(List.of(latest), SYSTEMS).pauses()).hasSize(1);
-        assertThat(ClusterLogs.read(List.of(directory), SYSTEMS).pauses()).hasSize(1);
+        assertThat(ClusterLogs.read(List.of(latest), SYSTEMS).get(0).pauses()).hasSize(1);
+        assertThat(ClusterLogs.read(List.of(directory), SYSTEMS).get(0).pauses())
+                .hasSize(1);
     }
 
     @Test
@@ -259,7 +269,8 @@ class ClusterLogsTest {
                 .isZero();
         Process writer = new ProcessBuilder("sh", "-c", "echo \"$1\" >\"$0\"", pipe.toString(), ETCD).start();
         try {
-            assertThat(ClusterLogs.read(List.of(pipe), SYSTEMS).pauses()).containsExactly(Duration.ofMillis(1350));
+            assertThat(ClusterLogs.read(List.of(pipe), SYSTEMS).get(0).pauses())
+                    .containsExactly(Duration.ofMillis(1350));
         } finally {
             writer.destroyForcibly();
         }
@@ -320,6 +331,7 @@ class ClusterLogsTest {
     }
 
     private ClusterLogs read(String... lines) throws IOException {
-        return ClusterLogs.read(List.of(Files.write(directory.resolve("n1.log"), List.of(lines))), SYSTEMS);
+        return ClusterLogs.read(List.of(Files.write(directory.resolve("n1.log"), List.of(lines))), SYSTEMS)
+                .get(0);
     }
 }

@@ -3,6 +3,8 @@ package io.schism.tune.internal.command;
 import static io.schism.api.system.timeouts.Timeouts.format;
 import static io.schism.tune.internal.command.Diagnosis.number;
 
+import io.schism.api.system.timeouts.TimeoutModel;
+import io.schism.api.system.timeouts.Timeouts;
 import io.schism.simulation.StallForecast;
 import io.schism.tune.internal.Advice;
 import io.schism.tune.internal.Advice.Decision;
@@ -13,14 +15,18 @@ import io.schism.tune.internal.Forecast;
 import io.schism.tune.internal.Recommendation;
 import io.schism.tune.internal.StallProfile;
 import io.schism.tune.internal.Topology;
+import io.schism.tune.internal.command.simulate.TimeoutArguments;
 import io.schism.tune.internal.observation.Observations;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.DoubleFunction;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /** Explains a decision on the timeouts from its simulated evidence. */
@@ -34,7 +40,11 @@ final class AdviceText {
     private final Advice advice;
     private final StallProfile stalls;
 
-    AdviceText(Recommendation recommendation) {
+    /** Whether the current setting is only a guess. */
+    private final boolean assumed;
+
+    AdviceText(Recommendation recommendation, boolean assumed) {
+        this.assumed = assumed;
         conditions = recommendation.conditions();
         advisor = recommendation.advisor();
         advice = recommendation.advice();
@@ -43,9 +53,11 @@ final class AdviceText {
 
     /** Returns the decision, and what it trades. */
     String decision() {
-        boolean isDefault = advice.current().timeouts().equals(conditions.defaultTimeouts());
+        boolean isDefault = !assumed && advice.current().timeouts().equals(conditions.defaultTimeouts());
         return switch (advice.decision()) {
-            case KEEP -> "Keep the " + (isDefault ? "default, " : "current setting, ") + name(advice.current()) + ".";
+            case KEEP ->
+                "Keep the " + (isDefault ? "default, " : "current setting, ") + name(advice.current())
+                        + (assumed ? " (assumed)." : ".");
             case CHANGE -> "Change to " + name(advice.proposed()) + "." + tradeOff();
             case FIX_STALLS ->
                 "No timeout fixes this: fix the " + (advice.reason() == Reason.SHARED_STALLS ? "shared " : "")
@@ -108,8 +120,12 @@ final class AdviceText {
                 .orElse(format(stalls.longest()));
     }
 
-    /** Returns the sentences that justify the decision. */
-    List<String> reasons() {
+    /**
+     * Returns the sentences that justify the decision.
+     *
+     * @param changeable whether the data would support a change
+     */
+    List<String> reasons(boolean changeable) {
         Forecast current = advice.current();
         Forecast proposed = advice.proposed();
         String tolerates = name(current) + " tolerates leader stalls of up to " + format(current.toleratedPause());
@@ -133,8 +149,10 @@ final class AdviceText {
                                 : stalls.mayCoincide()
                                         ? ": failing over is faster than waiting, unless the members stall together."
                                         : ": failing over is faster than waiting.")
-                        + " If elections hurt you more than blocked writes, --minimize elections changes to "
-                        + name(proposed) + ".");
+                        + (changeable
+                                ? " If elections hurt you more than blocked writes, --minimize elections changes to "
+                                        + name(proposed) + "."
+                                : ""));
             case GAIN_NOT_CONFIRMED ->
                 reasons.add("A shorter timeout was not both safe and significantly faster on the real cluster.");
             case FASTER_FAILOVER ->
@@ -163,9 +181,18 @@ final class AdviceText {
                         + " times that and fails over within "
                         + format(advice.goals().maxOutage())
                         + " (--margin, --max-outage).");
+                advice.grid()
+                        .filter(each -> changeable
+                                && each.p90().compareTo(advice.goals().maxOutage()) <= 0)
+                        .best(stalls.longest())
+                        .ifPresent(tight -> reasons.add(
+                                name(tight) + " tolerates it with less to spare; to consider that, add --margin 1x."));
                 if (advice.stall().compareTo(stalls.longest()) < 0) {
-                    reasons.add("To accept an election for the longest stalls, tune for the next one: --pause "
-                            + advice.stall().plusNanos(999_999).toMillis() + "ms.");
+                    reasons.add(
+                            "To accept an election for the longest stalls, tune for the next one: schism tune --no-confirm --system "
+                                    + conditions.system() + " --current "
+                                    + TimeoutArguments.spell(current.timeouts(), conditions.timeouts()) + " --pause "
+                                    + advice.stall().plusNanos(999_999).toMillis() + "ms.");
                 }
             }
         }
@@ -197,14 +224,23 @@ final class AdviceText {
         costs.add("All members need the same values, so restart them one at a time.");
         if (!Advisor.canFollow(current.timeouts(), proposed.timeouts())
                 || !Advisor.canFollow(proposed.timeouts(), current.timeouts())) {
-            costs.add("Go through an intermediate setting, or members may time out between heartbeats meanwhile.");
+            Timeouts from = current.timeouts();
+            Timeouts to = proposed.timeouts();
+            Timeouts between = new Timeouts(
+                    Collections.min(List.of(from.heartbeat(), to.heartbeat())),
+                    Collections.max(List.of(from.election(), to.election())));
+            costs.add("Go through "
+                    + (conditions.timeouts().timer() == TimeoutModel.Timer.TICKING
+                            ? "the intermediate setting " + conditions.describe(between)
+                            : "intermediate settings whose minimums differ by less than a factor of two")
+                    + ", or members may time out between heartbeats meanwhile.");
         }
         return costs;
     }
 
     /** Returns the simulated settings, and the zones if there are several. */
     List<Table> tables(boolean changes) {
-        List<Table> tables = new ArrayList<>(List.of(settings(changes)));
+        List<Table> tables = new ArrayList<>(List.of(settings(changes, advice.options())));
         Map<String, Forecast> zones = advisor.byLeaderZone(advice.proposed().timeouts());
         if (!zones.isEmpty()) {
             Topology topology = conditions.topology();
@@ -221,10 +257,29 @@ final class AdviceText {
         return tables;
     }
 
-    private Table settings(boolean changes) {
+    /** Returns the user's own choices, or else three settings: the current one, the proposed one, and their neighbors. */
+    Table tradeOffs(boolean changes) {
+        List<Advice.Option> all = advice.options();
+        int current = advice.option(advice.current()).map(all::indexOf).orElse(0);
+        int proposed = advice.option(advice.proposed()).map(all::indexOf).orElse(0);
+        return settings(
+                changes,
+                IntStream.range(0, all.size())
+                        .boxed()
+                        .sorted(Comparator.comparingInt((Integer i) ->
+                                        i == current || i == proposed ? 0 : 1 + Math.abs(2 * i - current - proposed))
+                                .thenComparing(Comparator.reverseOrder()))
+                        .limit(advice.goals().choices().isEmpty() ? 3 : all.size())
+                        .sorted()
+                        .map(all::get)
+                        .toList());
+    }
+
+    private Table settings(boolean changes, List<Advice.Option> options) {
         List<String> headers = new ArrayList<>(List.of("setting", "failover p50", "p90", "tolerates"));
         if (stalls.hasRates()) {
             headers.add("needless elections " + horizon());
+            headers.add("avoided");
             headers.add("writes blocked " + horizon());
         }
         if (stalls.mayCoincide()) {
@@ -234,10 +289,15 @@ final class AdviceText {
         return Table.of(
                 "Settings (simulated" + (stalls.hasRates() ? ", with 90% intervals)" : ")"),
                 headers,
-                advice.options().stream().map(option -> {
+                options.stream().map(option -> {
                     List<String> cells = row(option.forecast(), name(option.forecast()));
                     option.outlook().ifPresent(outlook -> {
                         cells.add(estimate(outlook.elections(), Diagnosis::number));
+                        double now = advice.outlook(advice.current())
+                                .orElseThrow()
+                                .elections()
+                                .mean();
+                        cells.add(number(Math.max(0, now - outlook.elections().mean())));
                         cells.add(estimate(outlook.unavailableSeconds(), AdviceText::seconds));
                     });
                     option.ifCoinciding()
@@ -245,7 +305,7 @@ final class AdviceText {
                                     outlook -> cells.add(estimate(outlook.unavailableSeconds(), AdviceText::seconds)));
                     cells.add(
                             option.forecast().equals(advice.current())
-                                    ? "current"
+                                    ? (assumed ? "assumed" : "current")
                                     : changes && option.forecast().equals(advice.proposed()) ? "recommended" : "");
                     return cells;
                 }));

@@ -21,12 +21,8 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/**
- * Describes what was found in the logs and metrics of the user's cluster.
- *
- * @param stated whether the user stated the current setting
- */
-record Diagnosis(Observations observed, boolean stated) {
+/** Describes what was found in the logs and metrics of the user's cluster. */
+record Diagnosis(Observations observed) {
     private static final int MAX_LISTED = 5;
 
     /** Returns the members, periods, restarts and settings that were found, and what was not understood. */
@@ -57,22 +53,22 @@ record Diagnosis(Observations observed, boolean stated) {
                     + ".");
         }
         observed.logs()
-                .map(logs -> Stream.concat(logs.ignored().stream(), logs.unparsed().stream())
+                .map(logs -> Stream.concat(logs.others().unreadable().stream(), logs.unparsed().stream())
                         .toList())
                 .filter(places -> !places.isEmpty())
                 .ifPresent(places -> lines.add("Not understood: " + abbreviated(places) + "."));
+        observed.logs()
+                .map(logs -> logs.others().skipped())
+                .filter(files -> !files.isEmpty())
+                .ifPresent(files -> lines.add("Skipped, as no logs of a member: " + abbreviated(files) + "."));
         return lines;
     }
 
     /** Returns what the simulation takes the size and the setting of the cluster to be, and why. */
-    String assumptions(int nodes, String setting) {
-        String source = observed.settings().stream()
-                .map(logged -> logged.complete() ? "as logged" : "assumed from the logged heartbeat; see --current")
-                .findFirst()
-                .orElse("the default was assumed; see --current");
+    String assumptions(int nodes, String setting, String source) {
         return "Cluster: " + nodes + " members"
                 + (observed.clusterSize().equals(Optional.of(nodes)) ? "" : " (not from the data; see --nodes)") + ", "
-                + setting + " (" + (stated ? "from --current" : source) + ").";
+                + setting + " (" + source + ").";
     }
 
     /** Returns sentences such as {@code 14 elections in 6 h; 12 followed an fsync above 1 s on n2.} */
@@ -82,7 +78,7 @@ record Diagnosis(Observations observed, boolean stated) {
             sentences.add(elections(log));
             sentences.add(
                     log.stalls().isEmpty()
-                            ? "No stall was logged."
+                            ? "No member logged a pause or a slow fsync of its own."
                             : Formats.count(log.stalls().size(), "stall") + " logged, the longest first: "
                                     + abbreviated(log.pauses().stream()
                                             .map(Timeouts::format)

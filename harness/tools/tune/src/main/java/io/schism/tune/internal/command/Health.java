@@ -11,7 +11,6 @@ import io.schism.tune.internal.observation.Histogram;
 import io.schism.tune.internal.observation.Observations;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
@@ -28,29 +27,68 @@ record Health(String status, String summary, List<Problem> problems) {
     /** Further quotes would not fit on one screen. The JSON has them all. */
     private static final int MAX_QUOTED = 4;
 
+    /** A longer message is printed as a list. */
+    private static final int MAX_MESSAGE_LENGTH = 180;
+
+    private static final int MAX_SUBJECTS = 5;
+
     /**
      * All findings of one kind.
      *
-     * @param tolerable whether it was intended, or occurs less than once a week; slow requests, in one minute of ten
+     * @param tolerable whether it was intended, or is brief and occurs less than once a week; slow requests, in one minute
+     *     of ten
+     * @param inconclusive whether it rules out a healthy cluster without proving a problem
+     * @param members the members to blame, the worst first
+     * @param subjects each member or message with its measurements, of which the message may omit some
      */
-    record Problem(String id, boolean tolerable, String message, String action, List<String> evidence) {}
+    record Problem(
+            String id,
+            boolean tolerable,
+            boolean inconclusive,
+            List<String> members,
+            List<String> subjects,
+            String message,
+            String action,
+            List<String> evidence) {}
 
     static Health of(Observations observed) {
         List<Finding> findings = new ArrayList<>();
         observed.logs().ifPresent(logs -> findings.addAll(logs.findings()));
         observed.measured().forEach(member -> findings.addAll(ofMember(member, observed)));
         observed.metrics().ifPresent(metrics -> findings.add(leaderChanges(metrics, observed)));
-        List<Problem> problems = new ArrayList<>();
-        findings.stream()
+        List<Problem> problems = findings.stream()
                 .filter(finding -> finding.count() > 0)
+                .sorted(Comparator.comparing(
+                                (Finding finding) -> finding.longest().toSeconds())
+                        .thenComparing(Finding::count)
+                        .reversed())
                 .collect(Collectors.groupingBy(Finding::kind, TreeMap::new, Collectors.toList()))
-                .forEach((kind, same) -> problems.add(problem(kind, same, observed.span())));
-        problems.sort(Comparator.comparing(Problem::tolerable));
-        long serious = problems.stream().filter(problem -> !problem.tolerable).count();
+                .values()
+                .stream()
+                // Brief pauses are common on a busy host, and seldom the cause of anything else.
+                .sorted(Comparator.comparing(same -> same.get(0).kind() == Kind.PAUSES
+                        && same.get(0).longest().toSeconds() == 0))
+                .map(same -> problem(same.get(0).kind(), same, observed.span()))
+                .sorted(Comparator.comparing(Problem::tolerable))
+                .toList();
+        long serious = problems.stream()
+                .filter(problem -> !problem.tolerable && !problem.inconclusive)
+                .count();
         String data = " in " + Diagnosis.span(observed.span()) + " of data from "
                 + Formats.count(observed.membersCovering(Duration.ZERO), "member") + ".";
         if (serious > 0) {
-            return new Health("unhealthy", Formats.count(serious, "problem") + data, problems);
+            return new Health(
+                    "unhealthy",
+                    Formats.count(
+                                    problems.stream()
+                                            .filter(problem -> !problem.tolerable)
+                                            .count(),
+                                    "problem")
+                            + data,
+                    problems);
+        }
+        if (problems.stream().anyMatch(Problem::inconclusive)) {
+            return new Health("unknown", "Some events are unexplained" + data, problems);
         }
         return Objection.toInput(observed).isEmpty()
                 ? new Health(
@@ -62,10 +100,26 @@ record Health(String status, String summary, List<Problem> problems) {
 
     private static Problem problem(Kind kind, List<Finding> findings, Duration span) {
         long count = findings.stream().mapToLong(Finding::count).sum();
-        boolean tolerable =
+        boolean inconclusive =
                 switch (kind) {
-                    case REMOVED_LEADER, MEMBERSHIP_CHANGE -> true;
-                    case NO_QUORUM, NO_PRE_VOTE -> false; // states that last, rather than events that recur
+                    case UNKNOWN_WARNINGS, UNLOGGED_RESTART -> true;
+                    case UNKNOWN_ERRORS, UNEXPLAINED_ELECTIONS -> count < 3 || Advisor.isRare(count, span);
+                    default -> false;
+                };
+        boolean minor =
+                switch (kind) {
+                    case REMOVED_LEADER, MEMBERSHIP_CHANGE, MAINTENANCE -> true;
+                    // These are states that last, rather than events that recur.
+                    case NO_QUORUM,
+                            NO_PRE_VOTE,
+                            QUOTA,
+                            DISK_ERROR,
+                            CORRUPTION,
+                            CERTIFICATE,
+                            MISMATCH,
+                            DOWN,
+                            RESOURCES,
+                            FATAL_ERROR -> false;
                     case SLOW_REQUESTS ->
                         findings.stream().allMatch(minutes -> 10 * minutes.count() <= span.toMinutes());
                     default -> Advisor.isRare(count, span);
@@ -74,11 +128,17 @@ record Health(String status, String summary, List<Problem> problems) {
                 findings.stream().map(Finding::subject).distinct().toList();
         return new Problem(
                 TuneJson.id(kind),
-                tolerable,
+                minor && !inconclusive && findings.get(0).longest().compareTo(Finding.OUTAGE) < 0,
+                inconclusive,
+                findings.stream()
+                        .map(Finding::member)
+                        .filter(name -> !name.isEmpty())
+                        .distinct()
+                        .toList(),
+                subjects,
                 kind.title + ": " + Diagnosis.abbreviated(subjects) + ".",
                 kind.action,
-                Collections.max(findings, Comparator.comparingLong(Finding::count)).evidence().stream()
-                        .toList());
+                findings.get(0).evidence().stream().toList());
     }
 
     /** Returns what the metrics of a member show. Logs of the same time describe stalls and restarts better. */
@@ -92,7 +152,15 @@ record Health(String status, String summary, List<Problem> problems) {
                 .filter(logs -> logs.span().toSeconds() >= 0.9 * member.span().toSeconds())
                 .isEmpty()) {
             long slow = member.logSyncs().countAbove(StallProfile.LONG);
-            findings.add(counted(Kind.SLOW_DISK, name, slow));
+            Duration longest =
+                    member.logSyncs().last().map(Histogram.Bucket::low).orElse(Duration.ZERO);
+            findings.add(new Finding(
+                    Kind.SLOW_DISK,
+                    name,
+                    counted(Kind.SLOW_DISK, name, slow).subject(),
+                    slow,
+                    longest,
+                    Optional.empty()));
             findings.add(counted(
                     Kind.PAUSES, name, slow > 0 ? 0 : member.lateHeartbeats().orElse(0L)));
             findings.add(counted(Kind.CRASH, name, member.restarts() > 1 ? member.restarts() : 0));
@@ -104,7 +172,8 @@ record Health(String status, String summary, List<Problem> problems) {
     private static Finding slowDisk(Kind kind, String member, Histogram times, Duration limit) {
         long slow = times.countAbove(limit);
         String subject = member + " (" + Timeouts.format(times.percentile(99).orElse(Duration.ZERO)) + ")";
-        return new Finding(kind, subject, 100 * slow > times.count() ? slow : 0, Optional.empty());
+        return new Finding(
+                kind, member, subject, 100 * slow > times.count() ? slow : 0, Duration.ZERO, Optional.empty());
     }
 
     /** A member counts each return to its leader as a change, so one with a bad link counts more than the others. */
@@ -120,29 +189,48 @@ record Health(String status, String summary, List<Problem> problems) {
                 .orElse(changes);
         if (changes > 2 * others + 2) {
             String subject = witness.name() + " (" + changes + " leader changes, against " + others + " on the others)";
-            return new Finding(Kind.FLAPPING_LINK, subject, changes - others, Optional.empty());
+            return new Finding(
+                    Kind.FLAPPING_LINK, witness.name(), subject, changes - others, Duration.ZERO, Optional.empty());
         }
         long logged = observed.logs()
                 .map(logs -> logs.elections().size() + logs.reconnections())
                 .orElse(0L);
         long explained = Math.max(logged, metrics.total(ClusterMetrics.Member::restarts));
-        return counted(Kind.LEADER_CHANGES, "seen by " + witness.name(), changes - explained);
+        long rest = changes - explained;
+        return new Finding(
+                Kind.LEADER_CHANGES,
+                "",
+                "seen by " + witness.name() + " (" + Formats.count(rest, "time") + ")",
+                rest,
+                Duration.ZERO,
+                Optional.empty());
     }
 
     private static Finding counted(Kind kind, String member, long count) {
         return Finding.counted(kind, member, count, Optional.empty());
     }
 
-    /** Returns the first problem that is not tolerable. */
+    /** Returns the first problem that makes the cluster unhealthy. */
     Optional<Problem> worst() {
-        return problems.stream().filter(problem -> !problem.tolerable).findFirst();
+        return problems.stream()
+                .filter(problem -> !problem.tolerable && !problem.inconclusive)
+                .findFirst();
     }
 
     /** Returns the status, and then each problem with its action and its evidence. */
     List<String> lines() {
         List<String> lines = new ArrayList<>(List.of(status.toUpperCase(Locale.ROOT) + "  " + summary));
         for (Problem problem : problems) {
-            lines.add("  " + (problem.tolerable ? "(Tolerable) " : "") + problem.message + " " + problem.action);
+            if (problem.message.length() <= MAX_MESSAGE_LENGTH || problem.subjects.size() == 1) {
+                lines.add("  " + (problem.tolerable ? "(Tolerable) " : "") + problem.message + " " + problem.action);
+            } else {
+                lines.add("  " + (problem.tolerable ? "(Tolerable) " : "")
+                        + problem.message.substring(0, problem.message.indexOf(':')) + ". " + problem.action);
+                problem.subjects.stream().limit(MAX_SUBJECTS).forEach(subject -> lines.add("    - " + subject));
+                if (problem.subjects.size() > MAX_SUBJECTS) {
+                    lines.add("    - and " + (problem.subjects.size() - MAX_SUBJECTS) + " more; see --json");
+                }
+            }
             if (problems.indexOf(problem) < MAX_QUOTED) {
                 problem.evidence.forEach(quote -> lines.add("    " + quote));
             }

@@ -23,8 +23,11 @@ final class InputOptions {
     @Option(
             names = "--from-logs",
             paramLabel = "PATH",
-            description = "Logs of your nodes: a file, a pipe or a directory; repeatable.")
+            description = "Logs of your nodes: a file, a pipe, a directory or a support bundle; repeatable.")
     private List<Path> logs = new ArrayList<>();
+
+    @Option(names = "--group", paramLabel = "ID", description = "The Raft group to tune, if the logs have several.")
+    private String group = "";
 
     @Option(
             names = "--from-metrics",
@@ -56,9 +59,16 @@ final class InputOptions {
         return hasMetrics() || !logs.isEmpty();
     }
 
-    Optional<ClusterLogs> readLogs(Map<String, TimeoutModel> systems) {
+    /** Returns the logs of each selected Raft group; empty without {@code --from-logs}. */
+    List<ClusterLogs> readLogs(Map<String, TimeoutModel> systems) {
         try {
-            return logs.isEmpty() ? Optional.empty() : Optional.of(ClusterLogs.read(logs, systems));
+            List<ClusterLogs> all = logs.isEmpty() ? List.of() : ClusterLogs.read(logs, systems);
+            List<ClusterLogs> selected =
+                    all.stream().filter(each -> each.group().endsWith(group)).toList();
+            if (selected.isEmpty() && !group.isEmpty()) {
+                throw new UsageException("--group (" + group + ") is not in the logs; omit it to list their groups");
+            }
+            return selected;
         } catch (IOException e) {
             throw new UsageException("--from-logs: " + e.getMessage());
         }

@@ -1,11 +1,13 @@
 package io.schism.tune.internal.command;
 
+import io.schism.api.system.timeouts.TimeoutModel;
 import io.schism.api.system.timeouts.Timeouts;
 import io.schism.checkers.spi.Formats;
 import io.schism.simulation.StallForecast;
 import io.schism.tune.internal.Advice;
 import io.schism.tune.internal.Advisor;
 import io.schism.tune.internal.Forecast;
+import io.schism.tune.internal.command.simulate.TimeoutArguments;
 import io.schism.tune.internal.input.MetricsFile;
 import io.schism.tune.internal.observation.ClusterLogs;
 import io.schism.tune.internal.observation.ClusterLogs.Cause;
@@ -22,7 +24,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * A reason why the observations cannot support a decision. Any objection rules out keeping or changing a setting.
+ * A reason why the observations cannot support a decision. Most rule out keeping or changing a setting.
  *
  * @param text what is missing or inconsistent, and how to supply it
  */
@@ -36,6 +38,10 @@ record Objection(Reach reach, String text) {
 
     /** What an objection calls into question. */
     enum Reach {
+        /** The forecasts are less certain, but the decision stands. */
+        PRECISION,
+        /** The current setting is a guess, which is enough only to leave it alone. */
+        SETTING,
         /** There may be more trouble than was seen. What was seen still has to be fixed. */
         COMPLETENESS,
         /** Stalls may not be the main problem, unless no timeout tolerates them. */
@@ -46,26 +52,40 @@ record Objection(Reach reach, String text) {
 
     boolean rulesOut(Advice advice) {
         return switch (reach) {
+            case PRECISION -> false;
+            // No acceptable setting tolerates a stall that outlasts the limit on failover time.
+            case SETTING ->
+                advice.decision() != Advice.Decision.KEEP
+                        && (advice.reason() != Advice.Reason.STALLS_TOO_LONG
+                                || advice.goals()
+                                                .stalls()
+                                                .longest()
+                                                .compareTo(advice.goals().maxOutage())
+                                        <= 0);
             case COMPLETENESS -> advice.decision() != Advice.Decision.FIX_STALLS;
             case CAUSE -> advice.reason() != Advice.Reason.STALLS_TOO_LONG;
             case MODEL -> true;
         };
     }
 
-    /** Returns the reasons to believe that the logs do not show the longest stall. */
-    static List<Objection> toLogs(Observations observed, ClusterLogs logs) {
+    /**
+     * Returns the reasons to believe that the logs do not show the longest stall.
+     *
+     * @param pauseStated whether the user stated the pause that accounts for unexplained elections
+     */
+    static List<Objection> toLogs(Observations observed, ClusterLogs logs, boolean pauseStated) {
         List<Objection> found = new ArrayList<>();
         for (Cause cause : List.of(Cause.UNEXPLAINED, Cause.NETWORK, Cause.HIGHER_TERM)) {
             List<Election> elections = logs.elections(cause);
-            if (!elections.isEmpty()) {
+            if (!elections.isEmpty() && !(pauseStated && cause == Cause.UNEXPLAINED)) {
                 boolean dominant =
-                        elections.size() > logs.elections(Cause.STALL).size();
+                        elections.size() > logs.elections(Cause.STALL).size()
+                                && !Advisor.isRare(elections.size(), logs.span());
                 List<String> terms = elections.stream()
                         .map(each -> "term " + each.term() + " (" + each.source() + ")")
                         .toList();
-                String unexplained = observed.hasAllLogs()
-                        ? "Look for a network fault or a pause of a host, and state the pause with --pause."
-                        : "Include the logs of all members, or set --pause instead of --from-logs.";
+                String unexplained = (observed.hasAllLogs() ? "If" : "Include the logs of all members or, if")
+                        + " the leader was paused, add the length, such as --pause 2s.";
                 String hint =
                         switch (cause) {
                             case NETWORK -> "The leader lost contact with its quorum; check the network.";
@@ -77,7 +97,9 @@ record Objection(Reach reach, String text) {
                                 ? " that a follower forced: "
                                 : " that no logged pause explains: ")
                         + Diagnosis.abbreviated(terms) + ". " + hint;
-                found.add(new Objection(dominant ? Reach.CAUSE : Reach.COMPLETENESS, text));
+                found.add(new Objection(
+                        dominant ? Reach.CAUSE : cause == Cause.HIGHER_TERM ? Reach.COMPLETENESS : Reach.PRECISION,
+                        text));
             }
         }
         if (!logs.unparsed().isEmpty()) {
@@ -95,17 +117,20 @@ record Objection(Reach reach, String text) {
 
     /** Returns the reasons why the absence of trouble from the observations proves nothing. */
     static List<Objection> toInput(Observations observed) {
+        return toInput(observed, false);
+    }
+
+    private static List<Objection> toInput(Observations observed, boolean pauseStated) {
         List<Objection> found = new ArrayList<>(
-                observed.logs().map(logs -> toLogs(observed, logs)).orElse(List.of()));
+                observed.logs().map(logs -> toLogs(observed, logs, pauseStated)).orElse(List.of()));
         observed.logs()
-                .map(ClusterLogs::ignored)
+                .map(logs -> logs.others().unreadable())
                 .filter(files -> !files.isEmpty())
                 .ifPresent(files -> found.add(incomplete("some files were not understood: "
                         + Diagnosis.abbreviated(files) + ". Convert them to text, or leave them out.")));
         if (observed.shows(Finding.Kind.NO_QUORUM)
-                || observed.logged().stream().anyMatch(ClusterLogs.Member::leaderless)
                 || observed.measured().stream().anyMatch(ClusterMetrics.Member::leaderless)) {
-            found.add(0, incomplete("a member has no leader at the end of its data. Check that it reaches a quorum."));
+            found.add(0, incomplete("the data ends without a leader. Restore the quorum first."));
         }
         if (observed.span().compareTo(MIN_SPAN) < 0) {
             found.add(incomplete("the data covers only " + Diagnosis.span(observed.span()) + ". Collect at least "
@@ -124,19 +149,23 @@ record Objection(Reach reach, String text) {
     /**
      * Returns all objections to advice, including disagreements between the sources and the simulation.
      *
-     * @param stated whether the user stated the current setting
      * @param predicted the elections that the stalls should have caused in the observed time
      */
     static List<Objection> toAdvice(
-            Observations observed, Advice advice, boolean stated, Optional<StallForecast> predicted) {
-        List<Objection> found = new ArrayList<>(toInput(observed));
+            Observations observed,
+            Advice advice,
+            CurrentSetting setting,
+            TimeoutModel model,
+            Optional<StallForecast> predicted) {
+        List<Objection> found = new ArrayList<>(toInput(observed, advice.goals().complete()));
         Timeouts current = advice.current().timeouts();
         for (Setting logged : observed.settings()) {
             if (logged.complete()
                     ? !logged.timeouts().equals(current)
                     : !logged.timeouts().heartbeat().equals(current.heartbeat())) {
-                found.add(incomplete("a member last logged " + logged.timeouts() + ", not " + current
-                        + ". Give all members the same setting, and pass logs that show it."));
+                found.add(incomplete(
+                        "a member last logged " + model.describe(logged.timeouts()) + ", not " + model.describe(current)
+                                + ". Give all members the same setting, and pass logs that show it."));
             } else if (!logged.preVote()) {
                 found.add(incomplete("a member runs without pre-vote, which the simulation assumes. Enable it."));
             }
@@ -163,13 +192,13 @@ record Objection(Reach reach, String text) {
                 observed.metrics()
                         .flatMap(metrics -> metrics.witness().leaderChanges())
                         .orElse(0L));
-        boolean assumed = !stated && observed.settings().stream().noneMatch(Setting::complete);
+        boolean assumed = setting.assumed();
         if (predicted
                 .filter(forecast -> forecast.elections().low() >= 2 * happened + REFUTING_ELECTIONS)
                 .isPresent()) {
             found.add(new Objection(
                     assumed ? Reach.MODEL : Reach.CAUSE,
-                    "the data refutes the " + (assumed ? "assumed" : "current") + " setting, " + current
+                    "the data refutes the " + (assumed ? "assumed" : "current") + " setting, " + model.describe(current)
                             + ": its stalls would have caused far more elections than the " + happened
                             + " that it shows. "
                             + (assumed ? "State your setting with --current. " : "")
@@ -181,6 +210,13 @@ record Objection(Reach reach, String text) {
         observed.metrics()
                 .flatMap(metrics -> toCounters(observed, metrics, advice.current(), predicted))
                 .ifPresent(found::add);
+        if (assumed && found.stream().noneMatch(objection -> objection.reach == Reach.MODEL)) {
+            found.add(new Objection(
+                    Reach.SETTING,
+                    "the data does not state your setting. Pass your configuration file with --current or, if you run with "
+                            + model.describe(current) + ", add --current " + TimeoutArguments.spell(current, model)
+                            + "."));
+        }
         return found;
     }
 

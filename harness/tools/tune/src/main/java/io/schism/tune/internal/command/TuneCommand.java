@@ -1,5 +1,6 @@
 package io.schism.tune.internal.command;
 
+import io.schism.api.system.timeouts.DeploymentProfile;
 import io.schism.api.system.timeouts.TimeoutModel;
 import io.schism.api.system.timeouts.Timeouts;
 import io.schism.checkers.Verdict;
@@ -34,6 +35,8 @@ import java.time.Duration;
 import java.time.LocalDateTime;
 import java.time.ZoneId;
 import java.time.format.DateTimeFormatter;
+import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -74,6 +77,7 @@ public final class TuneCommand extends Subcommand {
     private static final DateTimeFormatter DIRECTORY_NAME = DateTimeFormatter.ofPattern("yyyyMMdd'T'HHmmss");
 
     private static final String DEFAULT_SYSTEM = "etcd";
+    private static final int MAX_DETAILED_GROUPS = 3;
 
     @Mixin
     private InputOptions input = new InputOptions();
@@ -88,15 +92,17 @@ public final class TuneCommand extends Subcommand {
     @Option(
             names = "--pause",
             paramLabel = "TIME",
-            description = "Longest leader pause, such as a garbage collection, that must not trigger an election "
-                    + "(default: 500ms; none with --check or a plugin).")
+            description =
+                    "Longest leader pause, such as a garbage collection, that must not trigger an election "
+                            + "(default: 500ms; none with --check or a plugin). With logs, it accounts for unexplained elections.")
     private @Nullable Duration pause;
 
     @Option(
             names = "--current",
             paramLabel = "SETTING",
-            description = "The setting in use, as flags, variables, properties or a configuration file (default: as"
-                    + " logged, or else the system's default).")
+            description =
+                    "The setting in use: 100ms/1s, flags, variables, properties or a configuration file (default: as"
+                            + " your data shows).")
     private @Nullable String current;
 
     @Option(
@@ -118,9 +124,11 @@ public final class TuneCommand extends Subcommand {
     private @Nullable Boolean confirm;
 
     @Option(
-            names = "--format",
+            names = {"--deployment", "--format"},
             paramLabel = "NAME",
-            description = "How to print the new setting: flags (default), env, kubeadm, k3s or talos for etcd.")
+            description =
+                    "Whose defaults and keys to use, such as env, kubeadm, k3s, rke2, openshift, ozone-om or alluxio"
+                            + " (default: as your data shows).")
     private @Nullable String format;
 
     @Option(
@@ -149,9 +157,10 @@ public final class TuneCommand extends Subcommand {
 
     @Option(
             names = "--try",
-            paramLabel = "NAME=LIST",
-            description = "For a system from --plugin: measure each of these values of a setting, such as "
-                    + "election-ms=500,1000,2000.")
+            paramLabel = "LIST",
+            description =
+                    "Compare only these settings, such as 250ms/2500ms,500ms/5s. For a system from --plugin, measure"
+                            + " the values of one setting, such as election-ms=500,1000,2000.")
     private @Nullable String candidates;
 
     @Option(
@@ -185,13 +194,9 @@ public final class TuneCommand extends Subcommand {
         if (budget.isZero()) {
             throw new UsageException("--budget (0s) must be longer than zero, such as 4m");
         }
-        if (Stream.of(input.isGiven(), pause != null, !spikes.isEmpty())
-                        .filter(given -> given)
-                        .count()
-                > 1) {
-            throw new UsageException(
-                    "--pause, --fsync-spikes, and --from-logs or --from-metrics are mutually exclusive;"
-                            + " describe the stalls in one way");
+        if (!spikes.isEmpty() && (input.isGiven() || pause != null)) {
+            throw new UsageException("--fsync-spikes and --pause, --from-logs or --from-metrics are mutually exclusive;"
+                    + " describe the stalls in one way");
         }
         try {
             return execute(progress());
@@ -202,7 +207,11 @@ public final class TuneCommand extends Subcommand {
 
     private int execute(PrintWriter progress) throws IOException {
         Map<String, TimeoutModel> systems = Conditions.tunableSystems(plugins());
-        Optional<ClusterLogs> log = input.readLogs(systems);
+        List<ClusterLogs> groups = input.readLogs(systems);
+        if (groups.size() > 1) {
+            return diagnoseEach(groups);
+        }
+        Optional<ClusterLogs> log = groups.stream().findFirst();
         String name = Optional.ofNullable(system)
 
                 // For a session timeout, the logs describe the pauses of clients, which can be any software.
@@ -226,7 +235,7 @@ public final class TuneCommand extends Subcommand {
         Observations observed = new Observations(
                 log,
                 Optional.ofNullable(model).filter(any -> input.hasMetrics()).map(input::readMetrics));
-        Diagnosis diagnosis = new Diagnosis(observed, current != null);
+        Diagnosis diagnosis = new Diagnosis(observed);
         if (check == null && !observed.isEmpty()) {
             // The simulation takes seconds, so do not let this answer wait for it.
             Health.of(observed).lines().forEach(progress::println);
@@ -247,7 +256,7 @@ public final class TuneCommand extends Subcommand {
                 observed.metrics().flatMap(ClusterMetrics::roundTrip),
                 observed.clusterSize().filter(size -> size >= 3 && size <= 9)));
         StallProfile stalls = !observed.isEmpty()
-                ? StallProfile.observed(observed, conditions.nodes())
+                ? StallProfile.observed(observed, conditions.nodes(), Optional.ofNullable(pause))
                 : !spikes.isEmpty()
                         ? conditions.stallsOf(spikes())
                         : StallProfile.ofPause(Objects.requireNonNullElse(
@@ -255,7 +264,7 @@ public final class TuneCommand extends Subcommand {
         Path directory = runs.resolve("tune")
                 .resolve(LocalDateTime.now(ZoneId.systemDefault()).format(DIRECTORY_NAME));
         if (check == null && !conditions.isPlugin()) {
-            rejectOptions("needs a system from --plugin; omit it to get advice, or use --check", "--try");
+
             return advise(conditions, diagnosis, stalls, directory, progress);
         }
         rejectOptions(
@@ -268,7 +277,7 @@ public final class TuneCommand extends Subcommand {
         diagnosis.input().forEach(progress::println);
         diagnosis.sentences().forEach(progress::println);
         Optional<String> objection = log.stream()
-                .flatMap(logs -> Objection.toLogs(observed, logs).stream())
+                .flatMap(logs -> Objection.toLogs(observed, logs, pause != null).stream())
                 .map(found -> "No setting can be approved: " + found.text())
                 .findFirst();
         // Logs round stalls, so require slightly more.
@@ -303,7 +312,7 @@ public final class TuneCommand extends Subcommand {
 
     private TuneCheck.Report check(
             TuneCheck checks, Conditions conditions, Duration stall, Optional<String> objection) {
-        rejectOptions("needs a system from --plugin; omit it", "--try");
+        rejectOptions("cannot be used with --check; omit one", "--try");
         TimeoutArguments.Checked argument =
                 TimeoutArguments.check(Objects.requireNonNull(check), conditions.timeouts());
         Timeouts timeouts = argument.timeouts().orElse(conditions.defaultTimeouts());
@@ -340,12 +349,7 @@ public final class TuneCommand extends Subcommand {
             Conditions conditions, Diagnosis diagnosis, StallProfile stalls, Path newDirectory, PrintWriter progress)
             throws IOException {
         TimeoutModel model = conditions.timeouts();
-        List<String> formats = model.configuration(model.defaults()).stream()
-                .map(TimeoutModel.Snippet::id)
-                .toList();
-        if (format != null && !formats.contains(format)) {
-            throw new UsageException("--format (" + format + ") must be one of " + String.join(", ", formats));
-        }
+
         if (diagnosis
                 .observed()
                 .logs()
@@ -353,18 +357,17 @@ public final class TuneCommand extends Subcommand {
                 .isPresent()) {
             throw new UsageException("--from-logs names no logs of " + conditions.system() + "; omit --system");
         }
+        CurrentSetting setting = CurrentSetting.find(
+                Optional.ofNullable(current), deployment(model), diagnosis.observed(), model, progress);
         Goals goals = new Goals(
-                Optional.ofNullable(current)
-                        .map(text -> TimeoutArguments.current(text, model, progress))
-                        .or(() -> diagnosis.observed().settings().stream()
-                                .map(ClusterLogs.Setting::timeouts)
-                                .findFirst())
-                        .orElse(model.defaults()),
+                setting.timeouts(),
                 stalls,
                 pause != null,
                 margin(),
                 Objects.requireNonNullElse(maxOutage, Goals.DEFAULT_MAX_OUTAGE),
-                objective);
+                objective,
+                choices(model, setting.deployment()),
+                Optional.of(setting.deployment()));
         Way leaderFault = leaderFault(conditions);
         Path directory = newDirectory;
         TuneReport report;
@@ -382,25 +385,80 @@ public final class TuneCommand extends Subcommand {
                 progress.flush();
             });
             try (Interrupts interrupts = Interrupts.handledBy(Thread.currentThread()::interrupt)) {
-                report = new TuneReport(tuning.run(), diagnosis, leaderFault, plan.software(), machine);
+                report = new TuneReport(tuning.run(), diagnosis, setting, leaderFault, plan.software(), machine);
             }
             progress.println();
         } else {
             Advisor advisor = new Advisor(conditions, goals, leaderFault, conditions.sync(), seed);
             report = new TuneReport(
-                    Recommendation.simulated(conditions, advisor), diagnosis, leaderFault, model.displayName(), "");
+                    Recommendation.simulated(conditions, advisor),
+                    diagnosis,
+                    setting,
+                    leaderFault,
+                    model.displayName(),
+                    "");
         }
         Path page = Files.createDirectories(directory).resolve("tune.html");
         Files.writeString(page, report.page());
         Files.writeString(directory.resolve(RESULT), report.json());
+        return print(report.verdict(), json ? report.json() : report.text(verbose) + "\npage    " + page);
+    }
+
+    private Optional<DeploymentProfile> deployment(TimeoutModel model) {
+        List<String> ids =
+                model.deployments().stream().map(DeploymentProfile::id).toList();
+        if (format != null && !ids.contains(format)) {
+            throw new UsageException("--deployment (" + format + ") must be one of " + String.join(", ", ids));
+        }
+        return Optional.ofNullable(format).map(id -> model.deployments().get(ids.indexOf(id)));
+    }
+
+    private List<Timeouts> choices(TimeoutModel model, DeploymentProfile deployment) {
+        List<Timeouts> choices = new ArrayList<>();
+        for (String text : candidates == null ? new String[0] : candidates.split(",(?=\\d)", -1)) {
+            Timeouts choice = TimeoutArguments.timeouts("--try", text, model);
+            if (!deployment.nearest(choice).equals(choice)) {
+                throw new UsageException("--try (" + text + ") cannot be configured in " + deployment.id() + "; use "
+                        + TimeoutArguments.spell(deployment.nearest(choice), model));
+            }
+            choices.add(choice);
+        }
+        return choices;
+    }
+
+    /** Prints the health of each Raft group, and asks which one to tune, because each has its own setting. */
+    private int diagnoseEach(List<ClusterLogs> logs) {
+        record Group(String group, List<String> members, Health health) {}
+        record Groups(Verdict verdict, String reason, List<Group> groups) {}
+        List<Group> groups = logs.stream()
+                .map(log -> new Group(
+                        log.group(),
+                        log.members().stream().map(ClusterLogs.Member::name).toList(),
+                        Health.of(new Observations(Optional.of(log), Optional.empty()))))
+                .sorted(Comparator.comparing(group -> group.health.worst().isEmpty()))
+                .toList();
+        String reason = "The logs have " + groups.size()
+                + " Raft groups, each with its own setting. For advice, select one, such as --group "
+                + groups.get(0).group + ".";
+        StringBuilder text = new StringBuilder();
+        for (Group group : groups) {
+            List<String> lines = group.health.lines();
+            text.append(group.group + " of " + Diagnosis.abbreviated(group.members) + "\n")
+                    .append(String.join(
+                                    "\n",
+                                    verbose || groups.indexOf(group) < MAX_DETAILED_GROUPS
+                                            ? lines
+                                            : lines.subList(0, 1))
+                            .indent(2));
+        }
         return print(
-                report.verdict(),
-                json ? report.json() : report.text(Optional.ofNullable(format), verbose) + "\npage    " + page);
+                Verdict.UNKNOWN,
+                json ? Json.line(new Groups(Verdict.UNKNOWN, reason, groups)) : text + "\nUNKNOWN  " + reason);
     }
 
     /** Advises a cluster of one or two members, which needs every member to commit a write. */
     private int adviseWithoutFailover(Diagnosis diagnosis) {
-        StallProfile stalls = StallProfile.observed(diagnosis.observed(), 1);
+        StallProfile stalls = StallProfile.observed(diagnosis.observed(), 1, Optional.empty());
         List<Objection> objections = Objection.toInput(diagnosis.observed());
         boolean stalled = stalls.longest().compareTo(StallProfile.LONG) > 0;
         boolean unknown = !stalled && !objections.isEmpty();

@@ -1,6 +1,5 @@
 package io.schism.tune.internal.command;
 
-import io.schism.api.system.timeouts.TimeoutModel.Snippet;
 import io.schism.api.system.timeouts.Timeouts;
 import io.schism.checkers.Verdict;
 import io.schism.checkers.spi.Formats;
@@ -36,6 +35,9 @@ final class TuneReport {
 
     private static final String BASIS = "Basis";
 
+    /** Configuration that the user can copy. */
+    record Snippet(String id, String title, String text) {}
+
     /** A titled list of sentences. */
     record Section(String title, List<String> items) {}
 
@@ -43,6 +45,8 @@ final class TuneReport {
     private final Advice advice;
     private final Conditions conditions;
     private final Way way;
+    private final CurrentSetting current;
+    private final Table tradeOffs;
     private final String software;
     private final Verdict verdict;
     private final Optional<String> withheld;
@@ -64,19 +68,27 @@ final class TuneReport {
      * @param software the name of the system, with its version if it was measured
      * @param machine a note about the test machine, or empty
      */
-    TuneReport(Recommendation recommendation, Diagnosis observed, Way way, String software, String machine) {
+    TuneReport(
+            Recommendation recommendation,
+            Diagnosis observed,
+            CurrentSetting current,
+            Way way,
+            String software,
+            String machine) {
         this.recommendation = recommendation;
         this.way = way;
         this.software = software;
         advice = recommendation.advice();
         conditions = recommendation.conditions();
-        AdviceText text = new AdviceText(recommendation);
+        AdviceText text = new AdviceText(recommendation, current.assumed());
+        this.current = current;
         Observations data = observed.observed();
         predicted = data.isEmpty()
                 ? Optional.empty()
                 : recommendation.advisor().forecast(advice.current().timeouts(), data.span());
-        List<Objection> objections =
-                data.isEmpty() ? List.of() : Objection.toAdvice(data, advice, observed.stated(), predicted);
+        List<Objection> objections = data.isEmpty()
+                ? List.of()
+                : Objection.toAdvice(data, advice, current, conditions.timeouts(), predicted);
         Optional<Objection> decisive = objections.stream()
                 .filter(objection -> objection.rulesOut(advice))
                 .findFirst();
@@ -91,7 +103,8 @@ final class TuneReport {
                 && data.span().compareTo(Objection.MIN_SPAN) >= 0
                 && data.logs().orElseThrow().verbose();
         if (withheld.isEmpty()) {
-            reasons.addAll(text.reasons());
+            reasons.addAll(text.reasons(
+                    objections.stream().allMatch(objection -> objection.reach() == Objection.Reach.PRECISION)));
             health.flatMap(Health::worst)
                     .filter(any -> advice.decision() == Decision.KEEP)
                     .ifPresent(problem -> reasons.add("The cluster is unhealthy nonetheless. " + problem.message()));
@@ -104,7 +117,7 @@ final class TuneReport {
         members = data.logged().size() + data.measured().size();
         if (!data.isEmpty()) {
             input.add(observed.assumptions(
-                    conditions.nodes(), conditions.describe(advice.current().timeouts())));
+                    conditions.nodes(), conditions.describe(advice.current().timeouts()), current.source()));
         }
         diagnosis = new ArrayList<>(observed.sentences());
         predicted
@@ -112,6 +125,7 @@ final class TuneReport {
                 .ifPresent(forecast -> diagnosis.add("Elections that the stalls cause in the simulation: "
                         + AdviceText.estimate(forecast.elections(), Diagnosis::number) + " in "
                         + Diagnosis.span(data.span()) + "."));
+        tradeOffs = text.tradeOffs(!snippets().isEmpty());
         tables.addAll(text.tables(!snippets().isEmpty()));
         if (!measurements().isEmpty()) {
             tables.add(measuredTable());
@@ -119,7 +133,14 @@ final class TuneReport {
         List<String> caveats = new ArrayList<>(text.caveats());
         caveats.add(conditions() + (machine.isEmpty() ? "" : " " + machine));
         notes = Stream.of(
-                        new Section("To collect more data", objections.isEmpty() || complete ? List.of() : commands()),
+                        new Section(
+                                "To collect more data",
+                                complete
+                                                || objections.stream()
+                                                        .allMatch(objection ->
+                                                                objection.reach() == Objection.Reach.SETTING)
+                                        ? List.of()
+                                        : commands()),
                         new Section("What it costs", withheld.isEmpty() ? text.costs() : List.of()),
                         new Section(BASIS, caveats))
                 .filter(section -> !section.items().isEmpty())
@@ -239,8 +260,13 @@ final class TuneReport {
 
     /** Returns the ways to configure the recommended setting; empty if nothing is to change. */
     private List<Snippet> snippets() {
+        Timeouts proposed = advice.proposed().timeouts();
         return withheld.isEmpty() && advice.decision() == Decision.CHANGE
-                ? conditions.timeouts().configuration(advice.proposed().timeouts())
+                ? Stream.concat(Stream.of(current.deployment()), conditions.timeouts().deployments().stream())
+                        .distinct()
+                        .filter(each -> each.nearest(proposed).equals(proposed))
+                        .map(each -> new Snippet(each.id(), each.title(), each.configuration(proposed)))
+                        .toList()
                 : List.of();
     }
 
@@ -255,10 +281,9 @@ final class TuneReport {
     /**
      * Formats the report for the console.
      *
-     * @param format the id of the configuration snippet to print; empty for the first
      * @param verbose whether to add the evidence that does not fit on one screen
      */
-    String text(Optional<String> format, boolean verbose) {
+    String text(boolean verbose) {
         List<String> blocks = new ArrayList<>();
         blocks.add(label() + "  " + headline + "\n" + String.join("\n", reasons).indent(2));
         if (!diagnosis.isEmpty()) {
@@ -270,16 +295,18 @@ final class TuneReport {
         }
         if (verbose) {
             tables.forEach(table -> blocks.add(table.text()));
-        } else if (!measurements().isEmpty()) {
-            blocks.add(measuredTable().text());
+        } else {
+            blocks.add(tradeOffs.text());
+            if (!measurements().isEmpty()) {
+                blocks.add(measuredTable().text());
+            }
         }
         String others = snippets().stream().map(Snippet::id).collect(Collectors.joining("|"));
         snippets().stream()
-                .filter(snippet -> format.map(snippet.id()::equals).orElse(true))
                 .findFirst()
                 .ifPresent(snippet ->
-                        blocks.add(snippet.title() + (others.contains("|") ? " (--format " + others + ")" : "") + "\n"
-                                + snippet.text().indent(2)));
+                        blocks.add(snippet.title() + (others.contains("|") ? " (--deployment " + others + ")" : "")
+                                + "\n" + snippet.text().indent(2)));
         // The basis of a measurement has its consistency verdict.
         notes.stream()
                 .filter(section -> verbose
@@ -361,6 +388,16 @@ final class TuneReport {
         data.put("simulatedOnly", recommendation.measured().isEmpty());
         data.put("health", health.orElse(null));
         data.put("input", input);
+        data.put(
+                "skipped",
+                advice.goals()
+                        .stalls()
+                        .observed()
+                        .logs()
+                        .map(logs -> logs.others().skipped())
+                        .orElse(List.of()));
+        data.put("deployment", current.deployment().id());
+        data.put("currentAssumed", current.assumed());
         data.put("diagnosis", diagnosis);
         data.put("predictedElections", predicted.map(StallForecast::elections).orElse(null));
         data.put("software", software);

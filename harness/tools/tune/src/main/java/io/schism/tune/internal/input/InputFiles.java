@@ -1,9 +1,11 @@
 package io.schism.tune.internal.input;
 
 import io.schism.checkers.history.BoundedGzipStream;
+import io.schism.checkers.history.MalformedHistoryException;
 import java.io.BufferedInputStream;
 import java.io.BufferedReader;
 import java.io.FileInputStream;
+import java.io.FilterInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.InputStreamReader;
@@ -23,6 +25,10 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import org.apache.commons.compress.archivers.ArchiveEntry;
+import org.apache.commons.compress.archivers.ArchiveInputStream;
+import org.apache.commons.compress.archivers.tar.TarArchiveInputStream;
+import org.apache.commons.compress.archivers.zip.ZipArchiveInputStream;
 
 /** Finds and opens the files that hold logs and metrics. */
 public final class InputFiles {
@@ -75,6 +81,36 @@ public final class InputFiles {
         return List.copyOf(byRealPath.values());
     }
 
+    /** Receives the content of a file. */
+    public interface Visitor {
+        /** Reads the content, and may close it. */
+        void visit(String name, InputStream content) throws IOException;
+    }
+
+    /** Visits a file or pipe, or else each file in a tar or zip archive. Extracts nothing to the disk. */
+    public static void visit(Path file, Visitor visitor) throws IOException {
+        String name = file.toString();
+        try (InputStream bytes = new BufferedInputStream(new FileInputStream(file.toFile()))) {
+            if (!name.matches(".*\\.(zip|tar|tgz|tar\\.gz)")) {
+                visitor.visit(name, bytes);
+                return;
+            }
+            try (ArchiveInputStream<?> archive = name.endsWith("zip")
+                    ? new ZipArchiveInputStream(bytes)
+                    : new TarArchiveInputStream(name.endsWith("gz") ? new BoundedGzipStream(bytes, "it") : bytes)) {
+                for (ArchiveEntry entry = archive.getNextEntry(); entry != null; entry = archive.getNextEntry()) {
+                    visitor.visit(
+                            name + "/" + entry.getName().replaceAll("\\p{Cc}", "?"), new FilterInputStream(archive) {
+                                @Override
+                                public void close() {} // the next entry follows
+                            });
+                }
+            } catch (IOException | MalformedHistoryException e) {
+                throw new IOException(name + " cannot be read (" + e.getMessage() + "); extract it first", e);
+            }
+        }
+    }
+
     static void lines(Reader text, Consumer<String> consumer) throws IOException {
         StringBuilder line = new StringBuilder();
         char[] buffer = new char[8192];
@@ -96,7 +132,11 @@ public final class InputFiles {
 
     /** Opens a file or pipe. Decompresses gzip, and honors a byte order mark. */
     static BufferedReader open(Path file) throws IOException {
-        InputStream bytes = new BufferedInputStream(new FileInputStream(file.toFile())) {
+        return open(new FileInputStream(file.toFile()));
+    }
+
+    static BufferedReader open(InputStream raw) throws IOException {
+        InputStream bytes = new BufferedInputStream(raw) {
             // GZIPInputStream skips the next gzip member of `cat *.gz` if the pipe happens to be empty, so always
             // report available data.
             @Override

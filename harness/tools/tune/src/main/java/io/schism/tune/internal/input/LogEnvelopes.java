@@ -8,7 +8,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.schism.checkers.history.MalformedHistoryException;
 import java.io.BufferedReader;
 import java.io.IOException;
-import java.nio.file.Path;
+import java.io.InputStream;
 import java.time.Instant;
 import java.util.Collections;
 import java.util.List;
@@ -69,14 +69,18 @@ public final class LogEnvelopes {
      * @param origin the host or pod that an envelope names, or an empty string
      * @param time the message's own timestamp, or else that of its innermost envelope
      * @param number its line in the file, or its position in a JSON document, starting at 1
+     * @param guessedYear whether the time may be off by whole years
+     * @param line the line with its envelopes
      */
-    public record Message(String origin, Optional<Instant> time, String text, long number) {}
+    public record Message(
+            String origin, Optional<Instant> time, String text, long number, boolean guessedYear, String line) {}
 
     private final TimestampParser times = new TimestampParser();
     private final StringBuilder partial = new StringBuilder();
     private final Consumer<Message> consumer;
     private List<String> columns = List.of();
     private long number;
+    private String raw = "";
 
     private LogEnvelopes(Consumer<Message> consumer) {
         this.consumer = consumer;
@@ -87,9 +91,9 @@ public final class LogEnvelopes {
      *
      * @throws IOException if the file cannot be read to its end; the message names it
      */
-    public static void read(Path file, Consumer<Message> consumer) throws IOException {
+    public static void read(String file, InputStream content, Consumer<Message> consumer) throws IOException {
         LogEnvelopes envelopes = new LogEnvelopes(consumer);
-        try (BufferedReader text = InputFiles.open(file)) {
+        try (BufferedReader text = InputFiles.open(content)) {
             char[] head = new char[HEAD_LENGTH];
             text.mark(HEAD_LENGTH);
             int length = Math.max(0, text.read(head));
@@ -127,6 +131,7 @@ public final class LogEnvelopes {
     }
 
     private void line(String line) {
+        raw = line;
         number++;
         Matcher part = CRI_PART.matcher(line);
         if (part.lookingAt()) {
@@ -186,8 +191,13 @@ public final class LogEnvelopes {
             }
         }
         if (!text.isBlank()) {
-            consumer.accept(
-                    new Message(origin, times.parse(text).or(() -> times.parse(time)), text.stripTrailing(), number));
+            consumer.accept(new Message(
+                    origin,
+                    times.parse(text).or(() -> times.parse(time)),
+                    text.stripTrailing(),
+                    number,
+                    times.guessedYear(),
+                    raw));
         }
     }
 

@@ -28,11 +28,20 @@ final class TimestampParser {
     /** The date of the previous line. At first, it is such that a date without a year falls into the past year. */
     private LocalDate recent = LocalDate.now(ZoneOffset.UTC).minusDays(180);
 
+    private boolean knowsYear;
+    private boolean guessed;
+
+    /** Returns whether the last timestamp had no year, and neither had any before it. */
+    boolean guessedYear() {
+        return guessed;
+    }
+
     /**
      * Returns zap's {@code ts} field, or else the timestamp with which the text begins. A timestamp without an offset
      * is read as UTC. A bare number is Unix time in milliseconds, microseconds or nanoseconds.
      */
     Optional<Instant> parse(String line) {
+        guessed = false;
         if (EPOCH.matcher(line).matches()) {
             return Optional.of(Instant.ofEpochMilli(Long.parseLong(line.substring(0, 13))));
         }
@@ -48,6 +57,7 @@ final class TimestampParser {
         try {
             String offset = found.group("offset");
             recent = date(found);
+            guessed = !knowsYear;
             return Optional.of(recent.atTime(LocalTime.parse(found.group("time").replace(',', '.')))
                             .toInstant(offset == null ? ZoneOffset.UTC : ZoneOffset.of(offset)))
                     .filter(time -> recent.getYear() > 2000); // otherwise the clock was not set yet
@@ -58,6 +68,7 @@ final class TimestampParser {
 
     private LocalDate date(Matcher found) {
         if (found.group("year") != null) {
+            knowsYear = true;
             int year = Integer.parseInt(found.group("year"));
             return LocalDate.of(
                     year < 100 ? 2000 + year : year,

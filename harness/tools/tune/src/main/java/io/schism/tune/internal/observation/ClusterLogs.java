@@ -1,5 +1,6 @@
 package io.schism.tune.internal.observation;
 
+import io.schism.api.system.timeouts.DeploymentProfile;
 import io.schism.api.system.timeouts.LogEvent;
 import io.schism.api.system.timeouts.TimeoutModel;
 import io.schism.api.system.timeouts.Timeouts;
@@ -20,6 +21,8 @@ import java.util.TreeMap;
  * occurs. Immutable.
  *
  * @param system the name of the system that wrote the logs
+ * @param group the Raft group; empty if the logs name none
+ * @param deployment the deployment that the logs or their paths name
  * @param members the members that the logs cover, sorted by name; never empty
  * @param voters the most recently logged size of the cluster
  * @param stalls slow fsyncs, pauses and late heartbeats, longest first, each listed once even if it was logged in
@@ -30,11 +33,13 @@ import java.util.TreeMap;
  * @param inconsistentTerms the number of terms that the logs skip, or give two leaders
  * @param verbose whether the logs contain messages of the level at which elections are logged
  * @param unparsed {@code FILE:LINE} of each line that may be about a stall or an election, but could not be parsed
- * @param ignored the files in which no line was recognized
+ * @param others the files in which no line was recognized
  * @param findings the problems that the logs show
  */
 public record ClusterLogs(
         String system,
+        String group,
+        Optional<DeploymentProfile> deployment,
         List<Member> members,
         Optional<Integer> voters,
         List<Stall> stalls,
@@ -44,7 +49,7 @@ public record ClusterLogs(
         long inconsistentTerms,
         boolean verbose,
         List<String> unparsed,
-        List<String> ignored,
+        OtherFiles others,
         List<Finding> findings) {
     /** The cause of an election, as far as the logs show it. */
     public enum Cause {
@@ -72,7 +77,7 @@ public record ClusterLogs(
      * @param period the time from its first recognized line to its last; empty without timestamps
      * @param crashes the restarts that followed no logged shutdown
      * @param setting its most recently logged setting
-     * @param leaderless whether its log ends with at least a minute without a leader
+     * @param leaderless for how long it has had no leader when its log ends; zero if for less than a minute
      */
     public record Member(
             String name,
@@ -80,11 +85,20 @@ public record ClusterLogs(
             int restarts,
             int crashes,
             Optional<Setting> setting,
-            boolean leaderless) {
+            Duration leaderless) {
         public Duration span() {
             return period.map(Period::length).orElse(Duration.ZERO);
         }
     }
+
+    /**
+     * The files that are no logs of the system.
+     *
+     * @param skipped those of other programs
+     * @param unreadable those that may be damaged or compressed logs of a member
+     * @param configurations the text of each file that sets timeouts, by its path
+     */
+    public record OtherFiles(List<String> skipped, List<String> unreadable, Map<String, String> configurations) {}
 
     /**
      * A logged setting.
@@ -97,6 +111,7 @@ public record ClusterLogs(
      * An election that produced a leader.
      *
      * @param source the earliest line that reports it, as {@code FILE:LINE}
+     * @param previous the name of the leader that it replaced; empty if unknown
      * @param stall the stall that caused it, if the cause is {@link Cause#STALL}
      * @param leaderless how long the cluster had been without a leader, as far as its members noticed
      * @param longestWait the longest time for which any one member had been without a leader
@@ -106,6 +121,7 @@ public record ClusterLogs(
             Instant time,
             Cause cause,
             String source,
+            String previous,
             Optional<Stall> stall,
             Duration leaderless,
             Duration longestWait) {}
@@ -128,19 +144,20 @@ public record ClusterLogs(
         leaders = Collections.unmodifiableNavigableMap(new TreeMap<>(leaders));
         elections = List.copyOf(elections);
         unparsed = List.copyOf(unparsed);
-        ignored = List.copyOf(ignored);
+
         findings = List.copyOf(findings);
     }
 
     /**
-     * Reads files, pipes, or all files below directories. Follows symbolic links and decompresses gzip.
+     * Reads files, pipes, archives, or all files below directories. Follows symbolic links and decompresses gzip.
      *
      * @param systems the systems that may have written the logs, by name
+     * @return what happened in each Raft group, sorted by its name; never empty
      * @throws IOException if a file cannot be read, no line is recognized, or the logs are of several clusters;
      *     the message is one line with a hint
      */
-    public static ClusterLogs read(List<Path> paths, Map<String, TimeoutModel> systems) throws IOException {
-        return new LogObserver(systems).read(InputFiles.find(paths));
+    public static List<ClusterLogs> read(List<Path> paths, Map<String, TimeoutModel> systems) throws IOException {
+        return new LogSources(systems).read(InputFiles.find(paths));
     }
 
     /** Returns the longest time that the log of a member covers. */

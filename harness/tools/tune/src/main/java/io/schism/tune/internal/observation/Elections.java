@@ -14,7 +14,6 @@ import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
-import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -24,6 +23,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.BinaryOperator;
 import java.util.stream.Stream;
 
 /** Finds the elections in a timeline, and the cause of each. An election is a new term with a leader. Immutable. */
@@ -31,14 +31,12 @@ final class Elections {
     private static final Duration MAX_TRANSFER_TIME = Duration.ofSeconds(10);
     private static final Duration MAX_STALL = Duration.ofHours(1);
 
-    private record Term(String group, long number) {}
-
     private final LogTimeline timeline;
     private final Map<String, String> namesById;
     /** The lines that name the leader of each term, in time order. */
-    private final Map<Term, List<Entry<Leader>>> leaders = new LinkedHashMap<>();
-    /** The terms of each group that are mentioned without a new leader. */
-    private final Map<String, NavigableSet<Long>> mentioned = new HashMap<>();
+    private final Map<Long, List<Entry<Leader>>> leaders = new LinkedHashMap<>();
+    /** The terms that are mentioned without a new leader. */
+    private final NavigableSet<Long> mentioned = new TreeSet<>();
 
     Elections(LogTimeline timeline, Map<String, String> namesById) {
         this.timeline = timeline;
@@ -47,24 +45,21 @@ final class Elections {
                 .forEach(line -> leaders.computeIfAbsent(term(line), term -> new ArrayList<>())
                         .add(line));
         timeline.all(LogEvent.Term.class)
-                .map(Entry::event)
-                .forEach(term -> mentioned
-                        .computeIfAbsent(term.group(), group -> new TreeSet<>())
-                        .add(term.term()));
+                .forEach(line -> mentioned.add(line.event().term()));
     }
 
     List<Election> explain() {
         List<Election> elections = new ArrayList<>();
-        Map<String, Entry<Leader>> incumbents = new HashMap<>();
-        leaders.forEach((term, lines) -> {
+        Optional<Entry<Leader>> incumbent = Optional.empty();
+        for (List<Entry<Leader>> lines : leaders.values()) {
             Entry<Leader> first = lines.get(0);
-            Optional<Entry<Leader>> before = Optional.ofNullable(incumbents.put(term.group, first));
-            NavigableSet<Long> terms = mentioned.getOrDefault(term.group, Collections.emptyNavigableSet());
+            Optional<Entry<Leader>> before = incumbent;
+            incumbent = Optional.of(first);
             if (before.isEmpty()
                     && !first.event().bootstrap()
-                    && terms.headSet(term.number, true).equals(Set.of(term.number))
+                    && mentioned.headSet(term(first), true).equals(Set.of(term(first)))
                     && (isReconnection(first) || followsStart(first))) {
-                return; // this leader was elected before the logs begin
+                continue; // this leader was elected before the logs begin
             }
             String previous = before.map(line -> line.event().leader())
                     .or(() -> previousLeader(lines))
@@ -77,15 +72,16 @@ final class Elections {
             Instant since = before.map(Entry::time).orElse(LogTimeline.UNDATED);
             Cause cause = cause(first, previous, since, stall.isPresent(), deposed.isPresent());
             elections.add(new Election(
-                    term.number,
+                    term(first),
                     first.time(),
                     cause,
                     first.source(),
+                    name(previous),
                     stall.filter(any -> cause == Cause.STALL),
                     deposed.map(time -> Duration.between(time, first.time()).abs())
                             .orElseGet(() -> leaderless(first)),
                     Collections.max(lines.stream().map(this::leaderless).toList())));
-        });
+        }
         return elections;
     }
 
@@ -97,8 +93,7 @@ final class Elections {
         } else if (time.equals(LogTimeline.UNDATED)) {
             return Cause.UNEXPLAINED;
         } else if (timeline.between(LogEvent.Transfer.class, time.minus(MAX_TRANSFER_TIME), time.plus(SKEW))
-                .anyMatch(transfer -> transfer.time().isAfter(since)
-                        && transfer.event().group().equals(election.event().group()))) {
+                .anyMatch(transfer -> transfer.time().isAfter(since))) {
             return Cause.TRANSFER;
         } else if (timeline.symptoms(LogEvent.Symptom.Kind.PEER_REMOVED, time.minus(STARTUP), time)
                 .anyMatch(removed -> removed.event().peer().equals(previous))) {
@@ -147,7 +142,7 @@ final class Elections {
                 || timeline.logged(leader, Leader.class, time, end);
         return !noticed
                 && (restart.isPresent()
-                        || timeline.between(LogEvent.PeerClosed.class, time.minus(electionTime(time)), time)
+                        || timeline.between(LogEvent.PeerClosed.class, time.minus(electionTime(time)), time.plus(SKEW))
                                 .anyMatch(closed -> closed.event().peer().equals(id)));
     }
 
@@ -158,8 +153,8 @@ final class Elections {
                                 Leader.class,
                                 start.time().minus(SKEW),
                                 line.time().minusNanos(1))
-                        .noneMatch(other ->
-                                other.event().group().equals(line.event().group())))
+                        .findAny()
+                        .isEmpty())
                 .isPresent();
     }
 
@@ -208,10 +203,16 @@ final class Elections {
         Duration delay =
                 Duration.between(election.time(), deposed.get()).minus(Duration.between(before.time(), elected.get()));
         Duration wait = timeline.shortestWait(election.time());
+        Duration unheard = timeline.symptoms(
+                        LogEvent.Symptom.Kind.SILENCE,
+                        election.time().minus(electionTime(election.time())),
+                        election.time())
+                .map(Entry::length)
+                .reduce(wait, BinaryOperator.maxBy(Comparator.naturalOrder()));
         boolean wholeSeconds = deposed.get().truncatedTo(ChronoUnit.SECONDS).equals(deposed.get());
         return delay.compareTo(wholeSeconds ? SKEW : wait.dividedBy(5)) > 0
                 ? Optional.of(
-                        new ClusterLogs.Stall(leader, wait.plus(delay), LogEvent.Stall.Kind.SILENCE, deposed.get()))
+                        new ClusterLogs.Stall(leader, unheard.plus(delay), LogEvent.Stall.Kind.SILENCE, deposed.get()))
                 : Optional.empty();
     }
 
@@ -237,7 +238,7 @@ final class Elections {
         return !line.member().equals(name(found.leader()))
                 && lostLeaders(line)
                         .map(Entry::event)
-                        .anyMatch(new LogEvent.Term(found.group(), found.term(), Optional.of(found.leader()))::equals);
+                        .anyMatch(new LogEvent.Term(found.term(), Optional.of(found.leader()))::equals);
     }
 
     /** Returns what the writer of a line logged about terms since it last had a leader. */
@@ -287,27 +288,23 @@ final class Elections {
                                 .count()
                         > 1)
                 .count();
-        Map<String, NavigableSet<Long>> led = new HashMap<>();
-        leaders.keySet()
-                .forEach(term -> led.computeIfAbsent(term.group, group -> new TreeSet<>())
-                        .add(term.number));
-        mentioned.forEach((group, terms) -> led.putIfAbsent(group, new TreeSet<>(Set.of(terms.first()))));
-        for (Map.Entry<String, NavigableSet<Long>> group : led.entrySet()) {
-            NavigableSet<Long> known = new TreeSet<>(group.getValue());
-            known.addAll(mentioned.getOrDefault(group.getKey(), Collections.emptyNavigableSet()));
-            long first = group.getValue().first();
-            count += known.last()
-                    - first
-                    - known.subSet(first, group.getValue().last()).size();
+        NavigableSet<Long> known = new TreeSet<>(mentioned);
+        known.addAll(leaders.keySet());
+        if (known.isEmpty()) {
+            return 0;
         }
-        return count;
+        NavigableSet<Long> led = new TreeSet<>(leaders.isEmpty() ? Set.of(known.first()) : leaders.keySet());
+        return count
+                + known.last()
+                - led.first()
+                - known.subSet(led.first(), led.last()).size();
     }
 
     private String name(String id) {
         return namesById.getOrDefault(id, id);
     }
 
-    private static Term term(Entry<Leader> line) {
-        return new Term(line.event().group(), line.event().term());
+    private static long term(Entry<Leader> line) {
+        return line.event().term();
     }
 }

@@ -8,6 +8,8 @@ import io.schism.api.system.timeouts.LogEvent;
 import io.schism.api.system.timeouts.LogEvent.Campaign;
 import io.schism.api.system.timeouts.LogEvent.Stall;
 import io.schism.api.system.timeouts.LogEvent.Symptom;
+import io.schism.api.system.timeouts.Timeouts;
+import io.schism.checkers.spi.Formats;
 import io.schism.tune.internal.observation.ClusterLogs.Cause;
 import io.schism.tune.internal.observation.ClusterLogs.Election;
 import io.schism.tune.internal.observation.Finding.Kind;
@@ -15,39 +17,119 @@ import io.schism.tune.internal.observation.LogTimeline.Entry;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.EnumMap;
 import java.util.List;
+import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.function.ToLongFunction;
 import java.util.function.UnaryOperator;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Names the problems in a timeline. Needs no simulation and no minimum period.
+ * Names the problems in a timeline, and the members to blame. Every warning becomes a finding, unless it is the effect
+ * of another event. Needs no simulation and no minimum period.
  *
  * @param name returns the name of the member with an ID
- * @param quotes returns the text of the line at a {@code FILE:LINE}
  */
 record LogFindings(
-        LogTimeline timeline, List<Election> elections, UnaryOperator<String> name, UnaryOperator<String> quotes) {
-    /** Failed campaigns and lost connections also occur in healthy clusters, but not this often. */
+        LogTimeline timeline, List<ClusterLogs.Member> members, List<Election> elections, UnaryOperator<String> name) {
+    /** The symptoms that are a finding wherever they occur. */
+    private static final Map<Symptom.Kind, Kind> CAUSES = new EnumMap<>(Map.of(
+            Symptom.Kind.QUOTA,
+            Kind.QUOTA,
+            Symptom.Kind.DISK_ERROR,
+            Kind.DISK_ERROR,
+            Symptom.Kind.CORRUPTION,
+            Kind.CORRUPTION,
+            Symptom.Kind.CERTIFICATE,
+            Kind.CERTIFICATE,
+            Symptom.Kind.RESOURCES,
+            Kind.RESOURCES,
+            Symptom.Kind.MISMATCH,
+            Kind.MISMATCH,
+            Symptom.Kind.FATAL_ERROR,
+            Kind.FATAL_ERROR,
+            Symptom.Kind.CLOCK_SKEW,
+            Kind.CLOCK_SKEW));
+
+    /** The fields of a structured line that precede its message. */
+    private static final Pattern PREAMBLE = Pattern.compile("^\\{.*?\"msg\":");
+
+    /** Numbers, IDs and addresses. */
+    private static final Pattern VARIABLE = Pattern.compile("\\b[a-zA-Z_]*+\\d\\w*+");
+
+    private static final int MAX_QUOTE_LENGTH = 200;
+
+    /** Failed campaigns and restarts also occur in healthy clusters, but not this often. */
     private static final int REPEATED = 3;
     /** Lines belong to one incident if they are at most this far apart. */
     private static final Duration INCIDENT = Duration.ofSeconds(10);
 
-    List<Finding> find(List<ClusterLogs.Member> members, List<Entry<LogEvent.Leader>> reconnections) {
+    private static final Duration REBOOT = Duration.ofMinutes(15);
+
+    List<Finding> find(List<Entry<LogEvent.Leader>> reconnections) {
         List<Finding> found = new ArrayList<>();
-        members.forEach(member -> found.addAll(ofMember(member, members)));
-        for (Election election : elections) {
-            Optional<String> quote = quote(election.source());
-            election.stall()
-                    .filter(stall -> stall.kind() == Stall.Kind.SILENCE)
-                    .ifPresent(stall -> found.add(Finding.counted(Kind.SILENT_LEADER, stall.node(), 1, quote)));
-            if (election.cause() == Cause.CRASH && members.stream().allMatch(member -> member.crashes() == 0)) {
-                found.add(new Finding(Kind.CRASH, "the leader before term " + election.term(), 1, quote));
-            }
-        }
+        members.forEach(member -> found.addAll(ofMember(member)));
+        CAUSES.forEach((symptom, kind) -> found.addAll(count(
+                kind, symptoms(symptom).filter(line -> kind != Kind.MISMATCH || !isDuringChange(line)), this::blamed)));
+        found.addAll(ofElections());
+        found.addAll(ofStalls());
+        found.addAll(ofLinks(reconnections));
+        found.addAll(ofRequests());
+        found.addAll(byMessage(Kind.UNKNOWN_ERRORS, symptoms(Symptom.Kind.UNKNOWN_ERROR)));
+        found.addAll(byMessage(
+                Kind.UNKNOWN_WARNINGS,
+                Stream.concat(
+                        symptoms(Symptom.Kind.UNKNOWN_WARNING),
+                        symptoms(Symptom.Kind.AFTERMATH).filter(line -> !isInIncident(line)))));
+        // Every member logs a membership change, and logs it again when it starts.
+        changes(Instant.MIN, Instant.MAX)
+                .filter(line -> !followsStart(line))
+                .forEach(line -> found.add(Finding.counted(effect(line), peer(line), 1, quote(line))));
+        return found;
+    }
+
+    private List<Finding> ofElections() {
+        List<Finding> found = new ArrayList<>();
+        found.addAll(ofDeposed(
+                Kind.SILENT_LEADER,
+                election -> election.stall()
+                        .filter(stall -> stall.kind() == Stall.Kind.SILENCE)
+                        .isPresent()));
+        found.addAll(ofDeposed(
+                Kind.CRASH,
+                election -> election.cause() == Cause.CRASH
+                        && member(election.previous())
+                                .filter(member -> member.crashes() > 0)
+                                .isEmpty()));
+        found.addAll(ofDeposed(Kind.UNEXPLAINED_ELECTIONS, election -> election.cause() == Cause.UNEXPLAINED));
+        var terms = timeline.all(LogEvent.HigherTerm.class).filter(line -> near(Cause.HIGHER_TERM, line));
+        found.addAll(count(
+                Kind.DEPOSED_LEADER, terms, line -> name.apply(line.event().peer())));
+        return found;
+    }
+
+    private List<Finding> ofDeposed(Kind kind, Predicate<Election> condition) {
+        return count(
+                kind,
+                elections.stream()
+                        .filter(condition)
+                        .flatMap(election -> timeline.around(LogEvent.Leader.class, election.time(), Duration.ZERO)
+                                .filter(line -> line.source().equals(election.source()))
+                                .map(line -> line.with(election.previous(), line.time()))),
+                Entry::member);
+    }
+
+    private List<Finding> ofStalls() {
+        List<Finding> found = new ArrayList<>();
         int voters = Math.max(2, timeline.voters().orElse(members.size()));
         var longStalls = timeline.all(Stall.class).filter(LogFindings::isLong).toList();
         var shared = longStalls.stream()
@@ -56,39 +138,129 @@ record LogFindings(
         var fsyncs = timeline.all(Stall.class).filter(stall -> stall.event().kind() == Stall.Kind.FSYNC);
         var pauses = timeline.all(Stall.class).filter(stall -> stall.event().kind() != Stall.Kind.FSYNC);
         if (4 * shared.size() > longStalls.size()) { // fewer can coincide by chance
-            found.addAll(count(Kind.SHARED_STALLS, shared.stream(), Entry::member, 1));
+            found.addAll(count(Kind.SHARED_STALLS, shared.stream(), Entry::member));
         }
-        found.addAll(count(Kind.SLOW_DISK, fsyncs, Entry::member, 1));
-        found.addAll(count(Kind.PAUSES, pauses, Entry::member, 1));
+        found.addAll(count(Kind.SLOW_DISK, fsyncs, Entry::member));
+        found.addAll(count(Kind.PAUSES, pauses, Entry::member));
 
-        var quorums = timeline.all(LogEvent.QuorumLost.class).filter(this::isUnexplained);
-        var peers = symptoms(Symptom.Kind.PEER_LOST).filter(this::isUnexplained);
-        found.addAll(count(Kind.FLAPPING_LINK, quorums, line -> line.member() + " to its quorum", 1));
-        found.addAll(count(
-                Kind.FLAPPING_LINK,
-                reconnections.stream().filter(this::isUnexplained),
-                line -> line.member() + " to its leader",
-                1));
-        found.addAll(
-                count(Kind.FLAPPING_LINK, peers, line -> link(line, line.event().peer()), REPEATED));
-
-        var terms = timeline.all(LogEvent.HigherTerm.class).filter(line -> near(Cause.HIGHER_TERM, line));
-        var skews = symptoms(Symptom.Kind.CLOCK_SKEW);
-        found.addAll(count(
-                Kind.DEPOSED_LEADER, terms, line -> name.apply(line.event().peer()), 1));
-        found.addAll(
-                count(Kind.CLOCK_SKEW, skews, line -> link(line, line.event().peer()), 1));
-        found.addAll(count(Kind.FATAL_ERROR, symptoms(Symptom.Kind.FATAL_ERROR), Entry::member, 1));
-        // A stall or a restart delays requests too, and is the better diagnosis.
-        var slow = symptoms(Symptom.Kind.SLOW_REQUEST)
-                .filter(line -> !near(Stall.class, line, STARTUP) && !near(LogEvent.Start.class, line, STARTUP));
-        found.addAll(count(Kind.SLOW_REQUESTS, slow, Entry::member, 1));
-        // Every member logs a membership change, and logs it again when it starts.
-        changes(Instant.MIN, Instant.MAX)
-                .filter(line -> !followsStart(line))
-                .forEach(line -> found.add(
-                        Finding.counted(effect(line), name.apply(line.event().peer()), 1, quote(line.source()))));
         return found;
+    }
+
+    private List<Finding> ofLinks(List<Entry<LogEvent.Leader>> reconnections) {
+        List<Finding> found = new ArrayList<>();
+        var quorums = timeline.all(LogEvent.QuorumLost.class).filter(line -> !isExplained(line, ""));
+        var leaders = reconnections.stream()
+                .filter(line -> !isExplained(line, name.apply(line.event().leader())));
+        found.addAll(count(Kind.FLAPPING_LINK, quorums, Entry::member, " lost its majority", 1));
+        found.addAll(count(Kind.FLAPPING_LINK, leaders, Entry::member, " lost its leader", 1));
+        symptoms(Symptom.Kind.PEER_LOST)
+                .filter(line -> !isExplained(line, peer(line)) && !isDuringTeardown(line))
+                .collect(Collectors.groupingBy(this::causeOfLoss, TreeMap::new, Collectors.toList()))
+                .forEach((kind, lines) -> found.addAll(count(kind, lines.stream(), this::blamed)));
+        var silences =
+                symptoms(Symptom.Kind.SILENCE).filter(line -> !isExplained(line, "") && !near(Cause.NETWORK, line));
+        var late = symptoms(Symptom.Kind.PEER_SLOW)
+                .filter(line -> !isExplained(line, peer(line))
+                        && around(Symptom.Kind.PEER_LOST, line)
+                                .noneMatch(lost -> peer(lost).equals(peer(line))));
+        found.addAll(count(Kind.MISSED_HEARTBEATS, silences, Entry::member));
+        found.addAll(count(Kind.SLOW_FOLLOWER, late, this::peer));
+        return found;
+    }
+
+    /** Returns the end of a link that has trouble with more members. In doubt, that is the peer. */
+    private String blamed(Entry<Symptom> line) {
+        if (peer(line).isEmpty()) {
+            return line.member();
+        }
+        List<Entry<Symptom>> links = around(line.event().kind(), line)
+                .filter(other -> !peer(other).isEmpty())
+                .toList();
+        ToLongFunction<String> partners = member -> links.stream()
+                .map(link -> List.of(link.member(), peer(link)))
+                .filter(ends -> ends.contains(member))
+                .flatMap(List::stream)
+                .distinct()
+                .count();
+        // Whoever refuses a connection can be reached.
+        return !isRefused(line) && partners.applyAsLong(line.member()) > partners.applyAsLong(peer(line))
+                ? line.member()
+                : peer(line);
+    }
+
+    private static boolean isRefused(Entry<Symptom> line) {
+        return line.event().detail().toLowerCase(Locale.ROOT).contains("connection refused");
+    }
+
+    /** Tells from the blamed member's own log whether it was down, paused or isolated. */
+    private Kind causeOfLoss(Entry<Symptom> line) {
+        String blamed = blamed(line);
+        Instant time = line.time();
+        Optional<Period> log = member(blamed).flatMap(ClusterLogs.Member::period);
+        if (timeline.logged(blamed, LogEvent.Start.class, time.minus(INCIDENT), time.plus(STARTUP))) {
+            return Kind.UNLOGGED_RESTART;
+        }
+        List<Entry<Symptom>> complaints = around(Symptom.Kind.PEER_LOST, line)
+                .filter(lost -> peer(lost).equals(blamed))
+                .toList();
+        boolean closed = timeline.around(LogEvent.PeerClosed.class, time, INCIDENT)
+                .anyMatch(other -> name.apply(other.event().peer()).equals(blamed));
+        if (complaints.stream().anyMatch(LogFindings::isRefused)
+                || (closed
+                        && log.filter(own -> own.to().isBefore(time.plus(LogTimeline.SKEW)))
+                                .isPresent())) {
+            return Kind.DOWN;
+        }
+        boolean noticed = Stream.of(Campaign.class, LogEvent.Term.class, LogEvent.QuorumLost.class)
+                .anyMatch(type -> timeline.logged(blamed, type, time.minus(INCIDENT), time.plus(INCIDENT)));
+        boolean timedOut = around(Symptom.Kind.PEER_LOST, line)
+                .anyMatch(lost ->
+                        lost.member().equals(blamed) && lost.event().detail().contains("timeout"));
+        return timedOut && !noticed && !complaints.isEmpty() ? Kind.UNRESPONSIVE : Kind.FLAPPING_LINK;
+    }
+
+    private List<Finding> ofRequests() {
+        // A stall, a restart or a defragmentation delays requests too, and is the better diagnosis if it is as long.
+        var slow = symptoms(Symptom.Kind.SLOW_REQUEST)
+                .filter(line -> line.length().compareTo(Finding.OUTAGE) < 0
+                        ? !isInIncident(line)
+                        : Stream.concat(
+                                        timeline.around(Stall.class, line.time(), INCIDENT)
+                                                .map(Entry::length),
+                                        around(Symptom.Kind.MAINTENANCE, line).map(Entry::length))
+                                .noneMatch(
+                                        cause -> cause.compareTo(line.length().dividedBy(2)) > 0));
+        List<Finding> found = new ArrayList<>(count(Kind.SLOW_REQUESTS, slow, Entry::member));
+        found.addAll(
+                count(Kind.MAINTENANCE, symptoms(Symptom.Kind.MAINTENANCE).filter(LogFindings::isLong), Entry::member));
+        found.addAll(count(
+                Kind.FAILED_REQUESTS,
+                symptoms(Symptom.Kind.FAILED_REQUEST).filter(line -> !isInIncident(line)),
+                Entry::member));
+        return found;
+    }
+
+    /** Returns a finding for each message, apart from its numbers. */
+    private static List<Finding> byMessage(Kind kind, Stream<Entry<Symptom>> lines) {
+        return lines
+                .collect(Collectors.groupingBy(
+                        line -> template(line.event().detail()), TreeMap::new, Collectors.toList()))
+                .values()
+                .stream()
+                .map(same -> {
+                    Entry<Symptom> last = same.get(same.size() - 1);
+                    String subject = "\"" + shorten(last.event().detail()) + "\" on "
+                            + distinct(same.stream().map(Entry::member)) + " (" + Formats.count(same.size(), "time")
+                            + ")";
+                    return new Finding(kind, last.member(), subject, same.size(), Duration.ZERO, quote(last));
+                })
+                .toList();
+    }
+
+    /** Returns what the lines of one logging call have in common. */
+    static String template(String message) {
+        String masked = VARIABLE.matcher(message).replaceAll("#");
+        return masked.substring(0, Math.min(masked.length(), MAX_QUOTE_LENGTH / 2));
     }
 
     private Stream<Entry<Symptom>> changes(Instant from, Instant to) {
@@ -116,56 +288,141 @@ record LogFindings(
         return timeline.symptoms(kind, Instant.MIN, Instant.MAX);
     }
 
-    private List<Finding> ofMember(ClusterLogs.Member member, List<ClusterLogs.Member> all) {
+    private List<Finding> ofMember(ClusterLogs.Member member) {
         List<Finding> found = new ArrayList<>();
         String own = member.name();
         if (member.crashes() > 0) {
             var start = timeline.last(own, LogEvent.Start.class, Instant.MAX);
-            found.add(Finding.counted(Kind.CRASH, own, member.crashes(), start.flatMap(line -> quote(line.source()))));
+            found.add(Finding.counted(Kind.CRASH, own, member.crashes(), start.flatMap(LogFindings::quote)));
         }
         // A rollout restarts all members equally often.
         int graceful = member.restarts() - member.crashes();
-        int others = all.stream()
+        int others = members.stream()
                 .filter(other -> !other.equals(member))
                 .mapToInt(ClusterLogs.Member::restarts)
                 .min()
                 .orElse(0);
         if (graceful >= others + REPEATED) {
             var stop = timeline.last(own, LogEvent.Stop.class, Instant.MAX);
-            found.add(Finding.counted(Kind.RESTARTS, own, graceful, stop.flatMap(line -> quote(line.source()))));
+            found.add(Finding.counted(Kind.RESTARTS, own, graceful, stop.flatMap(LogFindings::quote)));
         }
         // A leadership transfer skips the pre-vote.
         List<Entry<Campaign>> campaigns = timeline.all(Campaign.class)
-                .filter(line -> line.member().equals(own) && !near(LogEvent.Transfer.class, line, INCIDENT))
+                .filter(line -> line.member().equals(own)
+                        && timeline.around(LogEvent.Transfer.class, line.time(), INCIDENT)
+                                .findAny()
+                                .isEmpty())
                 .toList();
         var setting = timeline.last(own, LogEvent.PreVote.class, Instant.MAX);
         found.addAll(count(
-                Kind.NO_PRE_VOTE, setting.stream().filter(line -> !line.event().enabled()), line -> own, 1));
+                Kind.NO_PRE_VOTE, setting.stream().filter(line -> !line.event().enabled()), line -> own));
         if (setting.isEmpty()
                 && campaigns.stream().noneMatch(line -> line.event().preVote())) {
             // An excerpt can begin between one pre-vote and its campaign.
-            found.addAll(count(Kind.NO_PRE_VOTE, campaigns.stream(), line -> own + " campaigned", 2));
+            found.addAll(count(Kind.NO_PRE_VOTE, campaigns.stream(), line -> own, " campaigned", 2));
         }
         var failed = campaigns.stream()
                 .filter(line -> !timeline.logged(own, LogEvent.Leader.class, line.time(), Instant.MAX));
-        found.addAll(count(Kind.NO_QUORUM, failed, line -> own + " campaigned in vain", REPEATED));
+        String lasting = member.leaderless().isZero()
+                ? ""
+                : " for " + Math.round(member.leaderless().toSeconds() / 60.0) + " min";
+        if (!found.addAll(count(Kind.NO_QUORUM, failed, line -> own, " campaigned in vain" + lasting, REPEATED))
+                && !lasting.isEmpty()) {
+            found.addAll(count(
+                    Kind.NO_QUORUM,
+                    timeline.last(own, LogEvent.Term.class, Instant.MAX).stream(),
+                    line -> own,
+                    lasting,
+                    1));
+        }
+        found.addAll(count(Kind.LEADERLESS, waitsForLeader(own).stream(), line -> own));
         return found;
     }
 
-    /** Returns a finding for each subject that has enough lines, and quotes the last of them. */
+    /** Returns the long times in which a member ran without a leader, each as a stall that ends with a new leader. */
+    private List<Entry<Stall>> waitsForLeader(String member) {
+        List<Entry<Stall>> waits = new ArrayList<>();
+        Instant since = Instant.MIN;
+        for (var led : timeline.all(LogEvent.Leader.class)
+                .filter(line -> line.member().equals(member))
+                .toList()) {
+            Instant running = timeline.between(LogEvent.Start.class, since, led.time())
+                    .filter(start -> start.mayBeOf(member))
+                    .map(Entry::time)
+                    .reduce(since, (first, last) -> last);
+            timeline.between(
+                            LogEvent.Term.class,
+                            running.plusNanos(1),
+                            led.time().minus(INCIDENT))
+                    .filter(term -> term.member().equals(member)
+                            && term.event().lostLeader().isPresent())
+                    .findFirst()
+                    .map(lost -> new Stall(Duration.between(lost.time(), led.time()), Stall.Kind.SILENCE))
+                    .ifPresent(wait -> waits.add(new Entry<>(member, led.time(), wait, led.source(), led.text())));
+            since = led.time();
+        }
+        return waits;
+    }
+
     private <E extends LogEvent> List<Finding> count(
-            Kind kind, Stream<Entry<E>> lines, Function<Entry<E>, String> subject, int minimum) {
+            Kind kind, Stream<Entry<E>> lines, Function<Entry<E>, String> blame) {
+        return count(kind, lines, blame, "", 1);
+    }
+
+    /** Returns a finding for each member that enough lines blame, and quotes the longest or else the last of them. */
+    private <E extends LogEvent> List<Finding> count(
+            Kind kind, Stream<Entry<E>> lines, Function<Entry<E>, String> blame, String predicate, int minimum) {
         List<Finding> found = new ArrayList<>();
-        lines.collect(Collectors.groupingBy(subject, TreeMap::new, Collectors.toList()))
+        lines.collect(Collectors.groupingBy(blame, TreeMap::new, Collectors.toList()))
                 .forEach((member, own) -> {
-                    Optional<String> last = quote(own.get(own.size() - 1).source());
-                    found.add(Finding.counted(kind, member, own.size(), last));
+                    Entry<E> worst = Collections.max(
+                            own,
+                            Comparator.<Entry<E>, Duration>comparing(Entry::length)
+                                    .thenComparing(Entry::time));
+                    boolean timed = worst.length()
+                                    .compareTo(kind == Kind.MISSED_HEARTBEATS ? Duration.ofMillis(1) : Finding.OUTAGE)
+                            >= 0;
+                    String partners = distinct(own.stream()
+                            .flatMap(line -> Stream.of(line.member(), peer(line)))
+                            .filter(other -> kind != Kind.DEPOSED_LEADER && !other.equals(member)));
+                    String facts = Stream.of(
+                                    own.size() == 1 ? "" : own.size() + " times",
+                                    timed ? "for up to " + Timeouts.format(worst.length()) : "",
+                                    partners.isEmpty() ? "" : "on its links to " + partners,
+                                    kind == Kind.SLOW_REQUESTS ? "" : errors(own))
+                            .filter(fact -> !fact.isEmpty())
+                            .collect(Collectors.joining("; "));
+                    String subject = (member.isEmpty() ? "an unknown member" : member)
+                            + predicate
+                            + (facts.isEmpty() ? "" : " (" + facts + ")");
+                    found.add(new Finding(kind, member, subject, own.size(), worst.length(), quote(worst)));
                 });
         return found.stream().filter(finding -> finding.count() >= minimum).toList();
     }
 
-    private static boolean isLong(Entry<Stall> stall) {
-        return stall.event().length().toSeconds() > 0;
+    /** Quotes the two errors that the lines state most often. */
+    private static String errors(List<? extends Entry<?>> lines) {
+        return lines.stream()
+                .map(line -> line.event() instanceof Symptom symptom ? symptom.detail() : "")
+                .filter(error -> !error.isEmpty())
+                .collect(Collectors.groupingBy(
+                        error -> template(error.substring(error.lastIndexOf(": ") + 1)),
+                        TreeMap::new,
+                        Collectors.toList()))
+                .values()
+                .stream()
+                .sorted(Comparator.comparing(same -> -same.size()))
+                .limit(2)
+                .map(same -> "\"" + shorten(same.get(0)) + "\"")
+                .collect(Collectors.joining(", "));
+    }
+
+    private static String distinct(Stream<String> names) {
+        return names.filter(each -> !each.isEmpty()).distinct().sorted().collect(Collectors.joining(", "));
+    }
+
+    private static boolean isLong(Entry<?> line) {
+        return line.length().toSeconds() > 0;
     }
 
     /** Counts the members that were stalled in the middle of a stall. */
@@ -180,19 +437,87 @@ record LogFindings(
                 .count();
     }
 
-    /** Returns whether no stall, restart or membership change accounts for a lost connection. */
-    private boolean isUnexplained(Entry<?> line) {
-        return !near(Stall.class, line, INCIDENT)
-                && !near(LogEvent.Start.class, line, STARTUP)
-                && !near(LogEvent.Stop.class, line, STARTUP)
-                && changes(line.time().minus(STARTUP), line.time().plus(STARTUP))
-                        .findAny()
-                        .isEmpty()
-                && Stream.of(Cause.STALL, Cause.CRASH).noneMatch(cause -> near(cause, line));
+    /**
+     * Returns whether a stall, a restart or a membership change accounts for lost contact with another member.
+     *
+     * @param other empty for any member
+     */
+    private boolean isExplained(Entry<?> line, String other) {
+        Instant time = line.time();
+        Predicate<Entry<?>> atEitherEnd = event -> event.mayBeOf(line.member()) || event.mayBeOf(other);
+        Duration shortest = Collections.max(List.of(timeline.shortestWait(time), line.length()))
+                .dividedBy(2);
+        // Reports of failed connections lag behind, unlike Raft's own events.
+        Duration lag = peer(line).isEmpty() ? INCIDENT.dividedBy(2) : INCIDENT;
+        return stallsAround(line)
+                        .filter(atEitherEnd)
+                        .anyMatch(stall -> stall.length().compareTo(shortest) >= 0)
+                || timeline.between(LogEvent.Start.class, time.minus(lag), time.plus(STARTUP))
+                        .filter(atEitherEnd)
+                        .anyMatch(start -> peer(line).isEmpty() || isAccountedFor(start, line.member()))
+                || timeline.between(LogEvent.Stop.class, time.minus(STARTUP), time.plus(lag))
+                        .anyMatch(atEitherEnd)
+                || isDuringChange(line)
+                || isDuringReboot(other, time)
+                || Stream.of(Cause.STALL, Cause.CRASH).anyMatch(cause -> near(cause, line));
     }
 
-    private boolean near(Class<? extends LogEvent> type, Entry<?> line, Duration distance) {
-        return timeline.around(type, line.time(), distance).findAny().isPresent();
+    private boolean isDuringChange(Entry<?> line) {
+        return changes(line.time().minus(STARTUP), line.time().plus(STARTUP)).anyMatch(change -> !followsStart(change));
+    }
+
+    /** Returns whether a member had stopped gracefully, and was back within {@link #REBOOT}. */
+    private boolean isDuringReboot(String member, Instant time) {
+        return timeline.between(LogEvent.Stop.class, time.minus(REBOOT), time)
+                .filter(stop -> stop.member().equals(member))
+                .anyMatch(stop -> !timeline.logged(member, LogEvent.Start.class, stop.time(), time)
+                        && timeline.logged(
+                                member, LogEvent.Start.class, time, stop.time().plus(REBOOT)));
+    }
+
+    /** Returns whether connections were closed in the last moment of all logs, as when a cluster is torn down. */
+    private boolean isDuringTeardown(Entry<?> line) {
+        return member(peer(line)).isPresent()
+                && members.stream()
+                        .flatMap(member -> member.period().stream())
+                        .allMatch(log -> log.to().isBefore(line.time().plusSeconds(2)))
+                && timeline.around(LogEvent.PeerClosed.class, line.time(), LogTimeline.SKEW)
+                        .findAny()
+                        .isPresent();
+    }
+
+    /** Returns whether the logs show how the previous process ended, or that the witness was starting too. */
+    private boolean isAccountedFor(Entry<LogEvent.Start> start, String witness) {
+        return member(start.member()).filter(member -> member.restarts() > 0).isPresent()
+                || timeline.around(LogEvent.Start.class, start.time(), STARTUP)
+                        .anyMatch(other -> other.mayBeOf(witness));
+    }
+
+    /** Returns whether a line is close to an event that disturbs requests, and that is reported or intended. */
+    private boolean isInIncident(Entry<?> line) {
+        return stallsAround(line).findAny().isPresent()
+                || Stream.of(
+                                LogEvent.Start.class,
+                                LogEvent.Stop.class,
+                                LogEvent.Leader.class,
+                                Campaign.class,
+                                LogEvent.QuorumLost.class)
+                        .anyMatch(type -> timeline.around(type, line.time(), INCIDENT)
+                                .findAny()
+                                .isPresent())
+                || Stream.of(Symptom.Kind.PEER_LOST, Symptom.Kind.MAINTENANCE, PEER_ADDED, PEER_REMOVED)
+                        .anyMatch(kind -> around(kind, line).findAny().isPresent());
+    }
+
+    private Stream<Entry<Stall>> stallsAround(Entry<?> line) {
+        return timeline.between(
+                        Stall.class, line.time().minus(INCIDENT), line.time().plus(STARTUP))
+                .filter(stall ->
+                        stall.time().minus(stall.length()).isBefore(line.time().plus(LogTimeline.SKEW)));
+    }
+
+    private Stream<Entry<Symptom>> around(Symptom.Kind kind, Entry<?> line) {
+        return timeline.symptoms(kind, line.time().minus(INCIDENT), line.time().plus(INCIDENT));
     }
 
     private boolean near(Cause cause, Entry<?> line) {
@@ -200,11 +525,25 @@ record LogFindings(
         return elections.stream().anyMatch(election -> election.cause() == cause && incident.contains(election.time()));
     }
 
-    private String link(Entry<?> line, String peer) {
-        return line.member() + " to " + name.apply(peer);
+    private Optional<ClusterLogs.Member> member(String wanted) {
+        return members.stream().filter(member -> member.name().equals(wanted)).findFirst();
     }
 
-    private Optional<String> quote(String source) {
-        return Optional.of(source + ": " + quotes.apply(source));
+    private String peer(Entry<?> line) {
+        return line.event() instanceof Symptom symptom ? name.apply(symptom.peer()) : "";
+    }
+
+    private static Optional<String> quote(Entry<?> line) {
+        return Optional.of(
+                line.source() + ": " + shorten(PREAMBLE.matcher(line.text()).replaceFirst("{…")));
+    }
+
+    /** Keeps both ends of a long message, because the cause comes last. */
+    private static String shorten(String message) {
+        String text = message.replaceAll("\\p{Cc}", " ");
+        int half = MAX_QUOTE_LENGTH / 2;
+        return text.length() <= MAX_QUOTE_LENGTH
+                ? text
+                : text.substring(0, half) + "…" + text.substring(text.length() - half);
     }
 }

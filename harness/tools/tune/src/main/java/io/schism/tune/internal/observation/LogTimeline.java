@@ -32,8 +32,21 @@ final class LogTimeline {
      *
      * @param member the member that logged it; empty if unknown
      * @param source {@code FILE:LINE}
+     * @param text the logged message
      */
-    record Entry<E extends LogEvent>(String member, Instant time, E event, String source) {
+    record Entry<E extends LogEvent>(String member, Instant time, E event, String source, String text) {
+        Entry<E> with(String writer, Instant when) {
+            return new Entry<>(writer, when, event, source, text);
+        }
+
+        /** Returns how long the event lasted; zero if that is unknown. */
+        Duration length() {
+            if (event instanceof LogEvent.Stall stall) {
+                return stall.length();
+            }
+            return event instanceof LogEvent.Symptom symptom ? symptom.length() : Duration.ZERO;
+        }
+
         boolean mayBeOf(String other) {
             return member.isEmpty() || other.isEmpty() || member.equals(other);
         }
@@ -46,6 +59,7 @@ final class LogTimeline {
         this.model = model;
         // Of the lines that report one event, the most informative comes first and is kept.
         Comparator<Entry<LogEvent>> order = Comparator.comparing((Entry<LogEvent> entry) -> rank(entry.event))
+                .thenComparing(Entry::length, Comparator.reverseOrder())
                 .thenComparing(Entry::time)
                 .thenComparing(Entry::member, Comparator.reverseOrder())
                 .thenComparing(entry -> entry.event.toString());
@@ -73,12 +87,22 @@ final class LogTimeline {
                     .anyMatch(other -> (other.mayBeOf(entry.member) || rank(other.event) > 0)
                             && other.event.length().compareTo(half) >= 0);
         }
+        if (entry.event instanceof LogEvent.Stall pause
+                && pause.kind() == LogEvent.Stall.Kind.PAUSE
+                && !entry.time.equals(UNDATED)) {
+            // Several threads report one pause.
+            return around(LogEvent.Stall.class, entry.time, pause.length().dividedBy(2))
+                    .anyMatch(other -> other.mayBeOf(entry.member));
+        }
         if (entry.event instanceof LogEvent.Start start
                 && around(LogEvent.Start.class, entry.time, STARTUP)
                         .anyMatch(other -> other.mayBeOf(entry.member) && other.event.step() < start.step())) {
             return true;
         }
-        return around(entry.event.getClass(), entry.time, Duration.ZERO)
+        return around(
+                        entry.event.getClass(),
+                        entry.time,
+                        entry.event instanceof LogEvent.QuorumLost ? SKEW : Duration.ZERO)
                 .anyMatch(other -> other.mayBeOf(entry.member) && other.event.equals(entry.event));
     }
 
@@ -97,7 +121,8 @@ final class LogTimeline {
                 ? Stream.empty()
                 : events.subMap(from, true, to, true).values().stream()
                         .flatMap(List::stream)
-                        .map(entry -> new Entry<>(entry.member, entry.time, type.cast(entry.event), entry.source));
+                        .map(entry -> new Entry<>(
+                                entry.member, entry.time, type.cast(entry.event), entry.source, entry.text));
     }
 
     Stream<Entry<LogEvent.Symptom>> symptoms(LogEvent.Symptom.Kind kind, Instant from, Instant to) {
@@ -148,21 +173,26 @@ final class LogTimeline {
         int restarts = 0;
         int crashes = 0;
         for (Entry<LogEvent.Start> start : starts) {
-            if (start.event.group().equals(starts.get(0).event.group())) { // each group logs its own start
-                boolean stopped = logged(name, LogEvent.Stop.class, since, start.time);
-                if (stopped || !start.equals(starts.get(0)) || start.time.isAfter(since.plus(STARTUP))) {
-                    restarts++;
-                    crashes += stopped ? 0 : 1;
-                }
-                since = start.time;
+            boolean stopped = logged(name, LogEvent.Stop.class, since, start.time);
+            boolean ran = !start.equals(starts.get(0))
+                    || start.time.isAfter(since.plus(STARTUP))
+                    || between(LogEvent.Leader.class, since, start.time.minus(SKEW))
+                            .anyMatch(line -> line.member.equals(name));
+            if (stopped || ran) {
+                restarts++;
+                crashes += stopped ? 0 : 1;
             }
+            since = start.time;
         }
         Instant led =
                 last(name, LogEvent.Leader.class, Instant.MAX).map(Entry::time).orElse(UNDATED);
         Instant end = period.map(Period::to).orElse(UNDATED);
-        boolean leaderless = between(LogEvent.Term.class, led.plusNanos(1), end.minus(STARTUP))
-                .anyMatch(term ->
-                        term.member.equals(name) && term.event.lostLeader().isPresent());
+        Duration leaderless = between(LogEvent.Term.class, led.plusNanos(1), end.minus(STARTUP))
+                .filter(term ->
+                        term.member.equals(name) && term.event.lostLeader().isPresent())
+                .findFirst()
+                .map(lost -> Duration.between(lost.time, end))
+                .orElse(Duration.ZERO);
         return new ClusterLogs.Member(name, period, restarts, crashes, setting(name, Instant.MAX), leaderless);
     }
 

@@ -57,6 +57,7 @@ public record Observations(Optional<ClusterLogs> logs, Optional<ClusterMetrics> 
     public boolean showsStableLeader(int members) {
         return membersCovering(span().dividedBy(2)) >= members
                 && elections(ClusterLogs.Cause.STALL).isEmpty()
+                && elections(ClusterLogs.Cause.UNEXPLAINED).isEmpty()
                 && metrics.flatMap(all -> all.witness().leaderChanges()).orElse(0L) == 0;
     }
 

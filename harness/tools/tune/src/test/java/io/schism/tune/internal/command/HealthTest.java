@@ -35,6 +35,18 @@ class HealthTest {
             logs | long-timeout-hides-a-slow-disk | 0 | UNHEALTHY & fsyncs above 1 s: cp1 (10 times). & KEEP & nonetheless. Slow disk | Tolerable
             logs | leader-was-removed | 0 | HEALTHY & removed from the cluster: cp1. & followed the removal of the leader & KEEP | unexplained
             logs | wrong-member-is-blamed | 1 | UNHEALTHY & above 1 s: cp2 (8 times). & briefly isolated: cp1. | pauses of cp2
+            logs | every-write-is-refused | 0 | UNHEALTHY & exceeds its quota, so every write fails & nonetheless | No problem
+            logs | nightly-maintenance | 0 | UNHEALTHY & Defragmentation & for up to 41 s | Tolerable & Slow requests
+            logs | peer-is-rejected | 2 | UNHEALTHY & certificates are rejected: cp3 ( & certificate has expired | packet loss
+            logs | four-pasted-lines.log | 2 | UNHEALTHY & b2b2b2b2b2b2b2b2, c3c3c3c3c3c3c3c3, d4d4d4d4d4d4d4d4 & TLS handshake timeout | No cause
+            logs | journal-without-a-start | 0 | UNHEALTHY & KEEP & 500 ms/5 s (the default of k3s | CHANGE
+            logs | rotated-ratis-logs | 2 | UNHEALTHY & --current | FIX
+            logs | setting-of-ozone | 0 | UNHEALTHY & KEEP & min 5 s/max 5.2 s (from src | assumed
+            logs | ratis-hour-of-campaigns | 2 | UNHEALTHY & om1 lost its majority & om2 campaigned in vain for 60 min | No cause
+            logs | ratis-follower-times-out | 0 | UNHEALTHY & heard nothing from its leader: om2 (5 times; for up to 7 s) | in vain
+            logs | managers-and-datanodes | 2 | group-0A0B0C0D0E0F of om1, om2, om3 & group-1A1B1C1D1E1F of dn1, dn2, dn3 & --group | same setting & UNHEALTHY
+            logs | support-bundle | 0 | HEALTHY & KEEP & Skipped & cp3-previous.log | Not understood
+            logs | journal-of-an-earlier-year.log | 2 | UNHEALTHY & in 50 min & Slow disk | Tolerable
             logs | crash-loop.log | 0 | UNHEALTHY & no logged shutdown: cp1 (6 times) | Tolerable
             metrics | wal-fsync-p99-of-227ms | 0 | UNHEALTHY & 10 ms of etcd & cp1 (227 ms) & KEEP & nonetheless. Slow disk | 25 ms of etcd
             metrics | one-member-counts-the-changes | 2 | UNHEALTHY & cp3 (280 leader changes, against 0 on the others) | Slow disk
@@ -49,7 +61,7 @@ class HealthTest {
                 .contains(phrases.split(" & "))
                 .doesNotContain(absent.split(" & "));
         assertThat(run.exit()).isEqualTo(exit);
-        assertThat(run.out().lines()).hasSizeLessThanOrEqualTo(24);
+        assertThat(run.out().lines()).hasSizeLessThanOrEqualTo(32);
     }
 
     @ParameterizedTest
@@ -166,7 +178,8 @@ class HealthTest {
 
         assertThat(current.at("/ifCoinciding/unavailableSeconds/mean").asDouble())
                 .isGreaterThan(1.2 * current.at("/unavailableSeconds/mean").asDouble());
-        assertThat(tune("--from-metrics", metrics).out()).contains("(independent) or", "(coinciding)");
+        assertThat(tune("--from-metrics", metrics, "--current=100ms/1s").out())
+                .contains("(independent) or", "(coinciding)");
     }
 
     @ParameterizedTest
@@ -179,7 +192,8 @@ class HealthTest {
                 "20:" + second + " sync duration of 3s, expected less than 1s",
                 "20:" + second + " raft.node: a1 elected leader b2 at term 3");
 
-        assertThat(tune("--from-logs", log.toString()).out()).contains("\n\n" + advice);
+        assertThat(tune("--from-logs", log.toString(), "--current=100ms/1s").out())
+                .contains("\n\n" + advice);
     }
 
     @Test
@@ -220,6 +234,33 @@ class HealthTest {
         Path second = log("n2", "00:00 starting member b2 in cluster " + cluster);
 
         assertThat(tune("--from-logs=" + first, "--from-logs=" + second).exit()).isEqualTo(exit);
+    }
+
+    /** Adds one line to a month of quiet logs. */
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            info  | "msg":"a new message"                                                    | HEALTHY   | No problem
+            warn  | "msg":"a new message","error":"gasket 7 leaks"                           | UNKNOWN   | gasket 7 leaks" on cp1 (1 time)
+            error | "msg":"a new message"                                                    | UNKNOWN   | Errors that no rule explains
+            warn  | "msg":"a new message","error":"write db: no space left on device"        | UNHEALTHY | The disk is full
+            warn  | "msg":"failed to revoke lease"                                           | UNKNOWN   | failed to revoke lease
+            warn  | "msg":"simple token is not cryptographically signed"                     | HEALTHY   | No problem
+            warn  | "msg":"apply request took too long","took":"1s","request":"key:x509: a"  | HEALTHY   | (Tolerable) Slow requests
+            warn  | "msg":"apply request took too long","took":"30s"                         | UNHEALTHY | for up to 30 s
+            warn  | "msg":"slow fdatasync","took":"30s"                                      | UNHEALTHY | for up to 30 s
+            """)
+    void isHealthyOnlyIfEveryWarningIsExplainedAndBrief(String level, String fields, String status, String phrase)
+            throws IOException {
+        Path log = Files.write(
+                directory.resolve("cp1.log"),
+                List.of(
+                        "2026-02-01 08:00:00 finished scheduled compaction",
+                        "{\"level\":\"" + level + "\",\"ts\":\"2026-02-09T08:00:00Z\"," + fields + "}",
+                        "2026-03-01 08:00:00 finished scheduled compaction"));
+
+        assertThat(tune("--from-logs=" + log, "--nodes=1").out())
+                .startsWith(status)
+                .contains(phrase);
     }
 
     private List<String> problems(String... lines) throws IOException {

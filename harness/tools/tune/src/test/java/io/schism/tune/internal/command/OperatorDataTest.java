@@ -4,10 +4,17 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.schism.cli.CommandRun;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import java.util.zip.ZipEntry;
+import java.util.zip.ZipOutputStream;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -22,29 +29,38 @@ class OperatorDataTest {
 
     @ParameterizedTest(name = "{0}")
     @CsvSource(delimiter = '|', textBlock = """
-            --from-logs @journal-starts-with-systemd.log | 1 | FIX & in 60 min & changes to 300 ms/6 s
-            --from-logs @journal-starts-with-systemd.log --minimize elections | 0 | CHANGE  Change to 300 ms/6 s
-            --from-logs @loki-response.json | 1 | 4 stalls logged & 1 election in 60 min & changes to 400 ms/8 s
-            --from-logs @grafana-csv-export.csv | 1 | 3 stalls logged, the longest first: 3.3 s
+            --from-logs @journal-starts-with-systemd.log --current 100ms/1s | 1 | FIX & in 60 min & changes to 300 ms/6 s
+            --from-logs @journal-starts-with-systemd.log --current 100ms/1s --minimize elections | 0 | CHANGE  Change to 300 ms/6 s
+            --from-logs @loki-response.json --current 100ms/1s | 1 | 4 stalls logged & 1 election in 60 min & changes to 400 ms/8 s
+            --from-logs @grafana-csv-export.csv --current 100ms/1s | 1 | 3 stalls logged, the longest first: 3.3 s
             --from-logs @crash-loop.log | 0 | KEEP & no logged shutdown: cp1 (6 times)
             --from-logs @logged-heartbeat-is-500ms.log | 0 | KEEP  Keep the current setting, 500 ms/5 s
             --from-logs @logged-heartbeat-is-500ms.log --current election-timeout=9000 | 2 | a member last logged
             --from-logs @single-member-log.log | 1 | FIX  A single member & fix the disk
             --from-logs @grafana-csv-export.csv --nodes 1 | 1 | FIX  A single member
             --from-logs @eight-seconds-of-log.log | 2 | covers only 8 s & journalctl -u etcd
-            --from-logs @members-merged-by-kubectl.log | 1 | 3 on etcd-cp1, 3 on etcd-cp2, 3 on etcd-cp3 & simulation: 9 in 60 min
+            --from-logs @members-merged-by-kubectl.log --current 100ms/1s | 1 | 3 on etcd-cp1, 3 on etcd-cp2, 3 on etcd-cp3 & simulation: 9 in 60 min
             --from-logs @same-leader-same-term.log | 0 | 0 elections in 60 min
             --from-logs @follower-stall-is-no-election.log | 0 | KEEP & 0 elections in 30 days
-            --from-logs @newest-line-first.log | 1 | 1 election in 60 min & 4 stalls logged & simulation: 2.
+            --from-logs @newest-line-first.log --current 100ms/1s | 1 | 1 election in 60 min & 4 stalls logged & simulation: 2.
             --from-metrics @one-member-restarted | 2 | 214 leader changes and 0 WAL fsyncs above 1 s in 30 days
-            --from-metrics @one-range-query-per-day | 1 | 19 leader changes and 60 WAL fsyncs above 1 s in 48 h
+            --from-metrics @one-range-query-per-day --current 100ms/1s | 1 | 19 leader changes and 60 WAL fsyncs above 1 s in 48 h
             --from-logs @quiet.log --from-metrics @churn.prom | 2 | 214 leader changes on churn, but
             --from-metrics @metrics-refute-the-default | 2 | refutes the assumed setting & --current
             --from-metrics @metrics-refute-the-default SLOW | 0 | KEEP
             --from-metrics @late-heartbeats-in-metrics.prom SLOW | 0 | KEEP & heartbeat_send_failures & --from-logs
-            --from-metrics @federated-metrics.prom | 1 | fix the disk of cp3:2381 & Cluster: 3 members,
+            --from-metrics @federated-metrics.prom --current 100ms/1s | 1 | fix the disk of cp3:2381 & Cluster: 3 members,
             --from-metrics @peer-rtt-in-one-datacenter.prom | 0 | round trip 566
             --from-metrics @fsyncs-beyond-the-last-bucket.prom | 1 | FIX & the longest is above 8.19 s
+            --from-logs @setting-of-ozone/logs --current @setting-of-ozone/ozone-site.xml | 0 | KEEP & min 5 s/max 5.2 s
+            --from-logs @six-leader-pauses --minimize elections | 0 | CHANGE & 1 election that no logged pause explains & 0 (0 to 4)
+            --from-logs @six-leader-pauses --minimize elections --try 200ms/2s,300ms/3s | 0 | Change to 300 ms/3 s & 200 ms/2 s
+            --from-logs @managers-and-datanodes --group 1E1F | 0 | KEEP & min 5 s/max 5.2 s (as logged)
+            --from-logs @managers-and-datanodes --group 77 | 64 | is not in the logs
+            --from-logs @loki-response.json --current @manifest-with-defaults.yaml | 1 | FIX & (the default of etcd)
+            --pause 1500ms --no-confirm --deployment openshift | 0 | Change to 500 ms/2.5 s & "Slower"
+            --pause 1s --no-confirm --deployment openshift --try 200ms/2s | 64 | cannot be configured in openshift
+            --pause 1s --no-confirm --system ratis --deployment ozone-om --current 500ms/700ms | 0 | CHANGE & <name>ozone.om.ratis.minimum.timeout
             --pause 2s --no-confirm --current @manifest-with-defaults.yaml | 0 | sets no timeout & 100 ms/1 s tolerates
             """)
     void advises(String arguments, int exit, String phrases) {
@@ -120,7 +136,7 @@ class OperatorDataTest {
     void skipsOnlyItsOwnFilesInARunDirectory(String name, String decision) throws IOException {
         Path nodes = Files.createDirectory(directory.resolve("nodes"));
         Files.copy(Path.of(INPUTS, "same-leader-same-term.log"), nodes.resolve("n1.log"));
-        Files.writeString(nodes.resolve(name), "fuse: unknown session");
+        Files.writeString(nodes.resolve(name), "fuse: a request took 2 s");
 
         assertThat(tune("--from-logs", nodes.toString()).out()).contains("\n\n" + decision);
     }
@@ -136,7 +152,7 @@ class OperatorDataTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"raft.node: a1 elected leader b2, KEEP", "a1 is starting a new election, a member has no leader"})
+    @CsvSource({"raft.node: a1 elected leader b2, KEEP", "a1 is starting a new election, ends without a leader"})
     void approvesNoLogThatEndsWithoutALeader(String last, String advice) throws IOException {
         assertThat(tuneLog(
                         "2026-02-03 08:00:00 raft.node: a1 elected leader b2 at term 2",
@@ -146,12 +162,70 @@ class OperatorDataTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"1, KEEP", "0, a member has no leader"})
+    @CsvSource({"1, KEEP", "0, ends without a leader"})
     void approvesNoMetricsWithoutALeader(int gauge, String advice) throws IOException {
         String page = Files.readString(Path.of(INPUTS, "peer-rtt-in-one-datacenter.prom"));
         Path file = Files.writeString(directory.resolve("n1.prom"), page + "etcd_server_has_leader " + gauge);
 
         assertThat(tune("--from-metrics", file.toString()).out()).contains(advice);
+    }
+
+    /** Adds the first option with a value that the output suggests, until it suggests no new one. */
+    @ParameterizedTest
+    @CsvSource({
+        "six-leader-pauses, CHANGE",
+        "loki-response.json, CHANGE",
+        "rotated-ratis-logs, CHANGE",
+        "managers-and-datanodes, KEEP"
+    })
+    void followingTheHintsEndsInADecision(String input, String decision) {
+        Pattern hint =
+                Pattern.compile("(--(?:current|pause|group|minimize|margin)) (\\d[\\w./]*[sx]|group-\\w+|elections)");
+        List<String> arguments = new ArrayList<>(List.of("--from-logs", INPUTS + input));
+        String out;
+        List<String> next;
+        do {
+            CommandRun run = tune(arguments.toArray(String[]::new));
+            assertThat(run.exit()).as("%s: %s", arguments, run.err()).isLessThanOrEqualTo(2);
+            out = run.out();
+            next = hint.matcher(out)
+                    .results()
+                    .filter(found -> !arguments.contains(found.group(1)))
+                    .map(found -> List.of(found.group(1), found.group(2)))
+                    .findFirst()
+                    .orElse(List.of());
+        } while (arguments.addAll(next));
+
+        assertThat(arguments).hasSizeGreaterThan(2);
+        assertThat(out).contains("\n\n" + decision);
+    }
+
+    @Test
+    void readsTheLogsAndTheSettingInAnArchivedSupportBundle() throws IOException {
+        Map<String, String> files = Map.of(
+                "rke2/podlogs/kube-system-etcd-cp1",
+                        Files.readString(Path.of(INPUTS, "journal-without-a-start/cp1.log")),
+                "rke2/podlogs/kube-system-other", "{\"level\":\"error\",\"ts\":1,\"msg\":\"no space left on device\"}",
+                "rke2/config.yaml", "etcd-arg:\n  - election-timeout=4000\n",
+                "rke2/controller.yaml", "leader-election-timeout: 9s\n",
+                "systemlogs/syslog.2.bz2", "BZh9");
+        Path bundle = directory.resolve("bundle.zip");
+        try (ZipOutputStream zip = new ZipOutputStream(Files.newOutputStream(bundle))) {
+            for (Map.Entry<String, String> file : files.entrySet()) {
+                zip.putNextEntry(new ZipEntry(file.getKey()));
+                zip.write(file.getValue().getBytes(StandardCharsets.UTF_8));
+            }
+        }
+
+        assertThat(tune("--from-logs=" + bundle).out())
+                .contains(
+                        "from 1 member",
+                        "\n\nKEEP",
+                        "500 ms/4 s (from ",
+                        "Skipped",
+                        "kube-system-other",
+                        "syslog.2.bz2")
+                .doesNotContain("disk is full");
     }
 
     private String tuneLog(String... lines) throws IOException {

@@ -249,7 +249,7 @@ class RecordedClustersTest {
     }
 
     private static ClusterLogs observe(Path logs) throws IOException {
-        return ClusterLogs.read(List.of(logs), SYSTEMS);
+        return ClusterLogs.read(List.of(logs), SYSTEMS).get(0);
     }
 
     private String tune(Path logs, String... options) {

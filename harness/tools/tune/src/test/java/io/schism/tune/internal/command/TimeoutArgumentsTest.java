@@ -3,6 +3,7 @@ package io.schism.tune.internal.command;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.schism.api.system.timeouts.DeploymentProfile;
 import io.schism.api.system.timeouts.TimeoutModel;
 import io.schism.api.system.timeouts.Timeouts;
 import io.schism.cli.spi.console.UsageException;
@@ -26,15 +27,16 @@ class TimeoutArgumentsTest {
     @ValueSource(strings = {"etcd", "ratis"})
     void readsBackEverySnippetThatItPrints(String name, @TempDir Path directory) throws IOException {
         TimeoutModel system = SYSTEMS.get(name);
-        Timeouts timeouts = new Timeouts(Duration.ofMillis(250), Duration.ofMillis(2500));
 
-        for (TimeoutModel.Snippet snippet : system.configuration(timeouts)) {
-            Path file = Files.writeString(directory.resolve(snippet.id()), snippet.text());
-            assertThat(TimeoutArguments.timeouts("--check", snippet.text(), system))
-                    .as(snippet.id())
+        for (DeploymentProfile deployment : system.deployments()) {
+            Timeouts timeouts = deployment.nearest(new Timeouts(Duration.ofMillis(250), Duration.ofMillis(2500)));
+            String text = deployment.configuration(timeouts);
+            Path file = Files.writeString(directory.resolve(deployment.id()), text);
+            assertThat(TimeoutArguments.timeouts("--check", text, system))
+                    .as(deployment.id())
                     .isEqualTo(timeouts);
             assertThat(TimeoutArguments.timeouts("--check", file.toString(), system))
-                    .as(snippet.id())
+                    .as(deployment.id())
                     .isEqualTo(timeouts);
         }
     }
@@ -43,6 +45,10 @@ class TimeoutArgumentsTest {
     @CsvSource(
             delimiter = '|',
             value = {
+                "ratis | 5s/5200ms | min 5 s/max 5.2 s",
+                "ratis | alluxio.master.embedded.journal.election.timeout.min=15sec | min 15 s/max 20 s",
+                "ratis | celeborn.ha.master.ratis.raft.server.rpc.timeout.max 8s | min 3 s/max 8 s",
+                "etcd | etcd-arg: election-timeout=8000 | 500 ms/8 s",
                 "etcd | --election-timeout 5000 | 100 ms/5 s",
                 "etcd | heartbeat-interval=200,election-timeout=2s | 200 ms/2 s",
                 "etcd | heartbeat=50ms,election-timeout=500ms | 50 ms/500 ms",

@@ -121,7 +121,7 @@ class TuneCommandTest {
                 "--margin 0.5x | must be a factor from 1x",
                 "--fsync-spikes 2s | must be a length and a mean interval",
                 "--fsync-spikes 2s/1m --pause 1s | mutually exclusive",
-                "--fsync-spikes 2s/1m --format helm | must be one of flags, env, kubeadm, k3s, talos",
+                "--fsync-spikes 2s/1m --format helm | must be one of flags, env, kubeadm, k3s, rke2",
                 "--fsync-spikes 2s/1m --current election-timeout=200 | at least five heartbeats",
                 "--zones a,a,b --rtt 1ms,9ms --nodes 5 | contradicts the 3 nodes",
                 "--system ratis --from-metrics . | does not support Apache Ratis",

@@ -118,7 +118,7 @@ class TuneReportTest {
     }
 
     private static String text(TuneReport report) {
-        return report.text(Optional.empty(), false);
+        return report.text(false);
     }
 
     private static TuneReport report(String system) {
@@ -150,7 +150,9 @@ class TuneReportTest {
         Advisor advisor = new Advisor(conditions, goals, Way.KILL, Duration.ofMillis(2), 1);
         return new TuneReport(
                 new Recommendation(conditions, advisor, advice, List.of(measured), Optional.empty()),
-                new Diagnosis(Observations.NONE, false),
+                new Diagnosis(Observations.NONE),
+                new CurrentSetting(
+                        goals.current(), conditions.timeouts().deployments().get(0), false, ""),
                 Way.KILL,
                 "the system 1.2.3",
                 "");

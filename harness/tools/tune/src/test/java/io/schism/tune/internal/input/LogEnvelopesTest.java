@@ -41,7 +41,7 @@ class LogEnvelopesTest {
                 .toList();
         List<LogEnvelopes.Message> read = new ArrayList<>();
 
-        LogEnvelopes.read(Files.write(directory.resolve("log"), lines), read::add);
+        LogEnvelopes.read("log", Files.newInputStream(Files.write(directory.resolve("log"), lines)), read::add);
 
         assertThat(read).extracting(LogEnvelopes.Message::text).isEqualTo(MESSAGES);
         assertThat(read).extracting(LogEnvelopes.Message::origin).containsOnly(origin);

@@ -1,18 +1,19 @@
 package io.schism.tune.internal.command.simulate;
 
+import io.schism.api.system.timeouts.DeploymentProfile;
 import io.schism.api.system.timeouts.TimeoutModel;
 import io.schism.api.system.timeouts.Timeouts;
 import io.schism.cli.spi.console.UsageException;
 import io.schism.nemesis.plan.Durations;
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Matcher;
@@ -25,6 +26,7 @@ public final class TimeoutArguments {
     private static final Pattern SESSION = Pattern.compile("(?:^|,)\\s*session-timeout=([^,]*)");
     private static final Pattern OWN_SPELLING = Pattern.compile("(?:^|,)\\s*heartbeat=");
     private static final Pattern NO_PRE_VOTE = Pattern.compile("(?i)pre[-_]vote\\W+(?:false|off)");
+    private static final Pattern PAIR = Pattern.compile("(\\d[\\d.ms]*[ms])/(\\d[\\d.ms]*[ms])");
     private static final long MAX_FILE_BYTES = 1 << 20;
 
     private TimeoutArguments() {}
@@ -55,40 +57,101 @@ public final class TimeoutArguments {
      * @throws UsageException if the text sets no timeout, or sets one that is malformed or misspelled
      */
     public static Timeouts timeouts(String option, String text, TimeoutModel system) {
-        return parse(option, text, read(option, text), system).orElseThrow(() -> malformed(option, text, system));
+        return parse(option, text, system, Optional.empty())
+                .timeouts()
+                .orElseThrow(() -> malformed(option, text, system));
     }
 
-    /** Parses the value of {@code --current}. A file that sets no timeout means the defaults, and prints a note. */
-    public static Timeouts current(String text, TimeoutModel system, PrintWriter notes) {
-        Optional<String> file = read("--current", text);
-        return parse("--current", text, file, system).orElseGet(() -> {
-            if (file.isEmpty()) {
-                throw malformed("--current", text, system);
-            }
-            notes.println("note: " + text + " sets no timeout, so the default applies: "
-                    + system.describe(system.defaults()));
-            notes.flush();
-            return system.defaults();
-        });
+    /**
+     * The timeouts that a text sets, if any, and the deployment whose spelling it uses.
+     *
+     * @param recognized whether the text evidently configures this system, so that the defaults apply if it sets nothing
+     */
+    public record Configured(DeploymentProfile deployment, Optional<Timeouts> timeouts, boolean recognized) {
+        Configured(DeploymentProfile deployment, Optional<Timeouts> timeouts) {
+            this(deployment, timeouts, true);
+        }
     }
 
-    private static Optional<Timeouts> parse(String option, String text, Optional<String> file, TimeoutModel system) {
+    /** Parses the value of {@code --current}. Only a file may set no timeout. */
+    public static Configured current(String text, TimeoutModel system, Optional<DeploymentProfile> known) {
+        return parse("--current", text, system, known);
+    }
+
+    /** Returns the shortest spelling of a setting that the options accept, such as {@code 100ms/1s}. */
+    public static String spell(Timeouts timeouts, TimeoutModel system) {
+        return Durations.format(timeouts.heartbeat().multipliedBy(heartbeatsInFirstValue(system))) + "/"
+                + Durations.format(timeouts.election());
+    }
+
+    private static int heartbeatsInFirstValue(TimeoutModel system) {
+        return system.timer() == TimeoutModel.Timer.SLEEPING ? 2 : 1;
+    }
+
+    /**
+     * Reads a configuration with the keys of the known deployment, or else of those that it or its path names. The keys of
+     * the plain system are the fallback.
+     *
+     * @throws IllegalArgumentException if a value is malformed, or the text has different settings for several deployments
+     */
+    public static Configured configured(
+            String path, String text, TimeoutModel system, Optional<DeploymentProfile> known) {
+        DeploymentProfile plain = system.deployments().get(0);
+        List<DeploymentProfile> named = known.map(List::of)
+                .orElseGet(() -> system.deployments().stream()
+                        .filter(each -> each.isNamedIn(path) || each.isNamedIn(text))
+                        .toList());
+        List<Configured> found = named.stream()
+                .map(each -> new Configured(each, each.parse(text)))
+                .filter(each -> each.timeouts.isPresent())
+                .toList();
+        if (found.stream().map(Configured::timeouts).distinct().count() > 1) {
+            throw new IllegalArgumentException(path + " has several settings; select one with --deployment "
+                    + found.stream().map(each -> each.deployment.id()).collect(Collectors.joining("|")));
+        }
+        boolean recognized = named.stream().anyMatch(each -> each.isNamedIn(path) || each.isNamedIn(text))
+                || Pattern.compile("(?i)" + Pattern.quote(system.displayName()) + "[\\s_]")
+                        .matcher(text)
+                        .find();
+        return found.isEmpty()
+                ? new Configured(named.isEmpty() ? plain : named.get(0), plain.parse(text), recognized)
+                : found.get(0);
+    }
+
+    private static Configured parse(
+            String option, String text, TimeoutModel system, Optional<DeploymentProfile> known) {
+        DeploymentProfile plain = system.deployments().get(0);
+        Matcher pair = PAIR.matcher(text);
+        if (pair.matches()) {
+            Duration first = duration(option, text, "each value", pair.group(1), system);
+            Duration second = duration(option, text, "each value", pair.group(2), system);
+            return new Configured(
+                    plain, Optional.of(new Timeouts(first.dividedBy(heartbeatsInFirstValue(system)), second)));
+        }
+        Optional<String> file = read(option, text);
         String configuration = file.orElse(text);
         if (NO_PRE_VOTE.matcher(configuration).find()) {
             throw new UsageException(option + " (" + text + ") disables pre-vote, which tune assumes; enable it first");
         }
         if (file.isEmpty() && OWN_SPELLING.matcher(text).find()) {
-            return Optional.of(ownSpelling(option, text, system));
+            return new Configured(plain, Optional.of(ownSpelling(option, text, system)));
         }
         try {
             // In a file, other timeouts are ignored. In an argument, they are probably misspelled.
             for (String word : file.isPresent() ? new String[0] : text.split("[,\\s]+")) {
                 if (word.matches("(?i).*(heartbeat|timeout).*=.*")
-                        && system.parse(word.replaceFirst("=.*", "=200")).isEmpty()) {
+                        && system.deployments().stream()
+                                .allMatch(each -> each.parse(
+                                                word.replaceFirst("=.*", word.contains("max") ? "=1h" : "=2"))
+                                        .isEmpty())) {
                     throw malformed(option, text, system);
                 }
             }
-            return system.parse(configuration);
+            Configured found = configured(text, configuration, system, known);
+            if (file.isEmpty() && found.timeouts.isEmpty()) {
+                throw malformed(option, text, system);
+            }
+            return found;
         } catch (IllegalArgumentException e) {
             throw new UsageException(option + ": " + e.getMessage());
         }
@@ -135,9 +198,9 @@ public final class TimeoutArguments {
     }
 
     private static UsageException malformed(String option, String text, TimeoutModel system) {
-        String own = system.configuration(system.defaults())
+        String own = system.deployments()
                 .get(0)
-                .text()
+                .configuration(system.defaults())
                 .lines()
                 .limit(2)
                 .collect(Collectors.joining(","));

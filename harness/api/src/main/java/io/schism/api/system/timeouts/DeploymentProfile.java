@@ -1,0 +1,43 @@
+package io.schism.api.system.timeouts;
+
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * A way to run a system, such as a distribution or a product that embeds it, with its own defaults and configuration
+ * keys. Must be immutable.
+ */
+public interface DeploymentProfile {
+    /** Returns the stable name that {@code --deployment} accepts, such as {@code k3s}. */
+    String id();
+
+    /** Returns where the {@link #configuration} goes, such as {@code Environment variables}. */
+    String title();
+
+    /** Returns text by which its log lines, paths and configuration files are recognized; may be empty. */
+    List<String> markers();
+
+    /** Returns the timeouts that apply unless they are configured. */
+    Timeouts defaults();
+
+    /** Returns the closest setting that its configuration can express; by default, the argument. */
+    default Timeouts nearest(Timeouts timeouts) {
+        return timeouts;
+    }
+
+    /** Returns configuration that the user can copy, for a setting that it {@linkplain #nearest can express}. */
+    String configuration(Timeouts timeouts);
+
+    /**
+     * Extracts the timeouts from flags, variables or a configuration file. One that the text omits has its default.
+     *
+     * @return empty if the text sets no timeout
+     * @throws IllegalArgumentException if a value is malformed
+     */
+    Optional<Timeouts> parse(String configuration);
+
+    /** Returns whether the text contains one of the {@link #markers}. */
+    default boolean isNamedIn(String text) {
+        return markers().stream().anyMatch(text::contains);
+    }
+}

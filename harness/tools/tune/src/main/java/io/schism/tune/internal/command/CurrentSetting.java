@@ -1,0 +1,91 @@
+package io.schism.tune.internal.command;
+
+import io.schism.api.system.timeouts.DeploymentProfile;
+import io.schism.api.system.timeouts.TimeoutModel;
+import io.schism.api.system.timeouts.Timeouts;
+import io.schism.tune.internal.command.simulate.TimeoutArguments;
+import io.schism.tune.internal.observation.ClusterLogs;
+import io.schism.tune.internal.observation.Observations;
+import java.io.PrintWriter;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * The timeouts that the user's cluster runs with, and how that is known.
+ *
+ * @param assumed whether they are only a default, from which no change may be advised
+ * @param source where they come from, such as {@code as logged}
+ */
+record CurrentSetting(Timeouts timeouts, DeploymentProfile deployment, boolean assumed, String source) {
+    /**
+     * Takes the setting from {@code --current}, the logs, a configuration file among them, or the defaults, in that order.
+     *
+     * @param selected the deployment that the user named
+     */
+    static CurrentSetting find(
+            Optional<String> argument,
+            Optional<DeploymentProfile> selected,
+            Observations observed,
+            TimeoutModel model,
+            PrintWriter notes) {
+        Optional<DeploymentProfile> known = selected.or(() -> observed.logs().flatMap(ClusterLogs::deployment));
+        Optional<TimeoutArguments.Configured> stated =
+                argument.map(text -> TimeoutArguments.current(text, model, known));
+        DeploymentProfile plain = model.deployments().get(0);
+        DeploymentProfile deployment = known.or(() -> stated.map(TimeoutArguments.Configured::deployment))
+                .orElse(plain);
+        Optional<Timeouts> given = stated.flatMap(TimeoutArguments.Configured::timeouts);
+        if (given.isPresent()) {
+            return new CurrentSetting(given.get(), deployment, false, "from --current");
+        }
+        argument.ifPresent(file -> notes.println("note: " + file + " sets no timeout that tune knows"));
+
+        Optional<ClusterLogs.Setting> logged = observed.settings().stream().findFirst();
+        if (logged.isPresent() && logged.get().complete()) {
+            return new CurrentSetting(logged.get().timeouts(), deployment, false, "as logged");
+        }
+        List<CurrentSetting> bundled = bundled(observed, model, known);
+        if (bundled.stream().map(CurrentSetting::timeouts).distinct().count() == 1) {
+            return bundled.get(0);
+        }
+        if (logged.isPresent()
+                && !logged.get()
+                        .timeouts()
+                        .heartbeat()
+                        .equals(deployment.defaults().heartbeat())) {
+            return new CurrentSetting(
+                    deployment.nearest(logged.get().timeouts()),
+                    deployment,
+                    true,
+                    "assumed from the logged heartbeat; see --current");
+        }
+        String name = deployment.equals(plain) ? model.displayName() : deployment.id();
+        if (stated.filter(TimeoutArguments.Configured::recognized).isPresent()) {
+            return new CurrentSetting(deployment.defaults(), deployment, false, "the default of " + name);
+        }
+        return new CurrentSetting(
+                deployment.defaults(),
+                deployment,
+                !observed.isEmpty(),
+                "the default of " + name + " was assumed; see --current");
+    }
+
+    /** Returns the settings in the configuration files that came with the logs; none if one is ambiguous or malformed. */
+    private static List<CurrentSetting> bundled(
+            Observations observed, TimeoutModel model, Optional<DeploymentProfile> known) {
+        List<CurrentSetting> found = new ArrayList<>();
+        try {
+            observed.logs()
+                    .ifPresent(logs -> logs.others().configurations().forEach((file, text) -> {
+                        TimeoutArguments.Configured read = TimeoutArguments.configured(file, text, model, known);
+                        read.timeouts()
+                                .ifPresent(timeouts -> found.add(
+                                        new CurrentSetting(timeouts, read.deployment(), false, "from " + file)));
+                    }));
+        } catch (IllegalArgumentException unusable) {
+            return List.of();
+        }
+        return found;
+    }
+}

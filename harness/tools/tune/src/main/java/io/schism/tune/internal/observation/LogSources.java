@@ -1,0 +1,354 @@
+package io.schism.tune.internal.observation;
+
+import io.schism.api.system.timeouts.DeploymentProfile;
+import io.schism.api.system.timeouts.LogEvent;
+import io.schism.api.system.timeouts.LogEvent.Symptom;
+import io.schism.api.system.timeouts.TimeoutModel;
+import io.schism.checkers.spi.Formats;
+import io.schism.tune.internal.input.InputFiles;
+import io.schism.tune.internal.input.LogEnvelopes;
+import io.schism.tune.internal.observation.LogTimeline.Entry;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.ZoneOffset;
+import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.BinaryOperator;
+import java.util.function.UnaryOperator;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+
+/** Lets the systems interpret log files, and sets aside those of other programs. Single use; not thread-safe. */
+final class LogSources {
+    private static final Pattern ROTATION = Pattern.compile(
+            "(?:/\\d+(?=\\.log)|[-._]previous|[-._]\\d{4}-?\\d\\d-?\\d\\d[^/]*?)?(?:\\.(?:log|txt|json|csv|gz)[^/]*)?$");
+    /** Fragments of messages about stalls and elections, and encoded text. Banners and markers have neither. */
+    private static final Pattern RELEVANT = Pattern.compile(
+            "at term|\\[term|fdatasync|sync duration|out heartbeat|pause in|\\btook\\b|[A-Za-z0-9+/]{80}");
+    /** The formats of Kubernetes and k3s, which share a log with an embedded etcd. */
+    private static final Pattern FOREIGN = Pattern.compile("[IWEF]\\d{4} [\\d:.]++ |time=\"|Trace\\[\\d");
+    /** Binary data, or a JSON record that lacks its beginning or ends before its message does. */
+    private static final Pattern DAMAGED =
+            Pattern.compile("[^\\x00-\\x08\\x{FFFD}]*+.|\\{(?!.*\\}$)(?!.*\"msg\":\"[^\"]*\")|[^{]*\":\"");
+
+    private static final Pattern CONFIGURATION = Pattern.compile("(?:\\.(?:ya?ml|xml|properties|conf|env)|/config)$");
+    private static final int MAX_CONFIGURATION_BYTES = 1 << 20;
+
+    /** Stands in for the level, which the journal does not print. */
+    private static final Pattern FAILURE = Pattern.compile("\\b(?:failed|error|cannot|could not|unable|rejected)\\b");
+
+    /**
+     * What the messages of a source have in common.
+     *
+     * @param family the origin, or else the path without the suffixes of log rotation
+     * @param group the Raft group; empty for messages about the whole server
+     */
+    record Key(String family, String group, boolean guessedYear) {}
+
+    /** Related messages in one file. */
+    static final class Source {
+        final Key key;
+
+        /** The IDs and names by which its writers call themselves. */
+        final Set<LogEvent.Identity> identities = new LinkedHashSet<>();
+
+        /** The entries, by a key that is the same for all lines of a burst. */
+        final Map<List<Object>, Entry<LogEvent>> entries = new LinkedHashMap<>();
+
+        final List<String> unparsed = new ArrayList<>();
+        final Map<String, Long> linesBySystem = new TreeMap<>();
+        final Map<DeploymentProfile, Long> linesByDeployment = new HashMap<>();
+        Optional<Period> period = Optional.empty();
+        boolean verbose;
+
+        Source(Key key) {
+            this.key = key;
+        }
+
+        List<String> aliases() {
+            return identities.stream()
+                    .map(identity -> identity.id().or(identity::name).orElseThrow())
+                    .distinct()
+                    .sorted()
+                    .toList();
+        }
+
+        void add(Entry<LogEvent> entry) {
+            if (!(entry.event() instanceof Symptom symptom)) {
+                entries.put(List.of(entry), entry);
+            } else if (symptom.kind() != Symptom.Kind.HARMLESS) {
+                ChronoUnit burst =
+                        symptom.kind() == Symptom.Kind.SLOW_REQUEST ? ChronoUnit.MINUTES : ChronoUnit.SECONDS;
+                entries.merge(
+                        List.of(
+                                entry.member(),
+                                entry.time().truncatedTo(burst),
+                                symptom.kind(),
+                                symptom.peer(),
+                                LogFindings.template(symptom.detail())),
+                        entry.with(entry.member(), entry.time().truncatedTo(ChronoUnit.SECONDS)),
+                        BinaryOperator.maxBy(Comparator.comparing(Entry::length)));
+            }
+        }
+
+        /** Moves all times by whole years, as close as possible to a time whose year was logged. */
+        void moveNear(Instant anchor) {
+            long years = period.map(
+                            own -> Math.round(Duration.between(own.to(), anchor).toDays() / 365.25))
+                    .orElse(0L);
+            UnaryOperator<Instant> move =
+                    time -> time.atOffset(ZoneOffset.UTC).plusYears(years).toInstant();
+            period = period.map(own -> new Period(move.apply(own.from()), move.apply(own.to())));
+            entries.replaceAll((burst, entry) -> entry.with(entry.member(), move.apply(entry.time())));
+        }
+    }
+
+    private final Map<String, TimeoutModel> systems;
+    private final List<DeploymentProfile> deployments;
+    private final List<Source> sources = new ArrayList<>();
+    private final Set<String> logDirectories = new HashSet<>();
+    private final List<String> skipped = new ArrayList<>();
+    private final List<String> damaged = new ArrayList<>();
+    private final List<IOException> failures = new ArrayList<>();
+    private final Map<String, String> configurations = new TreeMap<>();
+
+    /** The time of the last dated line of the current file, and the last group that it named in that moment. */
+    private Instant lastTime = LogTimeline.UNDATED;
+
+    private String lastGroup = "";
+
+    LogSources(Map<String, TimeoutModel> systems) {
+        this.systems = systems;
+        deployments = systems.values().stream()
+                .flatMap(model -> model.deployments().stream())
+                .toList();
+    }
+
+    /** Implements {@link ClusterLogs#read}. */
+    List<ClusterLogs> read(List<Path> files) throws IOException {
+        for (Path file : files) {
+            InputFiles.visit(file, this::readFile);
+        }
+        if (sources.isEmpty()) {
+            throw !failures.isEmpty()
+                    ? failures.get(0)
+                    : new IOException("no line in " + Formats.count(files.size(), "file") + " looks like a log of "
+                            + String.join(" or ", systems.keySet())
+                            + "; pass the logs of the members, or set --pause instead");
+        }
+        sources.stream()
+                .filter(source -> !source.key.guessedYear)
+                .flatMap(source -> source.period.stream())
+                .reduce(Period::with)
+                .ifPresent(dated -> sources.stream()
+                        .filter(source -> source.key.guessedYear)
+                        .forEach(source -> source.moveNear(dated.from())));
+        Map<String, Long> lines = new TreeMap<>();
+        sources.forEach(source -> source.linesBySystem.forEach((name, count) -> lines.merge(name, count, Long::sum)));
+        String system =
+                Collections.max(lines.entrySet(), Map.Entry.comparingByValue()).getKey();
+        // A support bundle is full of unreadable files. Only a log among the members' logs may hide something.
+        damaged.removeIf(file -> !logDirectories.contains(directory(file))
+                || !file.substring(directory(file).length()).contains(".log"));
+        skipped.removeAll(damaged);
+        ClusterLogs.OtherFiles others = new ClusterLogs.OtherFiles(skipped, damaged, configurations);
+
+        Map<String, Set<String>> familiesByGroup = new TreeMap<>();
+        sources.forEach(source -> familiesByGroup
+                .computeIfAbsent(source.key.group, group -> new HashSet<>())
+                .add(source.key.family));
+        if (familiesByGroup.size() > 1) {
+            familiesByGroup.remove("");
+        }
+        List<ClusterLogs> groups = new ArrayList<>();
+        for (Map.Entry<String, Set<String>> group : familiesByGroup.entrySet()) {
+            List<Source> own = sources.stream()
+                    .filter(source -> source.key.group.isEmpty() || source.key.group.equals(group.getKey()))
+                    .filter(source ->
+                            familiesByGroup.size() == 1 || group.getValue().contains(source.key.family))
+                    .toList();
+            groups.add(new LogObserver(own)
+                    .observe(system, Objects.requireNonNull(systems.get(system)), group.getKey(), others));
+        }
+        return groups;
+    }
+
+    private void readFile(String file, InputStream content) throws IOException {
+        if (CONFIGURATION.matcher(file).find()) {
+            String text = new String(content.readNBytes(MAX_CONFIGURATION_BYTES), StandardCharsets.UTF_8);
+            if (deployments.stream().anyMatch(deployment -> setsTimeouts(deployment, text))) {
+                configurations.put(file, text);
+            } else {
+                skipped.add(file);
+            }
+            return;
+        }
+        Map<Key, Source> found = new LinkedHashMap<>();
+        String stem = ROTATION.matcher(file).replaceFirst("");
+        lastTime = LogTimeline.UNDATED;
+        lastGroup = "";
+        try {
+            LogEnvelopes.read(file, content, message -> accept(found, file, stem, message));
+        } catch (IOException e) {
+            if (!recognized(found.values()).isEmpty()) {
+                throw e;
+            }
+            failures.add(e);
+            skipped.add(file);
+            damaged.add(file);
+            return;
+        }
+        List<Source> own = recognized(found.values());
+        List<String> unparsed = found.values().stream()
+                .filter(source -> !own.contains(source))
+                .flatMap(source -> source.unparsed.stream())
+                .toList();
+        if (sources.addAll(own)) {
+            logDirectories.add(directory(file));
+            own.get(0).unparsed.addAll(unparsed);
+            // The path counts for every line.
+            deployments.stream()
+                    .filter(deployment -> deployment.isNamedIn(file))
+                    .forEach(deployment ->
+                            own.forEach(source -> source.linesByDeployment.put(deployment, (long) Integer.MAX_VALUE)));
+        } else if (!found.isEmpty()) {
+            skipped.add(file);
+            if (!unparsed.isEmpty()) {
+                damaged.add(file);
+            }
+        }
+    }
+
+    private static boolean setsTimeouts(DeploymentProfile deployment, String configuration) {
+        try {
+            return deployment.parse(configuration).isPresent();
+        } catch (IllegalArgumentException template) {
+            return false; // such as a script that passes on a variable
+        }
+    }
+
+    /** Returns the sources of each family in which a system recognized a line. */
+    private static List<Source> recognized(Collection<Source> found) {
+        Set<String> families = found.stream()
+                .filter(source -> !source.linesBySystem.isEmpty())
+                .map(source -> source.key.family)
+                .collect(Collectors.toSet());
+        return found.stream()
+                .filter(source -> families.contains(source.key.family))
+                .toList();
+    }
+
+    private static String directory(String file) {
+        return file.substring(0, file.lastIndexOf('/') + 1);
+    }
+
+    private void accept(Map<Key, Source> found, String file, String stem, LogEnvelopes.Message message) {
+        Reading reading = interpret(message);
+        Instant time = message.time().orElse(lastTime); // as for a stack trace
+        Key key = new Key(
+                message.origin().isEmpty() ? stem : message.origin(),
+                group(reading.events, time),
+                message.guessedYear());
+        Source source = found.computeIfAbsent(key, Source::new);
+        String location = file + ":" + message.number();
+        if (reading.events.contains(new LogEvent.Malformed()) || isUnread(message, reading.system.isPresent())) {
+            source.unparsed.add(location);
+        }
+        deployments.stream()
+                .filter(deployment -> deployment.isNamedIn(message.line()))
+                .forEach(deployment -> source.linesByDeployment.merge(deployment, 1L, Long::sum));
+        // The timestamp of another program's line says nothing about the period.
+        reading.system.ifPresent(system -> {
+            source.linesBySystem.merge(system, 1L, Long::sum);
+            message.time()
+                    .map(own -> new Period(own, own))
+                    .ifPresent(moment -> source.period =
+                            Optional.of(source.period.orElse(moment).with(moment)));
+        });
+        String writer = "";
+        for (LogEvent event : reading.events) {
+            if (event instanceof LogEvent.Identity identity) {
+                writer = identity.id().or(identity::name).orElseThrow();
+                source.identities.add(identity);
+            } else if (event instanceof LogEvent.Routine routine) {
+                source.verbose |= routine.verbose();
+            } else {
+                source.verbose |= event instanceof LogEvent.Leader || event instanceof LogEvent.Campaign;
+                source.add(new Entry<>(
+                        writer,
+                        event instanceof Symptom ? time : message.time().orElse(LogTimeline.UNDATED),
+                        event,
+                        location,
+                        message.text()));
+            }
+        }
+    }
+
+    /** The events of a line, and the system that wrote it, if the line shows that. */
+    private record Reading(Optional<String> system, List<LogEvent> events) {}
+
+    private Reading interpret(LogEnvelopes.Message message) {
+        String text = message.text();
+        List<LogEvent> symptoms = List.of();
+        if (FOREIGN.matcher(text).lookingAt()) {
+            return new Reading(Optional.empty(), symptoms);
+        }
+        for (Map.Entry<String, TimeoutModel> system : systems.entrySet()) {
+            List<LogEvent> events = system.getValue().parseLog(text);
+            boolean tagged = message.line().contains(" " + system.getKey() + "["); // by syslog
+            if (tagged
+                    && events.isEmpty()
+                    && !text.startsWith("{")
+                    && FAILURE.matcher(text).find()) {
+                events = List.of(new Symptom(Symptom.Kind.AFTERMATH, "", text, Duration.ZERO));
+            }
+            if (events.stream().anyMatch(event -> tagged || !(event instanceof Symptom))) {
+                return new Reading(Optional.of(system.getKey()), events);
+            }
+            symptoms = symptoms.isEmpty() ? events : symptoms;
+        }
+        return new Reading(Optional.empty(), symptoms);
+    }
+
+    /** Returns the group that a line is about. A setting belongs to the group that is being created. */
+    private String group(List<LogEvent> events, Instant time) {
+        lastGroup = time.isAfter(lastTime.plus(LogTimeline.SKEW)) ? "" : lastGroup;
+        lastTime = time;
+        for (LogEvent event : events) {
+            if (event instanceof LogEvent.Routine routine && !routine.group().isEmpty()) {
+                lastGroup = routine.group();
+                return lastGroup;
+            } else if (event instanceof LogEvent.Heartbeat || event instanceof LogEvent.ElectionTimeout) {
+                return lastGroup;
+            }
+        }
+        return "";
+    }
+
+    /** Returns whether a line is damaged or in an unknown format, and so may hide a stall or an election. */
+    private static boolean isUnread(LogEnvelopes.Message message, boolean recognized) {
+        String text = message.text();
+        return !FOREIGN.matcher(text).lookingAt()
+                && (DAMAGED.matcher(text).lookingAt()
+                        || (!recognized
+                                && message.time().isEmpty()
+                                && RELEVANT.matcher(text).find()));
+    }
+}
