@@ -1,5 +1,6 @@
 package io.schism.core.spi.run;
 
+import io.schism.api.system.DatabaseProvider;
 import io.schism.checkers.Verdict;
 import io.schism.core.internal.faults.PlanFile;
 import io.schism.core.spi.plugin.Plugins;
@@ -248,6 +249,40 @@ public interface Replayer {
                 Map<String, String> settings,
                 Function<State, Optional<String>> next)
                 throws IOException;
+
+        /**
+         * Stops the leader of a new cluster again and again, with all timers and messages on one virtual clock, and checks
+         * the history and the rules of Raft.
+         *
+         * @throws IllegalArgumentException if the system, a setting or this machine rules out lock-step
+         * @throws IOException if the harness or the machine fails, or the thread is interrupted; the message is one line
+         */
+        Failovers measure(DatabaseProvider system, FailoverPlan plan) throws IOException;
+
+        /**
+         * What to {@link #measure}.
+         *
+         * @param latencies the one-way latency from each node to each other
+         * @param pause the length of a leader pause before every fifth failover; zero for none
+         * @param budget the real time after which no failover starts
+         */
+        record FailoverPlan(
+                Optional<String> binary,
+                Map<String, String> settings,
+                List<List<Duration>> latencies,
+                Duration pause,
+                int failovers,
+                Duration budget,
+                long seed) {}
+
+        /**
+         * What was measured.
+         *
+         * @param outages the virtual time from each stop of a leader until a write succeeded
+         * @param pauses for each pause, whether it caused an election
+         * @param verdict unknown if the cluster did not recover
+         */
+        record Failovers(List<Duration> outages, List<Boolean> pauses, Verdict verdict, String reason) {}
 
         /**
          * An episode so far.

@@ -119,7 +119,7 @@ public record Check(Conditions conditions, Timeouts timeouts, Duration pause, Op
     }
 
     static Result verdictOf(Measurement measured, List<String> unmet) {
-        Optional<String> tooFew = Optional.of(measured.lost().size())
+        Optional<String> tooFew = Optional.of(measured.sample().lost().size())
                 .filter(count -> count < MIN_FAILOVERS)
                 .map(count -> "Too few failovers were measured (" + count + " of the required " + MIN_FAILOVERS
                         + "); increase --budget.");

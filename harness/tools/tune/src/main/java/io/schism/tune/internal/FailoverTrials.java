@@ -2,14 +2,19 @@ package io.schism.tune.internal;
 
 import io.schism.api.environment.EnvironmentException;
 import io.schism.api.system.timeouts.Timeouts;
+import io.schism.core.spi.run.Replayer.Stepwise;
 import io.schism.simulation.FailoverStatistics.Way;
 import io.schism.tune.internal.TrialLog.Event;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
+import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.function.IntConsumer;
+import java.util.stream.IntStream;
 
 /**
  * Fails a cluster's leader repeatedly. Before each fault, all nodes must agree on leader and term and accept a write.
@@ -63,6 +68,53 @@ public record FailoverTrials(Conditions conditions, Timeouts timeouts, Way way, 
                 new TrialLog(events, ending.roles(), over, ending.problem().orElse(""), ending.consistency());
         log.write(directory);
         return log.measurement(timeouts);
+    }
+
+    /**
+     * Measures the same failovers with real servers on a virtual clock.
+     *
+     * @throws IllegalArgumentException if the conditions or this machine rule that out; the message says why
+     */
+    Measurement measureVirtually(int maxFailovers, Duration budget) throws IOException {
+        // A frozen leader stands in for a killed one only if candidates do not wait for its response.
+        if (way == Way.TERMINATE || (way == Way.KILL && conditions.followersSleep())) {
+            throw new IllegalArgumentException("it does not support this --leader-fault");
+        }
+        if (conditions.loss() > 0 || conditions.machines().isPresent()) {
+            throw new IllegalArgumentException("it supports neither --loss nor --env ssh");
+        }
+        // A round trip includes about one fsync.
+        Duration extra = conditions.jitter().plus(conditions.sync()).plus(conditions.diskDelay());
+        List<List<Duration>> latencies = IntStream.range(0, conditions.nodes())
+                .mapToObj(from -> IntStream.range(0, conditions.nodes())
+                        .mapToObj(to -> conditions
+                                .topology()
+                                .roundTrip(from, to)
+                                .plus(extra)
+                                .dividedBy(2))
+                        .toList())
+                .toList();
+        Stepwise.Failovers found = Stepwise.installed()
+                .measure(
+                        conditions.provider(),
+                        new Stepwise.FailoverPlan(
+                                conditions.program(),
+                                conditions.settings(timeouts),
+                                latencies,
+                                pause,
+                                maxFailovers,
+                                budget,
+                                seed));
+        return new Measurement(
+                timeouts,
+                found.outages().stream()
+                        .map(outage -> new Measurement.Failover(outage, Optional.empty(), Optional.empty()))
+                        .toList(),
+                found.pauses().size(),
+                Collections.frequency(found.pauses(), true),
+                0,
+                Optional.empty(),
+                new Measurement.Consistency(found.verdict(), found.reason() + " (on the virtual clock)", 0));
     }
 
     /** Returns a random part of the followers' election timer cycle, so that faults hit every phase of the cycle. */

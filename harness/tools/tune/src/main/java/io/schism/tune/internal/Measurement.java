@@ -20,6 +20,7 @@ import java.util.function.Function;
  * @param spuriousElections the number of elections without a fault
  * @param problem the reason the measurement was aborted, if any
  * @param consistency the result of checking the client history
+ * @param virtual the same trials with real servers on a virtual clock, if they were possible
  */
 public record Measurement(
         Timeouts timeouts,
@@ -28,9 +29,59 @@ public record Measurement(
         int pausesWithElection,
         int spuriousElections,
         Optional<String> problem,
-        Consistency consistency) {
+        Consistency consistency,
+        Optional<Measurement> virtual) {
+    /** The factor by which real failovers may lie outside the range of the virtual ones. */
+    private static final double TOLERANCE = 1.15;
+
     public Measurement {
         lost = List.copyOf(lost);
+    }
+
+    /** Creates a measurement on a single clock. */
+    public Measurement(
+            Timeouts timeouts,
+            List<Failover> lost,
+            int pauses,
+            int pausesWithElection,
+            int spuriousElections,
+            Optional<String> problem,
+            Consistency consistency) {
+        this(timeouts, lost, pauses, pausesWithElection, spuriousElections, problem, consistency, Optional.empty());
+    }
+
+    /** Adds the trials on the virtual clock. The worse of the two verdicts applies. */
+    Measurement withVirtual(Measurement trials) {
+        return new Measurement(
+                timeouts,
+                lost,
+                pauses,
+                pausesWithElection,
+                spuriousElections,
+                problem,
+                consistency.and(trials.consistency),
+                Optional.of(trials));
+    }
+
+    /**
+     * Returns the trials on the virtual clock if they are more, and the real median lies between their 5th and 95th
+     * percentiles, or their extremes if there are fewer than three real trials. Otherwise returns those in real time.
+     */
+    public Measurement sample() {
+        int tail = lost.size() < 3 ? 0 : 5;
+        return virtual.filter(trials -> !isEmpty() && trials.lost.size() > lost.size())
+                .filter(trials -> {
+                    double real = (double) outages().median().toNanos();
+                    return real * TOLERANCE >= trials.outages().percentile(tail).toNanos()
+                            && real <= trials.outages().percentile(100 - tail).toNanos() * TOLERANCE;
+                })
+                .orElse(this);
+    }
+
+    /** Returns whether no pause caused an election, on either clock. */
+    public boolean toleratedPauses() {
+        return pausesWithElection == 0
+                && virtual.map(Measurement::toleratedPauses).orElse(true);
     }
 
     /**

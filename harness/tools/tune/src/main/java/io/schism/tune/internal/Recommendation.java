@@ -36,8 +36,10 @@ public record Recommendation(
 
     /** Returns the measurement of the recommended setting or of its rollout that violated consistency, if any. */
     public Optional<Measurement> violation() {
-        return confirmation()
+        return measured.stream()
+                .filter(each -> each.timeouts().equals(advice.proposed().timeouts()))
                 .filter(Measurement::violatesConsistency)
+                .findFirst()
                 .or(() -> rollout.filter(Measurement::violatesConsistency));
     }
 
@@ -62,7 +64,7 @@ public record Recommendation(
 
     /** Returns whether a measurement finished with enough failovers, no election after a pause, and a valid history. */
     static boolean confirms(Measurement measured) {
-        return measured.pausesWithElection() == 0
+        return measured.toleratedPauses()
                 && Check.verdictOf(measured, List.of()).verdict() == Verdict.VALID;
     }
 

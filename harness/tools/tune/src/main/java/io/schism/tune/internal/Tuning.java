@@ -7,10 +7,12 @@ import io.schism.simulation.FailoverStatistics;
 import io.schism.simulation.FailoverStatistics.Way;
 import io.schism.tune.internal.Advice.Decision;
 import io.schism.tune.internal.Advice.Reason;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -22,6 +24,14 @@ import java.util.function.Consumer;
  */
 public final class Tuning {
     private static final int MAX_FAILOVERS = 40;
+    private static final int MAX_VIRTUAL_FAILOVERS = 500;
+    private static final Duration MAX_VIRTUAL_TIME = Duration.ofSeconds(30);
+
+    /** The fewest failovers that give their median a confidence interval. */
+    private static final int REAL_CHECKS = 6;
+
+    private static final Duration MIN_CHECK_TIME = Duration.ofSeconds(20);
+
     private static final int CALIBRATION_TRIALS = 300;
     private static final Duration MIN_ROLLOUT_TIME = Duration.ofSeconds(10);
     private static final Duration MAX_DISK_LATENCY = Duration.ofMillis(100);
@@ -33,6 +43,7 @@ public final class Tuning {
     private final long seed;
     private final Consumer<String> progress;
     private long end;
+    private boolean virtualClock = true;
     private final Duration budget;
     private final List<Measurement> measured = new ArrayList<>();
 
@@ -81,7 +92,7 @@ public final class Tuning {
             throw new EnvironmentException("no failover could be measured at " + first + ": "
                     + calibration.problem().orElse("the time ran out; increase --budget"));
         }
-        if (calibration.lost().size() < Check.MIN_FAILOVERS) {
+        if (calibration.sample().lost().size() < Check.MIN_FAILOVERS) {
             progress.accept("measured only " + calibration.lost().size() + " of the required " + Check.MIN_FAILOVERS
                     + " failovers, so the simulation is poorly calibrated; increase --budget");
         }
@@ -133,7 +144,7 @@ public final class Tuning {
         Forecast chosen = advice.proposed();
         Measurement measurement = measure("confirming", chosen.timeouts(), advice.stall(), 0.7);
         if (advice.reason() == Reason.FASTER_FAILOVER) {
-            return passed(measurement) && Recommendation.isSignificantlyFaster(measurement, baseline)
+            return passed(measurement) && Recommendation.isSignificantlyFaster(measurement.sample(), baseline.sample())
                     ? advice
                     : advisor.advice(
                             Reason.GAIN_NOT_CONFIRMED,
@@ -159,7 +170,7 @@ public final class Tuning {
     }
 
     private static boolean passed(Measurement measurement) {
-        return measurement.pausesWithElection() == 0 && !measurement.violatesConsistency();
+        return measurement.toleratedPauses() && !measurement.violatesConsistency();
     }
 
     /** Returns the timeouts with which the simulation is calibrated: the current ones, unless they cannot work. */
@@ -171,12 +182,38 @@ public final class Tuning {
         return new Timeouts(Duration.ofMillis(election.toMillis() / 10), election);
     }
 
-    /**
-     * Measures failovers for this fraction of the remaining budget, resuming an interrupted measurement. Measures
-     * nothing if the budget is almost spent.
-     */
+    /** Measures for this fraction of the remaining budget: on the virtual clock if possible, and in real time as a check. */
     private Measurement measure(String activity, Timeouts timeouts, Duration pauses, double fraction) {
         Duration time = Duration.ofNanos((long) (remaining().toNanos() * fraction));
+        long began = System.nanoTime();
+        FailoverTrials trials = new FailoverTrials(conditions, timeouts, way, pauses, seed + measured.size());
+        Optional<Measurement> virtual = Optional.empty();
+        try {
+            if (virtualClock && !time.isZero()) {
+                progress.accept(
+                        activity + " " + conditions.describe(timeouts) + " on a virtual clock" + timeLeftSuffix());
+                virtual = Optional.of(trials.measureVirtually(
+                        MAX_VIRTUAL_FAILOVERS, Collections.min(List.of(time.dividedBy(2), MAX_VIRTUAL_TIME))));
+            }
+        } catch (IllegalArgumentException | IOException e) {
+            requireNoInterrupt();
+            virtualClock = false;
+            progress.accept("continuing without the virtual clock: " + e.getMessage());
+        }
+        Duration left = time.minusNanos(System.nanoTime() - began);
+        Duration check = Collections.min(List.of(left, Grid.max(MIN_CHECK_TIME, budget.dividedBy(20))));
+        Measurement real = virtual.isPresent()
+                ? measureInRealTime(activity, trials, REAL_CHECKS, check)
+                : measureInRealTime(activity, trials, MAX_FAILOVERS, left);
+        Measurement both = virtual.map(real::withVirtual).orElse(real);
+        measured.add(both);
+        return both;
+    }
+
+    /** Resumes an interrupted measurement. Measures nothing if the budget is almost spent. */
+    private Measurement measureInRealTime(String activity, FailoverTrials trials, int failovers, Duration limit) {
+        Timeouts timeouts = trials.timeouts();
+        Duration time = limit;
         Measurement measurement = Measurement.none(timeouts, Optional.empty());
         boolean finished = false;
         int part = 1;
@@ -197,7 +234,7 @@ public final class Tuning {
                     + Formats.count(measurement.lost().size(), "failover") + " already measured" + timeLeftSuffix());
         }
         if (finished || (!measurement.isEmpty() && time.compareTo(budget.dividedBy(20)) < 0)) {
-            measured.add(measurement);
+
             return measurement;
         }
         if (remaining().compareTo(budget.dividedBy(20)) < 0) {
@@ -206,9 +243,8 @@ public final class Tuning {
         }
         progress.accept(activity + " " + conditions.describe(timeouts) + timeLeftSuffix());
         int before = measurement.lost().size();
-        FailoverTrials trials = new FailoverTrials(conditions, timeouts, way, pauses, seed + measured.size());
         try {
-            measurement = measurement.and(trials.measure(directory, MAX_FAILOVERS - before, time, lost -> {
+            measurement = measurement.and(trials.measure(directory, failovers - before, time, lost -> {
                 if ((before + lost) % 10 == 0) {
                     progress.accept("  " + (before + lost) + " failovers measured" + timeLeftSuffix());
                 }
@@ -219,7 +255,7 @@ public final class Tuning {
             }
         }
         requireNoInterrupt();
-        measured.add(measurement);
+
         return measurement;
     }
 

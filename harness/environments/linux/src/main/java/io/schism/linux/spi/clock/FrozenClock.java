@@ -32,16 +32,17 @@ public final class FrozenClock implements AutoCloseable {
      * Patches the vDSO of a process that is stopped at its {@code exec}, before its first instruction.
      *
      * @param nanos the first reading of both the wall clock and the monotonic clock
+     * @param pinDraws whether draws of a single byte return a constant
      * @throws IOException if the vDSO is inaccessible, has an unsupported format, or has no room
      */
-    public FrozenClock(long pid, long nanos) throws IOException {
+    public FrozenClock(long pid, long nanos, boolean pinDraws) throws IOException {
         AddressRange range = LocalProcess.vdsoOf(pid);
         memory = new RandomAccessFile("/proc/" + pid + "/mem", "rw");
         try {
             byte[] mapped = new byte[Math.toIntExact(range.end() - range.start())];
             memory.seek(range.start());
             memory.readFully(mapped);
-            parameters = range.start() + patch(mapped);
+            parameters = range.start() + patch(mapped, pinDraws);
             memory.seek(range.start());
             memory.write(mapped);
             set(nanos);
@@ -52,7 +53,7 @@ public final class FrozenClock implements AutoCloseable {
     }
 
     /** Adds the replacement functions to the padding of the image, and returns the offset of their parameters. */
-    private static int patch(byte[] mapped) throws IOException {
+    private static int patch(byte[] mapped, boolean pinDraws) throws IOException {
         VdsoImage image = VdsoImage.parse(mapped);
         Stub stub = image.stub();
         byte[] code = stub.code();
@@ -63,7 +64,7 @@ public final class FrozenClock implements AutoCloseable {
         System.arraycopy(code, 0, mapped, image.end(), code.length);
         stub.entries().forEach((name, entry) -> image.redirect(mapped, name, image.end() + entry));
         OptionalInt original = image.function(GETRANDOM);
-        if (stub == Stub.X86_64 && original.isPresent()) {
+        if (pinDraws && stub == Stub.X86_64 && original.isPresent()) {
             ByteBuffer.wrap(mapped)
                     .order(ByteOrder.LITTLE_ENDIAN)
                     .put(pinned, PINNED_GETRANDOM)

@@ -51,6 +51,7 @@ public final class SteppedProcess implements AutoCloseable {
     private @Nullable FrozenClock clock;
     private long nanos;
     private boolean clockMoved;
+    private boolean pinDraws = true;
     private OptionalInt exitStatus = OptionalInt.empty();
 
     private SteppedProcess(Tracer tracer, long nanos) {
@@ -167,13 +168,18 @@ public final class SteppedProcess implements AutoCloseable {
         }
     }
 
+    /** Leaves its randomized timeouts random, so that runs differ. Call this before the first {@link #awaitIdle}. */
+    public void keepRandomTimeouts() {
+        pinDraws = false;
+    }
+
     /** Returns whether anything happened. */
     private boolean handle(Event event) throws IOException {
         if (event instanceof Event.Exit exit) {
             exitStatus = OptionalInt.of(exit.status());
         } else if (event instanceof Event.Exec) {
             closeFiles();
-            clock = new FrozenClock(tracer.pid(), nanos);
+            clock = new FrozenClock(tracer.pid(), nanos, pinDraws);
             tracer.resume();
         }
         return !(event instanceof Event.None);

@@ -3,6 +3,7 @@ package io.schism.explore.internal.command;
 import io.schism.api.bugs.KnownBugs;
 import io.schism.api.environment.EnvironmentException;
 import io.schism.api.system.DatabaseProvider;
+import io.schism.api.system.LockStep;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Verdict;
 import io.schism.core.spi.options.TestNames;
@@ -11,11 +12,14 @@ import io.schism.core.spi.run.Replayer;
 import io.schism.core.spi.verdict.Fingerprint;
 import io.schism.core.spi.verdict.RunOutcome;
 import io.schism.explore.internal.engine.Episode;
+import io.schism.explore.internal.engine.TimedFailovers;
 import io.schism.explore.internal.run.FailureStory;
 import io.schism.explore.internal.run.InteractivePlayer;
 import io.schism.explore.internal.run.LockStepTarget;
 import io.schism.explore.internal.run.ScheduleReplay;
+import io.schism.explore.internal.schedule.ClusterShape;
 import io.schism.explore.internal.schedule.ScheduleFile;
+import io.schism.explore.internal.search.EpisodePool;
 import io.schism.nemesis.input.InputValue;
 import io.schism.results.spec.TestFile;
 import io.schism.results.spec.TestKey;
@@ -44,6 +48,19 @@ public final class ScheduleReplayer implements Replayer, Replayer.Stepwise {
             Function<State, Optional<String>> next)
             throws IOException {
         return InteractivePlayer.play(plugins, schedule, binary, settings, next);
+    }
+
+    @Override
+    public Failovers measure(DatabaseProvider provider, FailoverPlan plan) throws IOException {
+        if (!(provider instanceof LockStep system)) {
+            throw new IllegalArgumentException(provider.name() + " cannot run in lock-step");
+        }
+        ClusterShape shape = new ClusterShape(plan.latencies().size(), 0, false, plan.settings());
+        try (EpisodePool pool = new EpisodePool(system, plan.binary(), 1)) {
+            TimedFailovers script = new TimedFailovers(pool.servers(plan.settings()), plan);
+            pool.open(Optional.empty());
+            return script.result(pool.run(shape, script, () -> true).orElseThrow());
+        }
     }
 
     @Override

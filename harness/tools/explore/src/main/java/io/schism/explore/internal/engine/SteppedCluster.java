@@ -63,6 +63,9 @@ final class SteppedCluster implements LockStep.Host, AutoCloseable {
     /** Shifts the clocks of all nodes by as many hours, because they seed the random numbers. */
     int nodeSeed;
 
+    /** See {@link Stepper.Script#isReplayable}. */
+    boolean replayable = true;
+
     private final Workspace workspace;
     private final ClassLoading loading;
     private final boolean onDisks;
@@ -156,8 +159,11 @@ final class SteppedCluster implements LockStep.Host, AutoCloseable {
     public void launch(Node name, LaunchSpec program) throws IOException {
         SteppedNode node = starting(name);
 
-        node.process = new ControlledProcess.Native(
-                SteppedProcess.start(program, directory(), workspace.log(name), node.clock), node.gate::blocked);
+        SteppedProcess process = SteppedProcess.start(program, directory(), workspace.log(name), node.clock);
+        if (!replayable) {
+            process.keepRandomTimeouts();
+        }
+        node.process = new ControlledProcess.Native(process, node.gate::blocked);
         attachDisk(node);
     }
 

@@ -43,7 +43,7 @@ public final class Stepper {
     /** A leader needs two timeouts to step down, and its next randomized timeout can take two more. */
     private static final int TIMEOUTS_TO_CAMPAIGN = 4;
 
-    private final SteppedCluster cluster;
+    final SteppedCluster cluster;
     final Outages outages;
     private final ClusterShape shape;
     private final BooleanSupplier proceed;
@@ -60,6 +60,11 @@ public final class Stepper {
         /** Returns a number that varies the nodes' random numbers, and with them their election timeouts. */
         default int nodeSeed() {
             return 0;
+        }
+
+        /** Returns whether the episode must be repeatable, for which native servers draw the same timeout every time. */
+        default boolean isReplayable() {
+            return true;
         }
 
         /** Returns the script that applies these steps. */
@@ -100,6 +105,7 @@ public final class Stepper {
             throws IOException {
         try (SteppedCluster cluster = new SteppedCluster(servers, shape, workspace, loading)) {
             cluster.nodeSeed = script.nodeSeed();
+            cluster.replayable = script.isReplayable();
             Stepper stepper = new Stepper(cluster, servers, shape, proceed);
             if (stepper.setUp()) {
                 script.play(stepper);
@@ -277,16 +283,22 @@ public final class Stepper {
 
     /** Applies a step as a part of the current one, and returns whether it applied. */
     boolean perform(ScheduleStep step) throws IOException {
-        if (!proceed.getAsBoolean()) {
-            throw new CancellationException();
-        }
+        requireWanted();
         boolean applied = !ended()
                 && StoreLimits.problem(cluster.servers, shape.kind(), step).isEmpty()
                 && dispatch(step);
+
         if (applied) {
             counts.merge(step.kind(), 1L, Long::sum);
         }
         return applied;
+    }
+
+    /** Throws a {@link CancellationException} if the episode has been abandoned. */
+    void requireWanted() {
+        if (!proceed.getAsBoolean()) {
+            throw new CancellationException();
+        }
     }
 
     private boolean dispatch(ScheduleStep step) throws IOException {

@@ -19,7 +19,8 @@ final class TuneJson {
     record Measured(
             double heartbeatMs,
             double electionTimeoutMs,
-            @JsonUnwrapped Metrics metrics) {}
+            @JsonUnwrapped Metrics metrics,
+            @Nullable Metrics virtual) {}
 
     record Metrics(
             int failovers,
@@ -60,7 +61,11 @@ final class TuneJson {
 
     static Measured of(Measurement measured) {
         Timeouts timeouts = measured.timeouts();
-        return new Measured(millis(timeouts.heartbeat()), millis(timeouts.election()), metrics(measured));
+        return new Measured(
+                millis(timeouts.heartbeat()),
+                millis(timeouts.election()),
+                metrics(measured),
+                measured.virtual().map(TuneJson::metrics).orElse(null));
     }
 
     static Simulated of(Forecast simulated) {

@@ -228,7 +228,20 @@ final class TuneReport {
         }
         Measurement measured = confirmation.get();
         List<String> sentences = new ArrayList<>();
-        sentences.add(summarize(measured, conditions.describe(measured.timeouts()), software));
+        Measurement sample = measured.sample();
+        boolean virtual = !sample.equals(measured);
+        sentences.add(summarize(
+                sample, conditions.describe(measured.timeouts()), software + (virtual ? " on a virtual clock" : "")));
+        measured.virtual().ifPresent(trials -> {
+            sentences.add(
+                    virtual
+                            ? "As a check, " + Formats.count(measured.lost().size(), "failover")
+                                    + " in real time took about "
+                                    + Timeouts.format(measured.outages().median()) + "."
+                            : "The failovers on the virtual clock are fewer or disagree, so they do not count.");
+            trials.pauseElections(advice.stall())
+                    .ifPresent(elections -> sentences.add("On the virtual clock: " + elections));
+        });
         pauses(measured, advice.stall(), advice.proposed()).ifPresent(sentences::add);
         if (measured.pausesWithElection() > 0) {
             sentences.add("The simulation predicts none, so this machine probably adds its own pauses.");
@@ -236,7 +249,7 @@ final class TuneReport {
         measured.problem()
                 .ifPresent(problem ->
                         sentences.add("This is not confirmed, because the measurement was aborted: " + problem + "."));
-        if (measured.lost().size() < Check.MIN_FAILOVERS) {
+        if (sample.lost().size() < Check.MIN_FAILOVERS) {
             sentences.add("The sample is too small to confirm the setting; increase --budget.");
         }
         if (advice.decision() == Decision.CHANGE) {
@@ -356,17 +369,24 @@ final class TuneReport {
                 };
         return Table.of(
                 "Measured (leader " + fault + ", with 95% confidence intervals)",
-                List.of("setting", "failovers", "failover p50", "p90", "stalls with an election", ""),
+                List.of("setting", "clock", "failovers", "failover p50", "p90", "stalls with an election", ""),
                 measurements().stream()
-                        .map(measured -> List.of(
-                                conditions.describe(measured.timeouts()),
-                                Formats.count(measured.lost().size()),
-                                percentile(measured, 50),
-                                percentile(measured, 90),
-                                measured.pauses() == 0
-                                        ? "not tested"
-                                        : measured.pausesWithElection() + " of " + measured.pauses(),
-                                measured.violatesConsistency() ? "REJECTED" : "")));
+                        .flatMap(real -> Stream.concat(
+                                real.virtual().stream()
+                                        .filter(trials -> !trials.isEmpty())
+                                        .map(trials -> measuredRow(trials, "virtual")),
+                                Stream.of(measuredRow(real, "real")))));
+    }
+
+    private List<String> measuredRow(Measurement measured, String clock) {
+        return List.of(
+                conditions.describe(measured.timeouts()),
+                clock,
+                Formats.count(measured.lost().size()),
+                percentile(measured, 50),
+                percentile(measured, 90),
+                measured.pauses() == 0 ? "not tested" : measured.pausesWithElection() + " of " + measured.pauses(),
+                measured.violatesConsistency() ? "REJECTED" : "");
     }
 
     private static String percentile(Measurement measured, int percent) {

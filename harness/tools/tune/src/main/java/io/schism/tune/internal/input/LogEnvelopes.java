@@ -52,6 +52,7 @@ public final class LogEnvelopes {
                     TIME + "(?<origin>)\\s(?=\\{|(?:raft)?\\d{4}[-/])", // kubectl logs --timestamps
                     // talosctl, Docker Compose
                     "(?<time>)(?<origin>[a-z\\d][\\w.:-]{0,252})(?::| ++\\|) (?=\\{|(?:raft)?\\d{4}[-/])",
+                    "(?<time>)(?<origin>[a-z][\\w.-]{0,252}[-_]\\d++) ++\\| ", // Docker Compose, before a stack trace
                     // stern: an optional namespace, the pod and the container
                     "(?<time>)(?:[a-z][\\w-]*+ )?(?<origin>[a-z][\\w.-]*+) [a-z][\\w-]*+ "
                             + "(?=\\{\"level\"|(?:raft)?\\d{4}[-/]\\d\\d[-/]\\d\\d[T ])")

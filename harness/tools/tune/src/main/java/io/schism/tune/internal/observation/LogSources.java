@@ -129,10 +129,11 @@ final class LogSources {
     private final List<IOException> failures = new ArrayList<>();
     private final Map<String, String> configurations = new TreeMap<>();
 
-    /** The time of the last dated line of the current file, and the last group that it named in that moment. */
+    /** The time of the last dated line of the current file. */
     private Instant lastTime = LogTimeline.UNDATED;
 
-    private String lastGroup = "";
+    /** The group that each family named last, and when. */
+    private final Map<String, Map.Entry<String, Instant>> lastGroups = new HashMap<>();
 
     LogSources(Map<String, TimeoutModel> systems) {
         this.systems = systems;
@@ -203,7 +204,6 @@ final class LogSources {
         Map<Key, Source> found = new LinkedHashMap<>();
         String stem = ROTATION.matcher(file).replaceFirst("");
         lastTime = LogTimeline.UNDATED;
-        lastGroup = "";
         try {
             LogEnvelopes.read(file, content, message -> accept(found, file, stem, message));
         } catch (IOException e) {
@@ -262,10 +262,9 @@ final class LogSources {
     private void accept(Map<Key, Source> found, String file, String stem, LogEnvelopes.Message message) {
         Reading reading = interpret(message);
         Instant time = message.time().orElse(lastTime); // as for a stack trace
-        Key key = new Key(
-                message.origin().isEmpty() ? stem : message.origin(),
-                group(reading.events, time),
-                message.guessedYear());
+        lastTime = time;
+        String family = message.origin().isEmpty() ? stem : message.origin();
+        Key key = new Key(family, group(family, reading.events, time), message.guessedYear());
         Source source = found.computeIfAbsent(key, Source::new);
         String location = file + ":" + message.number();
         if (reading.events.contains(new LogEvent.Malformed()) || isUnread(message, reading.system.isPresent())) {
@@ -328,15 +327,16 @@ final class LogSources {
     }
 
     /** Returns the group that a line is about. A setting belongs to the group that is being created. */
-    private String group(List<LogEvent> events, Instant time) {
-        lastGroup = time.isAfter(lastTime.plus(LogTimeline.SKEW)) ? "" : lastGroup;
-        lastTime = time;
+    private String group(String family, List<LogEvent> events, Instant time) {
         for (LogEvent event : events) {
             if (event instanceof LogEvent.Routine routine && !routine.group().isEmpty()) {
-                lastGroup = routine.group();
-                return lastGroup;
+                lastGroups.put(family, Map.entry(routine.group(), time));
+                return routine.group();
             } else if (event instanceof LogEvent.Heartbeat || event instanceof LogEvent.ElectionTimeout) {
-                return lastGroup;
+                return Optional.ofNullable(lastGroups.get(family))
+                        .filter(last -> Duration.between(last.getValue(), time).toSeconds() == 0)
+                        .map(Map.Entry::getKey)
+                        .orElse("");
             }
         }
         return "";
