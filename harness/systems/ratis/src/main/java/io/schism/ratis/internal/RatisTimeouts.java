@@ -122,7 +122,9 @@ final class RatisTimeouts implements TimeoutModel {
         if (named) {
             events.add(new LogEvent.Identity(Optional.of(writer.group(1)), Optional.of(writer.group(1))));
         }
-        Optional<String> group = named ? Optional.of(writer.group(2)) : find(NEW_GROUP, line);
+        Optional<String> group = named
+                ? Optional.of(writer.group(2))
+                : line.contains("for group-") ? find(NEW_GROUP, line) : Optional.empty();
         if (group.isPresent()
                 || line.contains("@group-")
                 || line.contains("org.apache.ratis")

@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -78,22 +79,26 @@ public final class LogEnvelopes {
 
     private final TimestampParser times = new TimestampParser();
     private final StringBuilder partial = new StringBuilder();
+    private final Predicate<String> wanted;
     private final Consumer<Message> consumer;
     private List<String> columns = List.of();
     private long number;
     private String raw = "";
 
-    private LogEnvelopes(Consumer<Message> consumer) {
+    private LogEnvelopes(Predicate<String> wanted, Consumer<Message> consumer) {
+        this.wanted = wanted;
         this.consumer = consumer;
     }
 
     /**
      * Passes each message of a file or pipe to the consumer. A line without a known envelope is passed unchanged.
      *
+     * @param wanted selects the plain lines that are worth unwrapping
      * @throws IOException if the file cannot be read to its end; the message names it
      */
-    public static void read(String file, InputStream content, Consumer<Message> consumer) throws IOException {
-        LogEnvelopes envelopes = new LogEnvelopes(consumer);
+    public static void read(String file, InputStream content, Predicate<String> wanted, Consumer<Message> consumer)
+            throws IOException {
+        LogEnvelopes envelopes = new LogEnvelopes(wanted, consumer);
         try (BufferedReader text = InputFiles.open(content)) {
             char[] head = new char[HEAD_LENGTH];
             text.mark(HEAD_LENGTH);
@@ -152,7 +157,7 @@ public final class LogEnvelopes {
             unwrap("", "", cells.size() == columns.size() ? row.toString() : line, 0);
         } else if (number <= 2 && !line.contains("{") && !Collections.disjoint(cells(line), MESSAGE_FIELDS)) {
             columns = cells(line); // an export for Excel names its separator first
-        } else {
+        } else if (wanted.test(line)) {
             unwrap("", "", line, 0);
         }
     }

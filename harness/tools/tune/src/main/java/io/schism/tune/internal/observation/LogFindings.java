@@ -197,7 +197,8 @@ record LogFindings(
         String blamed = blamed(line);
         Instant time = line.time();
         Optional<Period> log = member(blamed).flatMap(ClusterLogs.Member::period);
-        if (timeline.logged(blamed, LogEvent.Start.class, time.minus(INCIDENT), time.plus(STARTUP))) {
+        if (timeline.logged(blamed, LogEvent.Start.class, time.minus(INCIDENT), time.plus(STARTUP))
+                && member(blamed).filter(member -> member.restarts() > 0).isEmpty()) {
             return Kind.UNLOGGED_RESTART;
         }
         List<Entry<Symptom>> complaints = around(Symptom.Kind.PEER_LOST, line)
@@ -454,12 +455,21 @@ record LogFindings(
                         .anyMatch(stall -> stall.length().compareTo(shortest) >= 0)
                 || timeline.between(LogEvent.Start.class, time.minus(lag), time.plus(STARTUP))
                         .filter(atEitherEnd)
+                        .filter(start -> !wasRunning(start.member(), line, start.time()))
                         .anyMatch(start -> peer(line).isEmpty() || isAccountedFor(start, line.member()))
                 || timeline.between(LogEvent.Stop.class, time.minus(STARTUP), time.plus(lag))
                         .anyMatch(atEitherEnd)
                 || isDuringChange(line)
                 || isDuringReboot(other, time)
                 || Stream.of(Cause.STALL, Cause.CRASH).anyMatch(cause -> near(cause, line));
+    }
+
+    /** Returns whether a member ran between a line and a later start, which then does not explain the line. */
+    private boolean wasRunning(String member, Entry<?> line, Instant start) {
+        Instant until = start.minus(LogTimeline.SKEW);
+        return (member.equals(line.member()) && line.time().isBefore(until))
+                || timeline.between(LogEvent.Leader.class, line.time().plus(LogTimeline.SKEW), until)
+                        .anyMatch(other -> other.member().equals(member));
     }
 
     private boolean isDuringChange(Entry<?> line) {

@@ -25,6 +25,7 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -34,6 +35,7 @@ import java.util.function.BinaryOperator;
 import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Lets the systems interpret log files, and sets aside those of other programs. Single use; not thread-safe. */
 final class LogSources {
@@ -50,6 +52,8 @@ final class LogSources {
 
     private static final Pattern CONFIGURATION = Pattern.compile("(?:\\.(?:ya?ml|xml|properties|conf|env)|/config)$");
     private static final int MAX_CONFIGURATION_BYTES = 1 << 20;
+    private static final int MAX_FOREIGN_LINES = 200;
+    private static final List<String> HINTS = List.of("raft", "Raft", "group-", "pause", "\"caller", " | ");
 
     /** Stands in for the level, which the journal does not print. */
     private static final Pattern FAILURE = Pattern.compile("\\b(?:failed|error|cannot|could not|unable|rejected)\\b");
@@ -132,6 +136,9 @@ final class LogSources {
     /** The time of the last dated line of the current file. */
     private Instant lastTime = LogTimeline.UNDATED;
 
+    /** The number of lines with which the current file begins and that no system recognized; negative after them. */
+    private long foreignLines;
+
     /** The group that each family named last, and when. */
     private final Map<String, Map.Entry<String, Instant>> lastGroups = new HashMap<>();
 
@@ -194,7 +201,8 @@ final class LogSources {
     private void readFile(String file, InputStream content) throws IOException {
         if (CONFIGURATION.matcher(file).find()) {
             String text = new String(content.readNBytes(MAX_CONFIGURATION_BYTES), StandardCharsets.UTF_8);
-            if (deployments.stream().anyMatch(deployment -> setsTimeouts(deployment, text))) {
+            if (Stream.of("election", "ratis", "raft").anyMatch(text.toLowerCase(Locale.ROOT)::contains)
+                    && deployments.stream().anyMatch(deployment -> setsTimeouts(deployment, text))) {
                 configurations.put(file, text);
             } else {
                 skipped.add(file);
@@ -204,8 +212,9 @@ final class LogSources {
         Map<Key, Source> found = new LinkedHashMap<>();
         String stem = ROTATION.matcher(file).replaceFirst("");
         lastTime = LogTimeline.UNDATED;
+        foreignLines = 0;
         try {
-            LogEnvelopes.read(file, content, message -> accept(found, file, stem, message));
+            LogEnvelopes.read(file, content, this::mayBeOwn, message -> accept(found, file, stem, message));
         } catch (IOException e) {
             if (!recognized(found.values()).isEmpty()) {
                 throw e;
@@ -236,6 +245,13 @@ final class LogSources {
         }
     }
 
+    /** Most of a support bundle is of other programs. Such a file is only skimmed, until a system recognizes a line. */
+    private boolean mayBeOwn(String line) {
+        return foreignLines < MAX_FOREIGN_LINES
+                || HINTS.stream().anyMatch(line::contains)
+                || systems.keySet().stream().anyMatch(line::contains);
+    }
+
     private static boolean setsTimeouts(DeploymentProfile deployment, String configuration) {
         try {
             return deployment.parse(configuration).isPresent();
@@ -261,6 +277,7 @@ final class LogSources {
 
     private void accept(Map<Key, Source> found, String file, String stem, LogEnvelopes.Message message) {
         Reading reading = interpret(message);
+        foreignLines = reading.system.isPresent() || foreignLines < 0 ? -1 : foreignLines + 1;
         Instant time = message.time().orElse(lastTime); // as for a stack trace
         lastTime = time;
         String family = message.origin().isEmpty() ? stem : message.origin();

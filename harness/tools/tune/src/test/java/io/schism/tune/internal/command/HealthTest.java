@@ -142,6 +142,15 @@ class HealthTest {
     }
 
     @Test
+    void aLaterCrashDoesNotHideAPartition() throws IOException {
+        assertThat(problems(
+                        "2026-02-03 08:00:00 a1 became leader at term 2",
+                        "2026-02-03 08:10:00 a1 stepped down to follower since quorum is not active",
+                        "2026-02-03 08:10:30 restarting member a1 in cluster f1 at commit index 9"))
+                .containsExactly("crash", "flapping-link");
+    }
+
+    @Test
     void namesAMembershipChangeThatCostTheQuorum() throws IOException {
         assertThat(problems(
                         "2026-02-03 08:00:00 added member d4 [https://192.0.2.4:2380] to cluster f1",

@@ -41,7 +41,8 @@ class LogEnvelopesTest {
                 .toList();
         List<LogEnvelopes.Message> read = new ArrayList<>();
 
-        LogEnvelopes.read("log", Files.newInputStream(Files.write(directory.resolve("log"), lines)), read::add);
+        LogEnvelopes.read(
+                "log", Files.newInputStream(Files.write(directory.resolve("log"), lines)), line -> true, read::add);
 
         assertThat(read).extracting(LogEnvelopes.Message::text).isEqualTo(MESSAGES);
         assertThat(read).extracting(LogEnvelopes.Message::origin).containsOnly(origin);
