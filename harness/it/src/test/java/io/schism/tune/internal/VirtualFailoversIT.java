@@ -40,18 +40,13 @@ class VirtualFailoversIT {
                 Optional.empty(),
                 Plugins.installed());
         Timeouts timeouts = new Timeouts(Duration.ofMillis(heartbeat), Duration.ofSeconds(5));
-        long t0 = System.nanoTime(); // DBG
+
         Measurement measured = new FailoverTrials(conditions, timeouts, Way.PAUSE, Duration.ofMillis(pause), 1)
                 .measureVirtually(40, Duration.ofMinutes(5));
 
         Duration simulated = Forecast.of(conditions, timeouts, Way.PAUSE, conditions.sync(), 1)
                 .median();
-        System.out.println(system + (System.nanoTime() - t0) / 1000000 + "ms " + measured.consistency()
-                + measured.pausesWithElection() + " " + simulated
-                + measured.lost().stream()
-                        .map(x -> x.outage().toMillis())
-                        .sorted()
-                        .toList()); // DBG
+
         assertThat(measured.consistency().verdict())
                 .as(measured.consistency().reason())
                 .isEqualTo(Verdict.VALID);

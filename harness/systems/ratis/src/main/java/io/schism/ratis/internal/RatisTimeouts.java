@@ -134,7 +134,7 @@ final class RatisTimeouts implements TimeoutModel {
         if (!events.addAll(events(line))) {
             classify(line, thrown, named ? Objects.toString(writer.group(3), "") : "", events);
         }
-        return events;
+        return List.copyOf(events);
     }
 
     /** Adds what the vocabulary says about a line, which may be one of the product that embeds Ratis. */

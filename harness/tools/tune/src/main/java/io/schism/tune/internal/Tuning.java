@@ -206,7 +206,9 @@ public final class Tuning {
                 ? measureInRealTime(activity, trials, REAL_CHECKS, check)
                 : measureInRealTime(activity, trials, MAX_FAILOVERS, left);
         Measurement both = virtual.map(real::withVirtual).orElse(real);
-        measured.add(both);
+        if (!both.isEmpty() || both.violatesConsistency()) {
+            measured.add(both);
+        }
         return both;
     }
 

@@ -86,6 +86,6 @@ record CurrentSetting(Timeouts timeouts, DeploymentProfile deployment, boolean a
         } catch (IllegalArgumentException unusable) {
             return List.of();
         }
-        return found;
+        return List.copyOf(found);
     }
 }

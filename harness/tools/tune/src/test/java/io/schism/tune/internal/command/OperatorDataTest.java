@@ -55,6 +55,7 @@ class OperatorDataTest {
             --from-logs @setting-of-ozone/logs --current @setting-of-ozone/ozone-site.xml | 0 | KEEP & min 5 s/max 5.2 s
             --from-logs @six-leader-pauses --minimize elections | 0 | CHANGE & 1 election that no logged pause explains & 0 (0 to 4)
             --from-logs @six-leader-pauses --minimize elections --try 200ms/2s,300ms/3s | 0 | Change to 300 ms/3 s & 200 ms/2 s
+            --from-logs @six-leader-pauses --minimize elections --pause 2300ms | 0 | CHANGE & the longest is 2.3 s
             --from-logs @managers-and-datanodes --group 1E1F | 0 | KEEP & min 5 s/max 5.2 s (as logged)
             --from-logs @managers-and-datanodes --group 77 | 64 | is not in the logs
             --from-logs @loki-response.json --current @manifest-with-defaults.yaml | 1 | FIX & (the default of etcd)
@@ -198,6 +199,22 @@ class OperatorDataTest {
 
         assertThat(arguments).hasSizeGreaterThan(2);
         assertThat(out).contains("\n\n" + decision);
+    }
+
+    @Test
+    void aStatedPauseAccountsForUnexplainedElections() throws IOException {
+        assertThat(tuneLog(
+                        "2026-02-03 08:00:00 raft.node: a1 elected leader b2 at term 2",
+                        "2026-02-03 09:00:00 raft.node: a1 changed leader from b2 to c3 at term 3"))
+                .contains("\n\nUNKNOWN", "--pause 2s", "0 (0 to 24)");
+        assertThat(tune(
+                                "--from-logs=" + directory.resolve("n1.log"),
+                                "--pause=2s",
+                                "--current=100ms/1s",
+                                "--minimize=elections")
+                        .out())
+                .startsWith("UNKNOWN")
+                .contains("\n\nCHANGE");
     }
 
     @Test

@@ -59,8 +59,8 @@ class TuneReportTest {
         TuneReport report = report("etcd");
 
         assertThat(text(report))
-                .containsPattern("100 ms/1 s +30 +1.3 s .* not tested")
-                .containsPattern("50 ms/500 ms +40 +700 ms .* 0 of 40");
+                .containsPattern("100 ms/1 s +real +30 +1.3 s .* not tested")
+                .containsPattern("50 ms/500 ms +real +40 +700 ms .* 0 of 40");
         assertThat(report.page()).contains(">not tested<");
         assertThat(report.json()).contains("\"pauses\":0,\"pausesWithElection\":null");
     }
