@@ -104,14 +104,25 @@ public final class BaselineFile {
     private static KnownBug resolve(Plugins plugins, BugCatalog catalog, Path path, KnownBug entry) {
         try {
             requireKnownNames(plugins, catalog, entry);
-            return entry.reproducerFile()
-                    .map(file -> entry.with(
-                            "reproducer",
-                            TestFile.read(path.resolveSibling(file)).toMap()))
-                    .orElse(entry);
+            return withTest(path, entry);
         } catch (IllegalArgumentException e) {
             throw new IllegalArgumentException(path + ", entry " + entry.id() + ": " + e.getMessage(), e);
         }
+    }
+
+    private static KnownBug withTest(Path path, KnownBug entry) {
+        return entry.reproducerFile()
+                .map(file -> entry.with(
+                        "reproducer", TestFile.read(path.resolveSibling(file)).toMap()))
+                .orElse(entry);
+    }
+
+    /** Returns the text of a valid file in a form that needs no other file, for another machine. */
+    public static String selfContained(Path path) {
+        List<KnownBug> entries = read(path);
+        return entries.stream().allMatch(entry -> entry.reproducerFile().isEmpty())
+                ? text(path)
+                : entries.stream().map(entry -> block(withTest(path, entry))).collect(Collectors.joining());
     }
 
     /**

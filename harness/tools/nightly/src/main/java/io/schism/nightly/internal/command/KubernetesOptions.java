@@ -1,9 +1,11 @@
 package io.schism.nightly.internal.command;
 
 import io.schism.cli.spi.console.UsageException;
+import io.schism.nightly.internal.campaign.BaselineFile;
 import io.schism.nightly.internal.campaign.Regressions;
 import io.schism.nightly.internal.kubernetes.JobOptions;
 import io.schism.nightly.internal.kubernetes.PortableCommand;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -174,7 +176,17 @@ final class KubernetesOptions {
                 add(command, option, option.stringValues());
             }
         }
-        add(command, baseline, baselines);
+        for (String source : baselines) {
+            if (source.equals(BaselineFile.KNOWN_BUGS)) {
+                add(command, baseline, List.of(source));
+            } else {
+                Path file = Path.of(source);
+                command.addFile(
+                        baseline.longestName(),
+                        file,
+                        BaselineFile.selfContained(file).getBytes(StandardCharsets.UTF_8));
+            }
+        }
         regressions.ifPresent(directory -> command.addDirectory("--regressions", Regressions.files(directory)));
         return command;
     }

@@ -41,8 +41,13 @@ public final class PortableCommand {
 
     /** Adds an option whose value is a file. */
     public void addFile(String option, Path file) {
+        addFile(option, file, read(file));
+    }
+
+    /** Adds an option whose value is a file, which has other content in the pod. */
+    public void addFile(String option, Path file, byte[] content) {
         String name = DIRECTORY + "/" + files.size() + "/" + file.getFileName();
-        files.put(name, read(file));
+        files.put(name, content);
         originals.put(name, file.toString());
         add(option + "=" + name);
     }

@@ -7,6 +7,7 @@ import io.schism.core.spi.plugin.Plugins;
 import io.schism.core.spi.verdict.Baseline;
 import io.schism.nightly.internal.report.CampaignDirectory;
 import io.schism.results.spec.KnownBug;
+import io.schism.results.spec.TestFile;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -160,6 +161,17 @@ class BaselineFileTest {
         assertThat(BaselineFile.load(Plugins.installed(), List.of(file.toString()))
                         .entries())
                 .hasSize(1);
+    }
+
+    @Test
+    void includesTheReproducerForAnotherMachine() throws IOException {
+        Path test = Files.writeString(
+                file.resolveSibling("test.yaml"),
+                "plan: [{at: 1s, fault: kill@one, hold: 2s}]\nexpect: {failed: 1, runs: 2}\n");
+        Files.writeString(file, "- {id: 3fa9c2d1, reason: b, reproducer: test.yaml}");
+
+        assertThat(KnownBug.parse(BaselineFile.selfContained(file)).get(0).reproducer())
+                .contains(TestFile.read(test));
     }
 
     private static KnownBug entry(String id) {
