@@ -2,7 +2,7 @@ package io.schism.nightly.internal.campaign;
 
 import io.schism.api.environment.EnvironmentException;
 import io.schism.core.spi.run.Replayer;
-import io.schism.core.spi.run.Replayer.Finding;
+import io.schism.core.spi.run.TrialSeries;
 import io.schism.nightly.internal.report.Attribution;
 import io.schism.nightly.internal.report.Attribution.Origin;
 import io.schism.results.spec.KnownBug;
@@ -64,6 +64,9 @@ final class EntryCanaries {
     private Optional<Attribution> play(KnownBug bug, boolean shipped, Replayer.Options options) {
         RunReproducer test =
                 RunReproducer.untrusted(bug.reproducer().orElseThrow().without(TestKey.BINARY));
+        if (test.test().isScripted()) {
+            return stays(bug, "unverified: its reproducer is not a real-time test");
+        }
         if (!shipped) {
             test.validate(options);
         }
@@ -77,24 +80,29 @@ final class EntryCanaries {
         Replayer.Recording recording =
                 new KnownBugReplay(bug.with("reproducer", test.test().toMap()), options);
         stopTrial = recording::stop;
-        int passed = 0;
-        for (int trial = 0; trial < 2 * passes && cost.compareTo(allowance) <= 0 && hasTime.getAsBoolean(); trial++) {
-            allowance = allowance.minus(cost);
-            Finding finding =
-                    recording.play(options.overrides().find(TestKey.BINARY)).finding();
-            if (finding == Finding.FAILED) {
-                return stays(bug, "because its reproducer still fails");
-            }
-            passed += finding == Finding.PASSED ? 1 : 0;
-            if (passed == passes) {
-                String evidence =
-                        "the entry has lapsed: its reproducer passed " + passes + " times, so this is another bug";
-                progress.accept(bug.id() + ": " + evidence);
-                return Optional.of(new Attribution(bug.id(), Origin.LAPSED, evidence));
-            }
+        TrialSeries<Replayer.Trial> series = new TrialSeries<>(
+                number -> spend(cost)
+                        ? Optional.of(recording.play(options.overrides().find(TestKey.BINARY)))
+                        : Optional.empty(),
+                Replayer.Trial::finding,
+                TrialSeries.MAX_INCONCLUSIVE);
+        series.playUntil(tally -> tally.failed() > 0 || tally.passed() == passes);
+        if (series.tally().failed() > 0) {
+            return stays(bug, "because its reproducer still fails");
         }
-        return stays(
-                bug, "unverified: its reproducer passed only " + passed + " of the " + passes + " runs that end it");
+        if (series.tally().passed() < passes) {
+            return stays(
+                    bug, "unverified: only " + series.tally().passed() + " of " + passes + " runs were conclusive");
+        }
+        String evidence = "the entry has lapsed: its reproducer passed " + passes + " times, so this is another bug";
+        progress.accept(bug.id() + ": " + evidence);
+        return Optional.of(new Attribution(bug.id(), Origin.LAPSED, evidence));
+    }
+
+    /** Takes the time of a trial from the allowance, and returns whether the trial may start. */
+    private boolean spend(Duration cost) {
+        allowance = allowance.minus(cost);
+        return !allowance.isNegative() && hasTime.getAsBoolean();
     }
 
     private Optional<Attribution> stays(KnownBug bug, String why) {

@@ -40,6 +40,8 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.DisabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Runs campaigns against a shell script that stands in for Schism and returns scripted verdicts. */
 @Timeout(300)
@@ -562,6 +564,34 @@ class CampaignIT {
 
         assertThat(Files.readAllLines(runs.resolve("schism.calls")).get(1))
                 .contains("target-name: ratis 3.3.0, local", "--baseline ", "fail-fast: true");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void failsOnceTheReproducerOfAnEntryPasses(boolean fixed) throws IOException {
+        baseline = new Baseline(KnownBug.parse(
+                "- {id: mine, reason: r, system: ratis, match: [{anomaly: lost}], reproducer: {time-limit: 1s}}"));
+        String program = FAKE_SCHISM.formatted(
+                        "invalid; case $last in *reproducers) verdict=" + (fixed ? "valid" : "invalid") + ";; esac",
+                        "invalid")
+                + """
+                        case $last in *reproducers) rm "$run/faults.jsonl";; esac
+                        [ $verdict = valid ] || failure='{"checker": "set", "anomaly": "lost", "bug": "mine", "count": 1}'
+                        printf '{"verdict": "%s", "checkers": [{"checker": "set", "verdict": "%s"}], "failures": [%s]}' \\
+                          $verdict $verdict "$failure" > "$run/verdict.json"
+                        """;
+
+        CampaignReport report = fullCampaign(program, BUDGET);
+
+        assertThat(report.verdict())
+                .as("%s %s", report.reason(), lines)
+                .isEqualTo(fixed ? Verdict.INVALID : Verdict.VALID);
+        assertThat(lines)
+                .filteredOn(line -> line.contains("playing the reproducer of mine"))
+                .hasSize(1);
+        assertThat(report.consoleLines().toString().contains("has lapsed"))
+                .as("%s", report.consoleLines())
+                .isEqualTo(fixed);
     }
 
     @Test

@@ -43,7 +43,7 @@ final class EntryCanariesTest {
         ":, 5, true",
         "[ $call != 5 ] || anomaly=stale-read, 5, false",
         "[ $call != 2 ] || verdict=unknown, 6, true",
-        "verdict=unknown, 10, false"
+        "verdict=unknown, 3, false"
     })
     void lapsesOnlyAfterEnoughConclusivePasses(String behavior, int trials, boolean lapses) throws IOException {
         ScriptedRuns scripted = new ScriptedRuns(directory);
