@@ -44,7 +44,8 @@ record KnownBugList(Plugins plugins, List<String> globalOptions) {
     private String details(KnownBug bug) {
         Map<String, String> rows = new LinkedHashMap<>();
         rows.put("symptom", bug.reason());
-        rows.put("details", bug.description());
+        // Descriptions are Markdown, whose links start in docs/reference.
+        rows.put("details", bug.description().replaceAll("\\[[^]]*]\\(\\.\\./([^)]*)\\)", "docs/$1"));
         rows.put("reported", bug.issue());
         rows.put("workaround", bug.workaround());
         rows.put("standalone", bug.standalone());

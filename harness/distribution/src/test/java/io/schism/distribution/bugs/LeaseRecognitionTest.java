@@ -102,8 +102,8 @@ class LeaseRecognitionTest extends RecognitionFixture {
     }
 
     @ParameterizedTest
-    @CsvSource({"n3, REVOCATION_SKIPPED, true", "n2, REVOCATION_SKIPPED, false", "n3, REVOCATION_FAILED, false"})
-    void confirmsADiskStallOnlyIfTheNodeChecksItsLeadership(String node, NodeEvent.Kind kind, boolean known) {
+    @CsvSource({"n3, REVOCATION_SKIPPED, true", "n2, REVOCATION_SKIPPED, true", "n3, REVOCATION_FAILED, false"})
+    void confirmsADiskStallOnlyIfTheBuildChecksItsLeadership(String node, NodeEvent.Kind kind, boolean known) {
         fault("disk", "slow-fsync");
         logged(node, kind, 21);
         expiredLease("a", 10, 2, 22.5);
@@ -196,6 +196,6 @@ class LeaseRecognitionTest extends RecognitionFixture {
         assertThat(outcome("etcd", Map.of("version", "3.7.5", "build", "custom")))
                 .isEqualTo("none");
         assertThat(outcome("etcd", Map.of("version", "3.7.5", "build", "release")))
-                .isEqualTo("etcd-leases-after-pause");
+                .isEqualTo("etcd-leases-after-stall");
     }
 }

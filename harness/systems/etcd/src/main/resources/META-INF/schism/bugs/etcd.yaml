@@ -42,13 +42,10 @@
     - anomaly: lease-expired-early
       cause: leases-after-pause
       after: {fault: [pause, freeze, cpu-throttle, memory], within: 27s}
-    # Any other stall is what etcd-renewed-leases looks like, so the build must be seen or known to have its fix.
+    # Any other stall is what etcd-renewed-leases looks like, so the build must be seen to have its fix.
     - anomaly: lease-expired-early
       cause: [leases-after-pause, leases-after-disk-stall]
       matcher: checked-leadership
-    - anomaly: lease-expired-early
-      settings: {build: release}
-      cause: [leases-after-pause, leases-after-disk-stall]
   workaround: use TTLs that outlast a stall of the leader
   standalone: docs/found/etcd/leases.py
   reproducer:
@@ -61,6 +58,18 @@
     time-limit: 40s
   control: {faults: pause@follower}
   reproduced: 5 of 5
+
+- id: etcd-leases-after-stall
+  reason: A leader that waited for its disk or a processor revokes live leases when it continues
+  description: >-
+    The symptom of `etcd-leases-after-pause`, in a run that does not show the leadership check at work. A custom build
+    may have lost that check, so only its reference can tell whether such a failure is new.
+  versions: [3.5, 3.6, 3.7]
+  match:
+    - anomaly: lease-expired-early
+      settings: {build: release}
+      cause: [leases-after-pause, leases-after-disk-stall]
+  workaround: use TTLs that outlast a stall of the leader
 
 - id: etcd-renewed-after-revocation
   reason: A leader that is slow to apply entries renews a revoked lease

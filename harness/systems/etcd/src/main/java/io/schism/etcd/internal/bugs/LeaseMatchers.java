@@ -37,10 +37,8 @@ final class LeaseMatchers {
 
     /** Tells a race with the check that fixed etcd-io/etcd#15247 from a regression that removes the check. */
     static boolean checkedLeadership(Violation violation) {
-        List<String> formerLeaders = violation.cause().map(Cause::nodes).orElse(List.of());
-        return violation.run().events().stream()
-                .anyMatch(event ->
-                        event.kind() == NodeEvent.Kind.REVOCATION_SKIPPED && formerLeaders.contains(event.node()));
+
+        return violation.run().events().stream().anyMatch(event -> event.kind() == NodeEvent.Kind.REVOCATION_SKIPPED);
     }
 
     /** Returns whether the leader that renewed a revoked lease may not have applied the revocation yet. */

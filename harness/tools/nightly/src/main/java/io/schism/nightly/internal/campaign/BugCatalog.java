@@ -3,9 +3,11 @@ package io.schism.nightly.internal.campaign;
 import io.schism.api.bugs.KnownBugs;
 import io.schism.api.system.Settings;
 import io.schism.core.spi.plugin.Plugins;
+import io.schism.results.RunInfo;
 import io.schism.results.spec.KnownBug;
 import io.schism.results.spec.TestKey;
 import io.schism.results.spec.TestSpec;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -47,6 +49,17 @@ public final class BugCatalog {
     /** Returns the bugs to which a violation can be attributed. */
     public List<KnownBug> recognizable() {
         return all.stream().filter(bug -> !bug.matches().isEmpty()).toList();
+    }
+
+    /** Returns whether a bug would not have explained an anomaly in a run if its build had been a custom one. */
+    boolean explainsOnlyInRelease(String id, String anomaly, RunInfo run) {
+        Map<String, String> custom = new HashMap<>(run.versions());
+        custom.put(KnownBugs.BUILD, KnownBugs.CUSTOM);
+        custom.put("workload", run.workload());
+        return find(id).filter(bug -> bug.matches().stream()
+                        .noneMatch(match -> match.anomaly().matches(anomaly)
+                                && match.settings().matches(custom)))
+                .isPresent();
     }
 
     /** Returns the bug with this id. */

@@ -2,6 +2,7 @@ package io.schism.nightly.internal.campaign;
 
 import io.schism.checkers.Verdict;
 import io.schism.checkers.spi.Formats;
+import io.schism.checkers.spi.raft.ProtocolReport;
 import io.schism.core.spi.run.Replayer;
 import io.schism.core.spi.verdict.Fingerprint;
 import io.schism.nightly.internal.report.Attribution;
@@ -18,6 +19,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 
 /**
  * Decides whether a real-time failure is old or new, by playing its run alternately on the reference and on the tested
@@ -32,6 +34,7 @@ final class ReferenceTrials {
 
     private final RecordedIncident incident;
     private final Failure failure;
+    private final BugCatalog catalog;
     private final CampaignTarget target;
     private final Replayer.Recording onTested;
     private final Replayer.Recording onReference;
@@ -56,6 +59,7 @@ final class ReferenceTrials {
         defaults.keySet().removeAll(options.settings().keySet());
         this.incident = incident;
         this.failure = failure;
+        this.catalog = BugCatalog.of(options.plugins());
         this.target = target;
         this.onTested = new RunReplay(recorded, options);
         this.onReference = new RunReplay(
@@ -132,7 +136,8 @@ final class ReferenceTrials {
     private Replayer.Finding findingOf(RunDirectory run) {
         List<Failure> failures = run.readFailures();
         if (failures.stream()
-                .anyMatch(found -> Fingerprint.of(target.name(), found).equals(incident.id()))) {
+                        .anyMatch(found -> Fingerprint.of(target.name(), found).equals(incident.id()))
+                || hasItAsBugOfRelease(run, failures)) {
             return Replayer.Finding.FAILED;
         }
         boolean similar = failures.stream()
@@ -144,5 +149,25 @@ final class ReferenceTrials {
         return complete && !similar && !run.failedFast() && !stopped
                 ? Replayer.Finding.PASSED
                 : Replayer.Finding.INCONCLUSIVE;
+    }
+
+    /** Some entries are too broad for a custom build. What they explain in a release is what the tested build shows. */
+    private boolean hasItAsBugOfRelease(RunDirectory run, List<Failure> failures) {
+        String anomaly = failure.anomaly().id();
+        Stream<String> excused = run
+                .readVerdict()
+                .flatMap(result -> result.find(ProtocolReport.NAME))
+                .flatMap(result -> result.details(ProtocolReport.class))
+                .stream()
+                .flatMap(report -> report.findings().stream())
+                .filter(finding -> finding.rule().equals(anomaly))
+                .flatMap(finding -> finding.knownBug().stream());
+        Stream<String> attributed = failures.stream()
+                .filter(found -> found.anomaly().equals(failure.anomaly()))
+                .map(Failure::bug);
+        return Stream.concat(excused, attributed)
+                .anyMatch(bug -> run.readInfo()
+                        .filter(info -> catalog.explainsOnlyInRelease(bug, anomaly, info))
+                        .isPresent());
     }
 }
