@@ -6,6 +6,7 @@ import io.schism.core.spi.run.Replayer;
 import io.schism.nemesis.spi.crash.CrashPointSweep;
 import io.schism.nemesis.spi.run.Scenarios;
 import io.schism.nightly.internal.report.CampaignRun;
+import io.schism.results.spec.FaultPlan;
 import io.schism.results.spec.TestKey;
 import io.schism.results.spec.TestSpec;
 import java.nio.charset.StandardCharsets;
@@ -35,6 +36,7 @@ record PlannedRun(
     /** The faults of a run that provokes the installation of a snapshot. */
     static final List<String> SNAPSHOT_FAULTS = List.of("partition@one");
 
+    private static final Duration SNAPSHOT_TIME_LIMIT = Duration.ofSeconds(42);
     private static final Duration RANDOM_FAULT_INTERVAL = Duration.ofSeconds(2);
     private static final Duration RANDOM_TIME_LIMIT = Duration.ofSeconds(20);
 
@@ -86,6 +88,13 @@ record PlannedRun(
                 .without(TestKey.AGAINST)
                 .with(TestKey.WORKLOAD, workload)
                 .with(TestKey.FAULTS, String.join(",", faults));
+        if (faults.equals(SNAPSHOT_FAULTS) && seed == snapshotSeed(seed)) {
+            TestSpec held = test.withPlan(new FaultPlan.Reference(TestSpec.BUILTIN + "node-left-behind"))
+                    .withSettings(target.frequentSnapshots(plugins))
+                    .with(TestKey.TIME_LIMIT, SNAPSHOT_TIME_LIMIT)
+                    .with(TestKey.SEED, seed);
+            return new PlannedRun(target.name(), workload, faults, List.of(CampaignRun.TEST), held, false);
+        }
         boolean targeted = faults.contains(Scenarios.ID);
         boolean sweep = faults.contains(CrashPointSweep.ID);
         if (!targeted && !sweep) {
@@ -99,10 +108,7 @@ record PlannedRun(
         if (targeted && seed % PRODUCTION_TIMEOUTS_PERIOD == 0) {
             test = test.with(TestKey.KEEP_TIMEOUTS, true);
         }
-        if (faults.equals(SNAPSHOT_FAULTS)) {
-            // The majority must keep writing until its log no longer reaches back to the isolated node.
-            test = test.withSettings(target.frequentSnapshots(plugins)).with(TestKey.KEEP_QUORUM, true);
-        } else if (seed % SELF_CHECK_PERIOD == 1 && !targeted && !sweep) {
+        if (seed % SELF_CHECK_PERIOD == 1 && !targeted && !sweep) {
             test = test.withSettings(target.frequentSnapshots(plugins));
         } else if (seed % SELF_CHECK_PERIOD == 0) {
             test = test.withSettings(target.selfChecks(plugins));
@@ -114,6 +120,14 @@ record PlannedRun(
                 List.of(CampaignRun.TEST),
                 test.with(TestKey.SEED, seed),
                 !target.options().has(TestKey.TIME_LIMIT));
+    }
+
+    /**
+     * Returns the nearest seed with which the {@link #SNAPSHOT_FAULTS} are held until a snapshot is needed. The seed
+     * decides this, because a {@link Rerun} has nothing else to go by.
+     */
+    static long snapshotSeed(long seed) {
+        return seed - seed % 2;
     }
 
     /** Returns the run with which a campaign verifies that it can detect a bug. */

@@ -11,7 +11,7 @@ import java.util.function.Function;
 /**
  * Replaces planned runs in the light of a campaign's results so far, which its plan cannot know. A run with random
  * faults gives way to one that provokes the unmet {@link Requirements} of its target, and an impossible exploration to
- * a run with a random fault. A replacement keeps the number, the target and the seed, so shards need not agree on it.
+ * a run with a random fault. A replacement keeps the number and the target, so shards need not agree on it.
  */
 final class Steering {
     /** The runs that a target has before it is steered. Most conditions occur in them anyway. */
@@ -56,7 +56,12 @@ final class Steering {
         }
         List<String> general = RunChooser.general(target);
         String workload = general.isEmpty() ? planned.workload() : draw(general, random);
-        return PlannedRun.of(matrix.plugins(), target, workload, faults, planned.seed());
+        return PlannedRun.of(
+                matrix.plugins(),
+                target,
+                workload,
+                faults,
+                faults.equals(PlannedRun.SNAPSHOT_FAULTS) ? PlannedRun.snapshotSeed(planned.seed()) : planned.seed());
     }
 
     /** A snapshot takes a run of its own, since other faults stop the writes. Such runs alternate with others. */

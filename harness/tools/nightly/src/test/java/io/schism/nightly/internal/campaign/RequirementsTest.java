@@ -130,6 +130,7 @@ class RequirementsTest {
                 .adjust(PlannedRun.of(plugins, target, "set", List.of("kill@one"), 3), runs);
 
         assertThat(Matrix.all(plugins).untested(List.of(target), runs)).contains("not exercised: snapshot-installed");
+        assertThat(steered.arguments()).contains("builtin:node-left-behind");
         assertThat(steered.faults()).containsExactly("partition@one");
         assertThat(steered.test().get(TestKey.SET)).isNotEmpty().isEqualTo(target.frequentSnapshots(plugins));
     }
