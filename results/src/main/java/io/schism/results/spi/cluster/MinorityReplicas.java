@@ -26,7 +26,6 @@ import java.util.stream.Stream;
  * @param majority the others
  */
 record MinorityReplicas(RunRecord run, List<String> nodes, List<String> majority) {
-    private static final int MAX_REQUESTS = 2;
 
     /** Returns the minority of the first comparison of states that had a majority. */
     static Optional<MinorityReplicas> of(RunRecord run) {
@@ -70,7 +69,6 @@ record MinorityReplicas(RunRecord run, List<String> nodes, List<String> majority
                         && call.revision() == revision)
                 .sorted(Comparator.comparingLong(RecordedCall::end))
                 .filter(call -> sides.add(nodes.contains(nodeOf(call))))
-                .limit(MAX_REQUESTS)
                 .map(call -> "First write that " + nodeOf(call) + " acknowledged at revision " + revision + ": "
                         + OperationText.truncate(call.describe()) + ", sent by process "
                         + call.invocation().process() + Formats.at(call.start()) + ".")

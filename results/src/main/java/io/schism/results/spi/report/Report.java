@@ -45,6 +45,7 @@ import org.jspecify.annotations.Nullable;
 public final class Report {
     private static final int MAX_SURROUNDING_CALLS = 80;
     private static final int MAX_OPEN_STEPS = 30;
+    private static final int MAX_CONSEQUENCES = 4;
     private static final long MAX_BYTES = 4_900_000;
     private static final int MAX_LOG_BYTES = 2_000_000;
     private static final int LOG_MARKUP_BYTES = 100_000;
@@ -261,8 +262,12 @@ public final class Report {
     public static Failure.Card card(RunRecord run, String id, List<Failure> failures, String directory) {
         List<Failure> others = failures.subList(1, failures.size());
         String consequences = others.stream()
-                .map(other -> other.kind() + " × " + Formats.count(other.count()))
-                .collect(Collectors.joining(", "));
+                        .limit(MAX_CONSEQUENCES)
+                        .map(other -> other.kind() + " × " + Formats.count(other.count()))
+                        .collect(Collectors.joining(", "))
+                + (others.size() > MAX_CONSEQUENCES
+                        ? " and " + Formats.count(others.size() - MAX_CONSEQUENCES, "more kind")
+                        : "");
         boolean replayable =
                 !run.info().commandLine().isEmpty() && (!run.info().inLockStep() || RunDescription.hasReproducer(run));
         return new Failure.Card(

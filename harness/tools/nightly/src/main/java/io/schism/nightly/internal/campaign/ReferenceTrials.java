@@ -1,10 +1,12 @@
 package io.schism.nightly.internal.campaign;
 
 import io.schism.checkers.Verdict;
-import io.schism.checkers.spi.Formats;
 import io.schism.checkers.spi.raft.ProtocolReport;
 import io.schism.core.spi.run.Replayer;
+import io.schism.core.spi.run.Tally;
+import io.schism.core.spi.run.TrialSeries;
 import io.schism.core.spi.verdict.Fingerprint;
+import io.schism.nightly.internal.campaign.RecordedIncident.Selection;
 import io.schism.nightly.internal.report.Attribution;
 import io.schism.nightly.internal.report.Attribution.Origin;
 import io.schism.results.Assessment;
@@ -12,6 +14,7 @@ import io.schism.results.Failure;
 import io.schism.results.spec.TestKey;
 import io.schism.results.spi.store.RunDirectory;
 import io.schism.results.spi.store.RunStore;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
@@ -19,12 +22,14 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
- * Decides whether a real-time failure is old or new, by playing its run alternately on the reference and on the tested
- * build. It is old as soon as the reference has it, and new if only the tested build repeats it. Only {@link #stop} is
- * thread-safe.
+ * Decides whether a real-time failure is old or new, by playing the same faults alternately on the tested build and on the
+ * reference. It is old as soon as the reference has it, and new if only the tested build repeats it. Until that build
+ * does, a short excerpt of the run takes turns with all of it. Only {@link #stop} is thread-safe.
  */
 final class ReferenceTrials {
     private static final int MAX_ROUNDS = 5;
@@ -32,14 +37,30 @@ final class ReferenceTrials {
     /** The repeats and passes that end the trials early. Between equal builds, three of each are rare. */
     private static final int CLEAR_ROUNDS = 3;
 
+    private static final int RECENT_FAULTS = 4;
+
+    /** An excerpt below this length repeats its faults, which costs less than another cluster. */
+    private static final Duration SHORT_EXCERPT = Duration.ofSeconds(15);
+
     private final RecordedIncident incident;
     private final Failure failure;
     private final BugCatalog catalog;
     private final CampaignTarget target;
-    private final Replayer.Recording onTested;
-    private final Replayer.Recording onReference;
+    private final Replayer.Options options;
     private final Consumer<String> progress;
+    private volatile Optional<RunReplay> playing = Optional.empty();
     private volatile boolean stopped;
+
+    /** The trials of one plan on both builds. */
+    private record Pair(TrialSeries<Replayer.Finding> tested, TrialSeries<Replayer.Finding> reference) {
+        int repeats() {
+            return tested.tally().failed();
+        }
+
+        int passes() {
+            return reference.tally().passed();
+        }
+    }
 
     /**
      * Prepares the trials of a failure.
@@ -53,18 +74,12 @@ final class ReferenceTrials {
             CampaignTarget target,
             Replayer.Options options,
             Consumer<String> progress) {
-        RunReproducer recorded = incident.whole();
-        recorded.validate(options);
-        Map<String, String> defaults = new HashMap<>(recorded.test().get(TestKey.SET));
-        defaults.keySet().removeAll(options.settings().keySet());
+        incident.whole().validate(options);
         this.incident = incident;
         this.failure = failure;
         this.catalog = BugCatalog.of(options.plugins());
         this.target = target;
-        this.onTested = new RunReplay(recorded, options);
-        this.onReference = new RunReplay(
-                new RunReproducer(recorded.test().with(TestKey.SET, defaults).with(TestKey.NEEDS, List.of())),
-                options.withOverrides(options.overrides().without(TestKey.SET)));
+        this.options = options;
         this.progress = progress;
     }
 
@@ -76,50 +91,89 @@ final class ReferenceTrials {
      * @throws IllegalArgumentException if a build rejects the test
      */
     Attribution decide(BooleanSupplier inBudget, BooleanSupplier inOvertime) {
-        PinnedBuilds builds = target.builds();
-        int passes = 0;
-        int repeats = 0;
-        int replays = 0;
-        for (int turn = 0; turn < 2 * MAX_ROUNDS && Math.min(passes, repeats) < CLEAR_ROUNDS && !stopped; turn++) {
-            boolean referencesTurn = turn % 2 == 0;
-            boolean needed = (referencesTurn ? passes : repeats) == 0;
-            if (!(needed ? inOvertime : inBudget).getAsBoolean()) {
-                continue;
+        Selection whole = Selection.of(incident.faultsBeforeViolation());
+        List<Pair> plans = List.of(pair(excerpt(whole)), pair(whole));
+        Pair pair = plans.get(0);
+        for (int round = 0; round < MAX_ROUNDS && Math.min(pair.repeats(), pair.passes()) < CLEAR_ROUNDS; round++) {
+            if (pair.repeats() == 0) {
+                pair = plans.get(round % plans.size());
             }
-            if (referencesTurn) {
-                Replayer.Finding finding =
-                        play("reference", onReference, Optional.of(builds.against()), builds.reference());
-                if (finding == Replayer.Finding.FAILED) {
-                    return new Attribution(
-                            incident.id(),
-                            Origin.OLD,
-                            "the reference had it in 1 of " + Formats.count(passes + 1L, "replay"));
-                }
-                passes += finding == Replayer.Finding.PASSED ? 1 : 0;
-            } else {
-                Replayer.Finding finding =
-                        play("this build", onTested, target.options().find(TestKey.BINARY), builds.tested());
-                repeats += finding == Replayer.Finding.FAILED ? 1 : 0;
-                replays += finding == Replayer.Finding.INCONCLUSIVE ? 0 : 1;
+            if (!stopped && (pair.repeats() == 0 ? inOvertime : inBudget).getAsBoolean()) {
+                pair.tested.playOnce();
+            }
+            // A repeat is worth nothing without a trial of the reference, so the first one follows whatever the time.
+            boolean needed = pair.repeats() > 0
+                    && pair.passes() == 0
+                    && (pair.reference.trials().isEmpty() || inOvertime.getAsBoolean());
+            if (!stopped && (needed || inBudget.getAsBoolean())) {
+                pair.reference.playOnce();
+            }
+            if (pair.reference.tally().failed() > 0) {
+                return attribution(Origin.OLD, plans);
             }
         }
-        Origin undecided = stopped ? Origin.PENDING : Origin.UNDECIDED;
-        return new Attribution(
-                incident.id(),
-                passes > 0 && repeats > 0 ? Origin.NEW : undecided,
-                "this build had it in " + repeats + " of " + Formats.count(replays, "replay") + ", and the reference, "
-                        + builds.reference().description() + ", in 0 of " + passes);
+        if (pair.repeats() > 0 && pair.passes() > 0) {
+            return attribution(Origin.NEW, plans);
+        }
+        return attribution(stopped ? Origin.PENDING : Origin.UNDECIDED, plans);
     }
 
     /** Ends the current trial, and starts no other. */
     void stop() {
         stopped = true;
-        onTested.stop();
-        onReference.stop();
+        playing.ifPresent(RunReplay::stop);
+    }
+
+    /** Returns the last faults before the violation. */
+    private Selection excerpt(Selection whole) {
+        List<InjectedFault> main =
+                whole.faults().stream().filter(fault -> !fault.background()).toList();
+        Selection recent = whole.withFaults(main.subList(Math.max(0, main.size() - RECENT_FAULTS), main.size()));
+        return incident.part(recent).timeLimit().compareTo(SHORT_EXCERPT) < 0 ? recent.withRounds(2) : recent;
+    }
+
+    private Pair pair(Selection selection) {
+        RunReproducer recorded = incident.part(selection);
+        Map<String, String> defaults = new HashMap<>(recorded.test().get(TestKey.SET));
+        defaults.keySet().removeAll(options.settings().keySet());
+        RunReplay withoutSettings = new RunReplay(
+                new RunReproducer(recorded.test().with(TestKey.SET, defaults)),
+                options.withOverrides(options.overrides().without(TestKey.SET)));
+        PinnedBuilds builds = target.builds();
+        return new Pair(
+                series(() -> play(
+                        "this build",
+                        new RunReplay(recorded, options),
+                        target.options().find(TestKey.BINARY),
+                        builds.tested())),
+                series(() -> play("reference", withoutSettings, Optional.of(builds.against()), builds.reference())));
+    }
+
+    private static TrialSeries<Replayer.Finding> series(Supplier<Replayer.Finding> trial) {
+        return new TrialSeries<>(number -> Optional.of(trial.get()), finding -> finding, MAX_ROUNDS);
+    }
+
+    private Attribution attribution(Origin origin, List<Pair> plans) {
+        return new Attribution(
+                incident.id(),
+                origin,
+                "this build had it in " + rate(plans, Pair::tested) + " replays, and the reference in "
+                        + rate(plans, Pair::reference));
+    }
+
+    private static String rate(List<Pair> plans, Function<Pair, TrialSeries<Replayer.Finding>> build) {
+        Tally all = Tally.NONE;
+        for (Pair plan : plans) {
+            for (Replayer.Finding finding : build.apply(plan).trials()) {
+                all = all.plus(finding);
+            }
+        }
+        return all.failed() + " of " + all.conclusive();
     }
 
     private Replayer.Finding play(
-            String label, Replayer.Recording recording, Optional<String> binary, PinnedBuilds.Build build) {
+            String label, RunReplay recording, Optional<String> binary, PinnedBuilds.Build build) {
+        playing = Optional.of(recording);
         Replayer.Trial trial = recording.play(binary);
         Optional<RunDirectory> stored = trial.directory().map(RunStore::open);
         stored.ifPresent(build::requireUsedBy);

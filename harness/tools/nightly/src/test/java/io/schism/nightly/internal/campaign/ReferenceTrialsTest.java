@@ -40,9 +40,9 @@ class ReferenceTrialsTest {
     @CsvSource({
         "anomaly=stale-read, :, NEW, 6",
         "anomaly=stale-read, anomaly=lost-write, NEW, 6",
-        "anomaly=stale-read, anomaly=stale-read, OLD, 1",
-        "anomaly=stale-read, [ $call -lt 5 ] || anomaly=stale-read, OLD, 5",
-        "[ $call != 4 ] || anomaly=stale-read, :, NEW, 10",
+        "anomaly=stale-read, anomaly=stale-read, OLD, 2",
+        "anomaly=stale-read, [ $call -lt 5 ] || anomaly=stale-read, OLD, 6",
+        "[ $call != 3 ] || anomaly=stale-read, :, NEW, 10",
         ":, :, UNDECIDED, 10",
         "anomaly=stale-read, verdict=unknown, UNDECIDED, 10",
         "anomaly=stale-read, anomaly=nonlinearizable, UNDECIDED, 10"
@@ -60,8 +60,8 @@ class ReferenceTrialsTest {
         assertThat(trials(STALE, ":").decide(() -> false, () -> true).origin()).isEqualTo(Origin.NEW);
 
         assertThat(runs.calls()).hasSize(2);
-        assertThat(runs.calls().get(0)).contains("/old/etcd").doesNotContain("read: serializable");
-        assertThat(runs.calls().get(1)).contains("/new/etcd", "read: serializable");
+        assertThat(runs.calls().get(1)).contains("/old/etcd").doesNotContain("read: serializable");
+        assertThat(runs.calls().get(0)).contains("/new/etcd", "read: serializable");
     }
 
     private ReferenceTrials trials(String tested, String reference) throws IOException {
