@@ -9,6 +9,7 @@ import io.schism.checkers.Lines;
 import io.schism.checkers.Verdict;
 import io.schism.checkers.history.History;
 import io.schism.checkers.history.Operation;
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -469,6 +470,36 @@ class StoreCheckerTest {
 
         assertThat(new StoreChecker().check(history, Budget.ofDefaults()).reason())
                 .isEqualTo(message);
+    }
+
+    @Test
+    void twoNodesOutvoteOneWithMoreWatches() {
+        List<String> nodes = List.of("n1", "n3", "n3", "n3", "n1", "n2");
+        StringBuilder lines = new StringBuilder("""
+                0 invoke put {"key":"a","value":"x"}
+                0 ok put {"at":2}
+                """);
+        for (int process = 1; process < nodes.size(); process++) {
+            lines.append("""
+                    %1$d invoke changes {"from":1}
+                    %1$d ok changes {"at":2,"changes":[["a",2,"%2$s",1,2,0]]}
+                    """.formatted(process, nodes.get(process).equals("n3") ? "y" : "x"));
+        }
+        History history = History.of(Lines.history(lines.toString()).operations().stream()
+                .map(op -> new Operation(
+                        op.index(),
+                        op.time(),
+                        op.process(),
+                        op.type(),
+                        op.f(),
+                        op.key(),
+                        op.value(),
+                        op.error(),
+                        nodes.get(op.process())))
+                .toList());
+
+        assertThat(new StoreChecker().check(history, Budget.ofDefaults()).reason())
+                .isEqualTo("Replicas diverged at revision 2: n1 delivered PUT a=x, n3 delivered PUT a=y");
     }
 
     @Test

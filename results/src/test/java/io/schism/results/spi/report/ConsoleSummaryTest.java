@@ -30,6 +30,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
@@ -116,6 +117,24 @@ class ConsoleSummaryTest {
                 .contains("found   lost × 2, stale × 1")
                 .contains("also    a stale value")
                 .doesNotContain("also    a lost value");
+    }
+
+    @Test
+    void namesTheMinorityReplicaOnlyIfAMajorityAgrees() {
+        assertThat(cardOfStates("a", "b", "a").events())
+                .containsExactly("n2 is in the minority: n1 and n3 agree on another state.");
+        assertThat(cardOfStates("a", "b", "c").events()).isEmpty();
+        assertThat(cardOfStates("a", "b").events()).isEmpty();
+    }
+
+    private static Failure.Card cardOfStates(String... hashes) {
+        ReplicaStates states = new ReplicaStates(IntStream.range(0, hashes.length)
+                .mapToObj(i -> new ReplicaStates.Reported("n" + (i + 1), hashes[i], true))
+                .toList());
+        ViolationCollector found = new ViolationCollector("hashes");
+        found.addOnNodes(Anomaly.REPLICAS_DIVERGED, "Replicas diverged", states.nodes(), states);
+        CheckResult result = CheckResult.compose("run", List.of(found.result(Map.of(), null, "")));
+        return Report.card(SampleRuns.empty().with(result, List.of()), "3fa9c2d1", Failure.in(result), "r");
     }
 
     @Test

@@ -200,9 +200,7 @@ final class ReferenceTrials {
         boolean complete = run.readVerdict()
                 .filter(result -> Assessment.of(result).completeness().verdict() == Verdict.VALID)
                 .isPresent();
-        return complete && !similar && !run.failedFast() && !stopped
-                ? Replayer.Finding.PASSED
-                : Replayer.Finding.INCONCLUSIVE;
+        return complete && !similar && !run.failedFast() ? Replayer.Finding.PASSED : Replayer.Finding.INCONCLUSIVE;
     }
 
     /** Some entries are too broad for a custom build. What they explain in a release is what the tested build shows. */

@@ -1,6 +1,5 @@
 package io.schism.nightly.internal.report;
 
-import io.schism.checkers.Verdict;
 import io.schism.checkers.spi.Formats;
 import io.schism.results.Assessment;
 import io.schism.results.Failure;
@@ -124,7 +123,7 @@ final class CampaignExports {
                 .forEach(kind -> lines.add("accepted  " + kind.id() + "  " + kind.heading() + ", "
                         + Formats.count(kind.violations(), "violation") + " in " + Formats.count(kind.times(), "run")));
         campaign.staleEntries().forEach(entry -> lines.add("baseline  " + entry.id() + " " + entry.note()));
-        if (campaign.verdict() != Verdict.INVALID) {
+        if (campaign.rejected().isEmpty()) {
             lines.addAll(campaign.missed());
         }
         campaign.completeness().groups().forEach(group -> lines.add("inconclusive  " + group.describe()));
