@@ -222,6 +222,12 @@ record CampaignTarget(
         return rows;
     }
 
+    /** Returns whether some runs make snapshots frequent, as targeted ones do. A Compose file has its own settings. */
+    boolean provokesSnapshots(Plugins plugins) {
+        return !options.has(TestKey.COMPOSE)
+                && (allowsTargetedFaults() || !frequentSnapshots(plugins).isEmpty());
+    }
+
     /** Returns the settings under which an isolated node soon needs a snapshot, apart from those that the target has. */
     Map<String, String> frequentSnapshots(Plugins plugins) {
         Map<String, String> settings = new TreeMap<>();

@@ -123,7 +123,7 @@ record Matrix(
                 ? requirements
                 : requirements.waiving(Coverage.DISK_FAULT);
         return parts.isEmpty()
-                ? selected.unmet(all, runs).orElse("")
+                ? selected.unmet(plugins, all, runs).orElse("")
                 : "listed in the matrix but not tested: " + String.join("; ", parts);
     }
 

@@ -1,9 +1,9 @@
 package io.schism.nightly.internal.campaign;
 
 import io.schism.checkers.spi.Formats;
+import io.schism.core.spi.plugin.Plugins;
 import io.schism.nemesis.Coverage;
 import io.schism.nightly.internal.report.CampaignRun;
-import io.schism.results.spec.TestKey;
 import java.util.ArrayList;
 import java.util.DoubleSummaryStatistics;
 import java.util.List;
@@ -58,10 +58,11 @@ record Requirements(List<String> waived) {
     }
 
     /** Describes the requirements that the runs of a campaign have not met; empty if there are none. */
-    Optional<String> unmet(List<CampaignTarget> targets, List<CampaignRun> runs) {
+    Optional<String> unmet(Plugins plugins, List<CampaignTarget> targets, List<CampaignRun> runs) {
         String unmet = targets.stream()
                 .filter(CampaignTarget::usable)
-                .flatMap(target -> unmet(target, targets, runs).stream())
+                .flatMap(target -> (target.provokesSnapshots(plugins) ? this : waiving(Coverage.SNAPSHOT_INSTALLED))
+                        .unmetOn(target, targets, runs).stream())
                 .collect(Collectors.joining("; "));
         return unmet.isEmpty()
                 ? Optional.empty()
@@ -76,15 +77,13 @@ record Requirements(List<String> waived) {
                 .toList();
     }
 
-    private Optional<String> unmet(CampaignTarget target, List<CampaignTarget> targets, List<CampaignRun> all) {
+    private Optional<String> unmetOn(CampaignTarget target, List<CampaignTarget> targets, List<CampaignRun> all) {
         List<CampaignRun> runs = all.stream()
                 .filter(run -> !run.canary() && run.target().equals(target.name()))
                 .toList();
         List<String> unmet = new ArrayList<>();
         for (Coverage condition : unmetConditions(runs)) {
-            if (condition == Coverage.SNAPSHOT_INSTALLED && target.options().has(TestKey.COMPOSE)) {
-                continue; // the Compose file decides how often the nodes take snapshots
-            }
+
             String fault = provokingFault(condition).orElseThrow();
             if (Matrix.selectsAny(fault, target.faults())) {
                 unmet.add(condition.id());

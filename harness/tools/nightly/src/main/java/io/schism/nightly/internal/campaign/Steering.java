@@ -68,6 +68,7 @@ final class Steering {
     private boolean needsSnapshotRun(CampaignTarget target, List<CampaignRun> runs) {
         List<List<String>> faults = runs.stream().map(CampaignRun::faults).toList();
         return target.offers(PlannedRun.SNAPSHOT_FAULTS)
+                && !target.frequentSnapshots(matrix.plugins()).isEmpty()
                 && matrix.requirements().unmetConditions(runs).contains(Coverage.SNAPSHOT_INSTALLED)
                 && !faults.get(faults.size() - 1).equals(PlannedRun.SNAPSHOT_FAULTS)
                 && Collections.frequency(faults, PlannedRun.SNAPSHOT_FAULTS) < MAX_ATTEMPTS;

@@ -65,9 +65,9 @@ class RequirementsTest {
                 Map.of("disk:full", "not root"),
                 "");
 
-        assertThat(requirements.unmet(List.of(docker, localWithDisks("ratis")), runs))
+        assertThat(requirements.unmet(Plugins.installed(), List.of(docker, localWithDisks("ratis")), runs))
                 .isEmpty();
-        assertThat(requirements.unmet(List.of(docker, localWithDisks("etcd")), runs))
+        assertThat(requirements.unmet(Plugins.installed(), List.of(docker, localWithDisks("etcd")), runs))
                 .hasValueSatisfying(unmet -> assertThat(unmet).contains("disk-fault (not root)"));
     }
 
