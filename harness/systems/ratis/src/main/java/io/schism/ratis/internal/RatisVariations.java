@@ -38,19 +38,9 @@ final class RatisVariations {
             .sometimes(LibraryUsage.REJECTIONS.name(), "on")
             .sometimes(LibraryUsage.REPLICATION.name(), "all", "majority-committed", "all-committed")
             .sometimes(List.of(
-                    Map.of(LibraryUsage.DATA.name(), "unreliable"),
-                    Map.of(
-                            LibraryUsage.DATA.name(),
-                            "unreliable",
-                            "raft.server.log.statemachine.data.caching.enabled",
-                            "true"),
-                    Map.of(
-                            LibraryUsage.DATA.name(),
-                            "on",
-                            "raft.server.log.statemachine.data.caching.enabled",
-                            "true",
-                            "raft.server.log.statemachine.data.sync",
-                            "false")))
+                    stateMachineData("on", "false", "false"),
+                    stateMachineData("unreliable", "true", "true"),
+                    stateMachineData("unreliable", "true", "false")))
             .sometimes(RatisSettings.SNAPSHOT_FILES.name(), "several", "several", "no-digest")
             .sometimes(RatisSettings.BOOTSTRAP.name(), "per-node", "common")
             .sometimes(RatisSettings.APPEND.name(), "composed")
@@ -76,4 +66,15 @@ final class RatisVariations {
             .sometimes("raft.grpc.server.leader.outstanding.appends.max", "1", "2");
 
     private RatisVariations() {}
+
+    /** Unless the state machine caches its data, Ratis does, and rarely reads it. */
+    private static Map<String, String> stateMachineData(String kind, String caching, String sync) {
+        return Map.of(
+                LibraryUsage.DATA.name(),
+                kind,
+                "raft.server.log.statemachine.data.caching.enabled",
+                caching,
+                "raft.server.log.statemachine.data.sync",
+                sync);
+    }
 }

@@ -180,7 +180,7 @@ final class VariedStore extends ReplicatedStore {
     public CompletableFuture<ByteString> read(LogEntryProto entry) {
         boolean fails = data == LibraryUsage.Data.UNRELIABLE
                 && failedReads.size() < MAX_FAULTS
-                && oneIn(4, "read", entry.getIndex())
+                && oneIn(2, "read", entry.getIndex())
                 && failedReads.add(entry.getIndex());
         return fails
                 ? CompletableFuture.failedFuture(new IOException(READ_FAILURE))
