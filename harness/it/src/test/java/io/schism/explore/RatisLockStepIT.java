@@ -120,6 +120,8 @@ class RatisLockStepIT {
     @ValueSource(
             strings = {
                 "snapshot-files=several",
+                "raft.server.log.appender.install.snapshot.enabled=false --set bootstrap=per-node",
+                "appender=blocking",
                 "state-machine-data=on"
             })
     void aNewMemberRecoversFromItsSnapshotOnEveryKindOfStateMachine(String setting) throws IOException {

@@ -107,6 +107,7 @@ final class RatisSettings {
             LibraryUsage.REJECTIONS,
             LibraryUsage.RECONFIGURE,
             LibraryUsage.REPLICATION,
+            LibraryUsage.APPENDER,
             NATIVE);
 
     private RatisSettings() {}

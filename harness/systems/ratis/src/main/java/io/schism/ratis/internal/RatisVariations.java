@@ -4,6 +4,7 @@ import io.schism.api.system.SettingSpace;
 import io.schism.ratis.internal.node.LibraryUsage;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 
 /** The settings of Ratis that vary with the seed. None of them may affect correctness. */
 final class RatisVariations {
@@ -42,13 +43,20 @@ final class RatisVariations {
                     stateMachineData("unreliable", "true", "true"),
                     stateMachineData("unreliable", "true", "false")))
             .sometimes(RatisSettings.SNAPSHOT_FILES.name(), "several", "several", "no-digest")
-            .sometimes(RatisSettings.BOOTSTRAP.name(), "per-node", "common")
+            .sometimes(LibraryUsage.APPENDER.name(), "blocking", "grpc")
+            // A new member fetches a snapshot only if it starts without one.
+            .sometimes(Stream.of("true", "false", "false")
+                    .map(sendsSnapshots -> Map.of(
+                            RatisSettings.BOOTSTRAP.name(),
+                            "per-node",
+                            "raft.server.log.appender.install.snapshot.enabled",
+                            sendsSnapshots))
+                    .toList())
             .sometimes(RatisSettings.APPEND.name(), "composed")
             .sometimes("raft.server.read.read-index.type", "APPLIED_INDEX", "APPLIED_INDEX", "REPLIED_INDEX")
             .sometimes("raft.server.write.element-limit", "2")
             .sometimes("raft.server.staging.catchup.gap", "1")
             .sometimes("raft.server.log.appender.buffer.element-limit", "1", "2")
-            .sometimes("raft.server.log.appender.install.snapshot.enabled", "false")
             .sometimes("raft.server.log.appender.snapshot.chunk.size.max", "2KB")
             .sometimes("raft.server.log.async-flush.enabled", "true", "false", "false")
             .sometimes("raft.server.log.force.sync.num", "1")

@@ -21,6 +21,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.apache.ratis.conf.RaftProperties;
 import org.apache.ratis.metrics.MetricRegistries;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
+import org.apache.ratis.proto.RaftProtos.InstallSnapshotReplyProto;
+import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
 import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
 import org.apache.ratis.proto.RaftProtos.ReplicationLevel;
 import org.apache.ratis.proto.RaftProtos.RoleInfoProto;
@@ -29,6 +33,11 @@ import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.RaftServerConfigKeys;
+import org.apache.ratis.server.RaftServerRpc;
+import org.apache.ratis.server.ServerFactory;
+import org.apache.ratis.server.leader.FollowerInfo;
+import org.apache.ratis.server.leader.LeaderState;
+import org.apache.ratis.server.leader.LogAppender;
 import org.apache.ratis.server.storage.RaftStorage;
 import org.apache.ratis.statemachine.StateMachine;
 import org.apache.ratis.thirdparty.io.grpc.ManagedChannel;
@@ -60,6 +69,7 @@ public final class EmbeddedRatis implements EmbeddedNode {
 
     private Context context;
     private SteppedGrpc grpc;
+    private BlockingRpc blocking;
     private VariedStore stateMachine;
     private AdminClient admin;
     private volatile boolean shuttingDown;
@@ -85,6 +95,35 @@ public final class EmbeddedRatis implements EmbeddedNode {
     @Intercepts
     public static ManagedChannel build(ManagedChannelBuilder<?> builder, EmbeddedRatis node) {
         return node.grpc.new PeerChannel();
+    }
+
+    /** Returns the selected log appender. Only that of gRPC can send snapshot notifications. */
+    @Intercepts
+    public static LogAppender newLogAppender(
+            ServerFactory factory,
+            RaftServer.Division leader,
+            LeaderState state,
+            FollowerInfo follower,
+            EmbeddedRatis node) {
+        boolean blocks = LibraryUsage.get(LibraryUsage.APPENDER, node.context) == LibraryUsage.Appender.BLOCKING
+                && RaftServerConfigKeys.Log.Appender.installSnapshotEnabled(node.server.getProperties());
+        return blocks
+                ? LogAppender.newLogAppenderDefault(leader, state, follower)
+                : factory.newLogAppender(leader, state, follower);
+    }
+
+    /** Makes a blocking call, which Ratis' gRPC transport lacks. */
+    @Intercepts
+    public static AppendEntriesReplyProto appendEntries(
+            RaftServerRpc rpc, AppendEntriesRequestProto request, EmbeddedRatis node) throws IOException {
+        return (AppendEntriesReplyProto) node.blocking.call(request.getServerRequest(), request);
+    }
+
+    /** Like {@link #appendEntries}, for a snapshot chunk. */
+    @Intercepts
+    public static InstallSnapshotReplyProto installSnapshot(
+            RaftServerRpc rpc, InstallSnapshotRequestProto request, EmbeddedRatis node) throws IOException {
+        return (InstallSnapshotReplyProto) node.blocking.call(request.getServerRequest(), request);
     }
 
     /** Ends a server that has closed its group, because it is not in its own configuration or in that of the leader. */
@@ -113,6 +152,7 @@ public final class EmbeddedRatis implements EmbeddedNode {
                 context,
                 new RatisDecoder(options.commonBootstrap()),
                 options.heartbeat().multipliedBy(2));
+        blocking = new BlockingRpc(context, new RatisDecoder(options.commonBootstrap()), options.heartbeat());
         stateMachine = new VariedStore(options, context);
         server = RaftServer.newBuilder()
                 .setServerId(RaftPeerId.valueOf(options.name()))
@@ -171,8 +211,10 @@ public final class EmbeddedRatis implements EmbeddedNode {
         exitIfClosed();
         RatisDecoder.configured(0, context.name(), local.members())
                 .ifPresent(report -> context.configured(report.applied(), report.voters(), report.oldVoters()));
-        if (message instanceof Call fetch) {
+        if (message instanceof Call fetch && fetch.raft().isEmpty()) {
             stateMachine.serve(from, fetch);
+        } else if (message instanceof Call call) {
+            blocking.serve(server, from, call);
         } else {
             grpc.receive(from, message);
         }

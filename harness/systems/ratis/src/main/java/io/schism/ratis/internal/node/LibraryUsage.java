@@ -31,6 +31,17 @@ public final class LibraryUsage {
     public static final Parameter<Replication> REPLICATION = Parameter.choice(
             "replication", Replication.MAJORITY, "In lock-step, the `ReplicationLevel` that a write waits for.");
 
+    public static final Parameter<Appender> APPENDER = Parameter.choice(
+            "appender",
+            Appender.GRPC,
+            "In lock-step, the log appender: the pipelined one of `grpc`, or the `blocking` one of the Netty transport.");
+
+    /** The values of {@link #APPENDER}. */
+    public enum Appender {
+        GRPC,
+        BLOCKING
+    }
+
     /** The values of {@link #APPLY}. */
     public enum Apply {
         SYNC,
@@ -70,7 +81,7 @@ public final class LibraryUsage {
     public static void requireUsual(Map<String, String> settings) {
         Map<String, String> usual =
                 new TreeMap<>(Map.of(RaftServerConfigKeys.Log.Appender.INSTALL_SNAPSHOT_ENABLED_KEY, "true"));
-        Stream.of(APPLY, DATA, REJECTIONS, RECONFIGURE, REPLICATION)
+        Stream.of(APPLY, DATA, REJECTIONS, RECONFIGURE, REPLICATION, APPENDER)
                 .forEach(setting -> usual.put(setting.name(), setting.defaultValue()));
         usual.forEach((name, value) -> {
             if (!settings.getOrDefault(name, value).equals(value)) {

@@ -112,7 +112,7 @@ final class SteppedGrpc {
         context.send(key.client(), "error", new CallError(key.call(), status, trailers), Optional.empty());
     }
 
-    private static String kindOf(Message request, Optional<RaftMessage> raft) {
+    static String kindOf(Message request, Optional<RaftMessage> raft) {
         if (request instanceof AppendEntriesRequestProto append && append.getEntriesCount() == 0) {
             return "heartbeat";
         } else if (request instanceof InstallSnapshotRequestProto snapshot && snapshot.hasNotification()) {

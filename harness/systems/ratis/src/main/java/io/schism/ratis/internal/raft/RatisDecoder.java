@@ -20,7 +20,9 @@ import java.util.regex.Pattern;
 
 /** Decodes the Raft messages and files of one Ratis cluster. Every log index is one higher than in Ratis' own logs. */
 public final class RatisDecoder implements RaftProtocol.Decoder {
-    private static final String SERVICE = "/ratis.grpc.RaftServerProtocolService/";
+    /** The prefix of the paths of all calls between servers. */
+    public static final String SERVICE = "/ratis.grpc.RaftServerProtocolService/";
+
     private static final Map<String, MessageType> METHODS = Map.of(
             SERVICE + "requestVote",
             MessageType.VOTE,
