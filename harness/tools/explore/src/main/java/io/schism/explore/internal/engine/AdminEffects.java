@@ -8,6 +8,7 @@ import io.schism.explore.internal.engine.SteppedClients.Invocation;
 import io.schism.nemesis.control.Node;
 import io.schism.results.Incident;
 import io.schism.results.RoleChange;
+import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -32,7 +33,10 @@ final class AdminEffects {
      *
      * @param since the time from which the configurations that the node reports are current
      */
-    void check(Node witness, Set<Node> members, long since) {
+    void check(Node witness, Set<Node> members, long since) throws IOException {
+        if (members.isEmpty() && cluster.failures.isEmpty()) {
+            throw new IOException(witness + " serves requests, but members() returned no member");
+        }
         Set<Node> added = new TreeSet<>(cluster.voters);
         Set<Node> voters = new TreeSet<>(cluster.voters);
         for (Invocation call : succeeded) {
