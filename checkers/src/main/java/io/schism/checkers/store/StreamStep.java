@@ -14,6 +14,8 @@ public enum StreamStep {
     READ,
     /** Creates another watch with the same keys and start revision. */
     DUPLICATE,
+    /** Creates several duplicates and waits, so that their backlogs can fill a stream that is not read. */
+    FILL,
     /** Creates a batch of watches on keys that are never written. */
     IDLE,
     /** Creates a watch that must be rejected, because its range is empty. */

@@ -188,6 +188,24 @@
   workaround: ask for the latest revision with 0
   standalone: findings/etcd-negative-revision-in-txn.sh
 
+- id: etcd-stale-empty-txn
+  reason: A transaction without steps compares against the member's local state
+  versions: [3.4, 3.5, 3.6, 3.7]
+  match:
+    - anomaly: stale-read
+      evidence: {steps: 0}
+  workaround: give the transaction a linearizable range as a step
+  standalone: findings/etcd-stale-empty-txn.sh
+
+- id: etcd-early-progress
+  reason: On a busy stream, a progress notification overtakes the confirmation and the backlog of a new watch
+  versions: [3.4, 3.5, 3.6, 3.7]
+  match:
+    - anomaly: wrong-response
+      evidence: {defect: progress-before-confirmation}
+  workaround: apply a progress notification only to the watches that were confirmed before it
+  standalone: findings/etcd-early-progress.sh
+
 - id: etcd-rejected-update-applied
   reason: A rejected member update takes effect on each member at its restart
   versions: [3.7]

@@ -38,14 +38,17 @@ final class StreamScripts {
             int most =
                     switch (step) {
                         case WATCH, READ -> 0;
-                        case PROGRESS -> progress ? 3 : 0;
-                        case DUPLICATE -> 4;
-                        case IDLE, WAIT -> 2;
-                        case EMPTY_RANGE, TAKEN_ID, CANCEL -> 1;
+                        case PROGRESS -> progress ? 2 : 0;
+                        case IDLE, FILL -> 2;
+                        case DUPLICATE, WAIT, EMPTY_RANGE, TAKEN_ID, CANCEL -> 1;
                     };
             for (int i = random.nextInt(most + 1); i > 0; i--) {
                 steps.add(random.nextInt(steps.size() + 1), step);
             }
+        }
+        if (progress && random.nextBoolean()) {
+            // A server answers only once all watches have caught up, which few of the requests above leave time for.
+            steps.addAll(List.of(StreamStep.WAIT, StreamStep.PROGRESS, StreamStep.WAIT));
         }
         return steps;
     }

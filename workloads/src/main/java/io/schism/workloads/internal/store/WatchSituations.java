@@ -63,19 +63,15 @@ final class WatchSituations {
     /** The least number of idle polls, and of reads between them, with which a checker can call a watch stuck. */
     private static final int STUCK_POLLS = 15;
 
-    private static final int SCRIPTS_PER_ROUND = 12;
-
-    /** The keys that scripted watches choose from: many, few and none of them have a backlog. */
-    private static final List<KeyRange> SCRIPTED_KEYS = List.of(
-            new KeyRange("burst", "l"),
-            new KeyRange("burst", "l"),
-            KeyRange.prefix("k0"),
-            KeyRange.prefix("quiet"),
-            KeyRange.prefix("quiet"));
-
     private static final String BURST_PREFIX = "burst";
 
     private static final WatchOptions QUIET = new WatchOptions(KeyRange.prefix("quiet"), false, 0);
+
+    private static final int SCRIPTS_PER_ROUND = 20;
+
+    /** The keys that scripted watches choose from: the last have no backlog. */
+    private static final List<KeyRange> SCRIPTED_KEYS =
+            List.of(new KeyRange(BURST_PREFIX, "l"), KeyRange.prefix(BURST_PREFIX), QUIET.keys());
 
     private final WorkloadOptions options;
     private final int node;
@@ -225,8 +221,7 @@ final class WatchSituations {
     /** Starts a watch far behind, writes when it has gone idle, and lets both watches deliver that write. */
     private Generator lag(State state, long current, int times) {
         if (times == 0) {
-            return scripts(
-                    state, (int) Math.min(6, Duration.ofNanos(budgetNanos).toSeconds() / 2));
+            return beginScripts(state);
         }
         long from = Math.max(compacted + 1, state.written - MAX_BACKLOG);
         return drain(
@@ -249,9 +244,19 @@ final class WatchSituations {
                                                 : Generators.nothing()))));
     }
 
+    /** Ends the backlog with an event that is large enough to fill a stream. */
+    private Generator beginScripts(State state) {
+        int rounds = (int) Duration.ofNanos(budgetNanos).toSeconds() / 3;
+        if (rounds == 0 || !StreamScripts.supported(options)) {
+            return Generators.nothing();
+        }
+        Put last = new Put(BURST_PREFIX, options.extras().contains(Feature.LARGE_VALUES) ? "last*120000" : "last");
+        return Step.send(thread(2), last, put -> scripts(put.revision(), put.ok() ? rounds : 0));
+    }
+
     /** Opens a round of scripted watches at once. Each replaces the watch of the previous round on its thread. */
-    private Generator scripts(State state, int rounds) {
-        if (rounds == 0 || compacted >= state.written || !StreamScripts.supported(options)) {
+    private Generator scripts(long written, int rounds) {
+        if (rounds == 0) {
             return Generators.nothing();
         }
         RandomGenerator random = new SplittableRandom(options.seed() + rounds);
@@ -259,12 +264,12 @@ final class WatchSituations {
                 || options.timeLimit().compareTo(FollowUp.KNOWN_BUGS_FROM) > 0;
         List<Request> polls = new ArrayList<>();
         for (int i = 1; i < Math.min(writers(), 1 + SCRIPTS_PER_ROUND); i++) {
-            long from = Math.max(compacted + 1, state.written - random.nextInt(BACKLOG / 2));
+            long from = Math.max(compacted + 1, written - ScaleParameters.logUniform(BACKLOG / 2, random));
             WatchOptions watched = new WatchOptions(
                     SCRIPTED_KEYS.get(random.nextInt(SCRIPTED_KEYS.size())), StreamScripts.draw(random, early));
-            polls.add(new Request(thread(2 + i), new Changes(from, false, state.written, node, watched)));
+            polls.add(new Request(thread(2 + i), new Changes(from, false, written, node, watched)));
         }
-        return pollAll(polls, Idle.NONE, () -> scripts(state, rounds - 1));
+        return pollAll(polls, Idle.NONE, () -> scripts(written, rounds - 1));
     }
 
     /** Polls watches until each has arrived or failed. Ends the script if some have been idle long enough to be stuck. */

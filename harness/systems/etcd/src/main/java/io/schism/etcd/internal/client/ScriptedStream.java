@@ -20,7 +20,7 @@ final class ScriptedStream implements WatchSource {
     private static final int IDLE_BATCH = 24;
 
     /** Longer than the interval at which etcd catches watches up. */
-    private static final Duration WAIT = Duration.ofMillis(130);
+    private static final Duration WAIT = Duration.ofMillis(150);
 
     private static final WatchCreateRequest IDLE =
             WatchCreateRequest.newBuilder().setKey(Bytes.of("idle")).build();
@@ -36,6 +36,7 @@ final class ScriptedStream implements WatchSource {
         // Periodic notifications would cover for progress requests that the member ignores.
         WatchCreateRequest silent = watch.toBuilder().setProgressNotify(false).build();
         try {
+            var unused = EtcdMembers.status(channel); // connects, so that no step waits in the client
             script.forEach(step -> perform(step, silent));
         } catch (RuntimeException e) {
             close();
@@ -51,6 +52,9 @@ final class ScriptedStream implements WatchSource {
                 stream.awaitConfirmation(channel.timeout());
             }
             case DUPLICATE -> stream.create(watch, ++lastId);
+            case FILL ->
+                List.of(StreamStep.DUPLICATE, StreamStep.DUPLICATE, StreamStep.WAIT)
+                        .forEach(part -> perform(part, watch));
             case IDLE -> {
                 for (int i = 0; i < IDLE_BATCH; i++) {
                     stream.create(IDLE, ++lastId);

@@ -49,7 +49,10 @@ final class SlowWatch implements WatchSource {
         }
     }
 
-    /** Returns the idle watch whose watch_id is reused. Its prev_kv differs, and must not carry over. */
+    /**
+     * Returns the idle watch whose watch_id is reused. Its prev_kv differs, and must not carry over. It is
+     * idle because etcd would pass its events on; see {@code docs/found/etcd-reused-watch-id.md}.
+     */
     private static WatchCreateRequest predecessor(WatchCreateRequest watch) {
         return WatchCreateRequest.newBuilder()
                 .setKey(Bytes.of("idle"))
