@@ -39,4 +39,9 @@ public interface ClusterView {
 
     /** What runs beside the nodes, such as a database. The process and network controls accept these names too. */
     record Services(List<Node> names) {}
+
+    /** Returns whether the system claims to recover from writes that a power failure has torn. */
+    default boolean repairsTornWrites() {
+        return false;
+    }
 }

@@ -56,6 +56,17 @@ public interface DiskControl {
     Loss loseUnsynced(Node node, double undoneShare);
 
     /**
+     * Makes the first sectors of the unsynced part of each file of a dead node durable, so that {@link #loseUnsynced}
+     * leaves torn writes. Does nothing by default.
+     *
+     * @param share where to cut each file's unsynced part, from 0 for its start to 1 for its end
+     * @return the number of files that were torn
+     */
+    default int tear(Node node, double share) {
+        return 0;
+    }
+
+    /**
      * What a node lost in a power failure.
      *
      * @param files the number of unsynced bytes by path, relative to the data directory

@@ -12,6 +12,7 @@ import io.schism.nemesis.control.DiskControl.ActiveDiskImpairment;
 import io.schism.nemesis.control.DiskControl.Loss;
 import io.schism.nemesis.control.DiskImpairment.SlowSync;
 import io.schism.nemesis.control.Node;
+import io.schism.nemesis.family.Controls;
 import io.schism.nemesis.family.FaultFamily;
 import io.schism.nemesis.family.FaultVariant;
 import io.schism.nemesis.family.PerNode;
@@ -25,6 +26,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.OptionalDouble;
 import java.util.Random;
 import java.util.stream.Collectors;
 
@@ -41,7 +43,13 @@ import java.util.stream.Collectors;
  * The fault is verified once unsynced writes were discarded on every target, even if that was 0 bytes. The verification
  * also records when fsync was blocked.
  */
-record PowerFailure(List<Node> nodes, Duration stall, double undoneShare, DiskControl disks, SharedProcesses processes)
+record PowerFailure(
+        List<Node> nodes,
+        Duration stall,
+        double undoneShare,
+        OptionalDouble tornAt,
+        DiskControl disks,
+        SharedProcesses processes)
         implements Fault {
     private static final Parameter<Duration> STALL =
             Parameter.duration("stall", "300ms", "how long fsync is blocked before the nodes are killed");
@@ -51,6 +59,13 @@ record PowerFailure(List<Node> nodes, Duration stall, double undoneShare, DiskCo
             "how many of the latest unsynced renames and removals are undone",
             List.of(Undo.values()),
             undo -> undo.name().toLowerCase(Locale.ROOT));
+
+    private static final Parameter<Tear> TEAR = Parameter.choice(
+            "tear",
+            "auto",
+            "whether the first sectors of each file's unsynced writes survive; `auto` is half of the time if the system repairs torn writes",
+            List.of(Tear.values()),
+            tear -> tear.name().toLowerCase(Locale.ROOT));
 
     /** An fsync delay long enough to block fsync until all targets have been killed. */
     private static final Duration BLOCKING_DELAY = Duration.ofMinutes(1);
@@ -69,6 +84,17 @@ record PowerFailure(List<Node> nodes, Duration stall, double undoneShare, DiskCo
         }
     }
 
+    private enum Tear {
+        AUTO,
+        ON,
+        OFF;
+
+        OptionalDouble share(Controls controls, Random random) {
+            boolean tears = this == AUTO ? controls.cluster().repairsTornWrites() && random.nextBoolean() : this == ON;
+            return tears ? OptionalDouble.of(random.nextDouble()) : OptionalDouble.empty();
+        }
+    }
+
     static FaultFamily family() {
         return new FaultFamily(
                 "power",
@@ -76,11 +102,12 @@ record PowerFailure(List<Node> nodes, Duration stall, double undoneShare, DiskCo
                 FaultVariant.of("Cuts the power of %s; unsynced writes are lost.")
                         .verifiedBy("the number of unsynced bytes discarded on each node, which may be 0")
                         .needs(Control.DISKS, DiskControl::lossUnsupportedReason)
-                        .parameters(STALL, UNDO)
+                        .parameters(STALL, UNDO, TEAR)
                         .forEachTarget((planned, nodes, controls, random) -> new PowerFailure(
                                 nodes,
                                 planned.get(STALL),
                                 planned.get(UNDO).share(random),
+                                planned.get(TEAR).share(controls, random),
                                 controls.get(Control.DISKS),
                                 controls.processes())));
     }
@@ -104,14 +131,20 @@ record PowerFailure(List<Node> nodes, Duration stall, double undoneShare, DiskCo
             waitWithFsyncBlocked();
             PerNode<Hold> killHolds = PerNode.of(nodes, processes::kill);
             Map<Node, Loss> lost = new LinkedHashMap<>();
+            int torn;
             try {
+                torn = tornAt.isEmpty()
+                        ? 0
+                        : nodes.stream()
+                                .mapToInt(node -> disks.tear(node, tornAt.getAsDouble()))
+                                .sum();
                 nodes.forEach(node -> lost.put(node, disks.loseUnsynced(node, undoneShare)));
             } catch (FaultException e) {
                 FaultException.rollBack(e, () -> Uninterrupted.run(killHolds::close));
                 throw e;
             }
             // The finally block below unblocks fsync. Healing closes "stalled" again, in case that attempt failed.
-            return ActiveFault.of(() -> verify(lost, since), () -> {
+            return ActiveFault.of(() -> verify(lost, torn, since), () -> {
                 stalled.close();
                 killHolds.close();
             });
@@ -127,7 +160,7 @@ record PowerFailure(List<Node> nodes, Duration stall, double undoneShare, DiskCo
         }
     }
 
-    private Verification verify(Map<Node, Loss> lost, long stalledSince) {
+    private Verification verify(Map<Node, Loss> lost, int torn, long stalledSince) {
         Map<String, Object> measurements = new LinkedHashMap<>();
         Map<String, List<String>> lostFiles = new LinkedHashMap<>();
         Map<String, List<String>> undone = new LinkedHashMap<>();
@@ -150,7 +183,7 @@ record PowerFailure(List<Node> nodes, Duration stall, double undoneShare, DiskCo
                 .collect(Collectors.joining());
         return new Verification(
                 lost.size() == nodes.size(),
-                "unsynced bytes lost: " + summary + files,
+                "unsynced bytes lost: " + summary + files + (torn == 0 ? "" : "; torn files: " + torn),
                 Collections.unmodifiableMap(measurements));
     }
 }

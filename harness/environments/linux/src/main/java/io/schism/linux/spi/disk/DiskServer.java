@@ -195,6 +195,7 @@ public final class DiskServer {
                             volume.writeBackPages(Integer.parseInt(fields.get(2)));
                             yield 0;
                         }
+                        case "tear" -> String.valueOf(volume.tear(Double.parseDouble(fields.get(2))));
                         case "lose" -> encode(volume.loseUnsynced(Double.parseDouble(fields.get(2))));
                         default -> throw new IllegalArgumentException("unknown command: " + fields.get(0));
                     };

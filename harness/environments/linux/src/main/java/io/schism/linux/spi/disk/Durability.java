@@ -5,6 +5,7 @@ import java.io.RandomAccessFile;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Path;
+import java.util.Arrays;
 import java.util.BitSet;
 import java.util.HashMap;
 import java.util.Map;
@@ -16,6 +17,7 @@ import java.util.concurrent.atomic.AtomicLong;
  */
 final class Durability {
     static final int PAGE = 4096;
+    private static final int SECTOR = 512;
     private static final byte[] HOLE = new byte[0];
     private static final AtomicLong IDS = new AtomicLong();
 
@@ -28,6 +30,14 @@ final class Durability {
     private long durableSize;
     private long size;
     private long unsynced;
+
+    /** The span of the unsynced writes, if there are any. */
+    private long dirtyFrom;
+
+    private long dirtyTo;
+
+    /** Whether the file has shrunk since it was last synced. Later writes cannot reach the disk before that does. */
+    private boolean shrunk;
     /** Whether the file had unsynced changes at the last call of {@link #writeBack}. */
     private boolean dirtyAtLastWriteBack;
 
@@ -96,6 +106,8 @@ final class Durability {
         metadataDirty |= at > size || blocks.nextClearBit(page(offset)) < end;
         blocks.set(page(offset), end);
         size = Math.max(size, at);
+        dirtyFrom = unsynced == 0 ? offset : Math.min(dirtyFrom, offset);
+        dirtyTo = unsynced == 0 ? at : Math.max(dirtyTo, at);
         unsynced += length;
         return length;
     }
@@ -114,6 +126,7 @@ final class Durability {
             saveDurablePage(file, page);
         }
         file.truncate(newSize);
+        shrunk |= newSize < size;
         size = newSize;
         blocks.clear(pages(newSize), Math.max(pages(newSize), blocks.length()));
     }
@@ -121,6 +134,7 @@ final class Durability {
     /** Makes everything written so far durable. */
     synchronized void markDurable() {
         metadataDirty = false;
+        shrunk = false;
         durablePages.clear();
         durableSize = size;
         unsynced = 0;
@@ -146,6 +160,30 @@ final class Durability {
             durablePages.remove(page);
             durableSize = Math.max(durableSize, Math.min(size, (page + 1L) * PAGE));
         }
+    }
+
+    /** Makes the unsynced writes durable up to a sector boundary within them, and returns whether there is one. */
+    synchronized boolean tear(Path path, double share) throws IOException {
+        long first = dirtyFrom / SECTOR + 1;
+        long last = (dirtyTo - 1) / SECTOR;
+        if (unsynced == 0 || shrunk || first > last) {
+            return false;
+        }
+        long cut = (first + Math.round(share * (last - first))) * SECTOR;
+        durableSize = Math.max(durableSize, cut);
+        durablePages.keySet().removeIf(page -> page < page(cut));
+        byte[] old = durablePages.get(page(cut));
+        if (old != null) {
+            long start = (long) page(cut) * PAGE;
+            byte[] torn = Arrays.copyOf(old, (int) Math.min(PAGE, durableSize - start));
+            try (RandomAccessFile file = new RandomAccessFile(path.toFile(), "r")) {
+                file.seek(start);
+                file.readFully(torn, 0, (int) (cut - start));
+            }
+            durablePages.put(page(cut), torn);
+        }
+        unsynced = Math.min(unsynced, dirtyTo - cut);
+        return true;
     }
 
     /** Rolls the file back to its durable state and returns the number of unsynced bytes lost. */

@@ -228,6 +228,11 @@ public final class NodeDisks implements DiskControl, AutoCloseable {
         execute("pages " + node + " " + count);
     }
 
+    @Override
+    public int tear(Node node, double share) {
+        return Integer.parseInt(server().execute("tear " + node + " " + share));
+    }
+
     /** See {@link Tappable#journal}. */
     public Tappable.Journal journal(Pattern paths) throws IOException {
         if (lossUnsupportedReason().isPresent()) {

@@ -139,6 +139,23 @@ final class Volume {
         }
     }
 
+    /** See {@link io.schism.nemesis.control.DiskControl#tear}. */
+    int tear(double share) throws IOException {
+        volumeLock.writeLock().lock();
+        try (Stream<Path> files = Files.walk(root)) {
+            int torn = 0;
+            for (Path file : (Iterable<Path>) files::iterator) {
+                if (Files.isRegularFile(file, LinkOption.NOFOLLOW_LINKS)
+                        && journal.durability(file).tear(file, share)) {
+                    torn++;
+                }
+            }
+            return torn;
+        } finally {
+            volumeLock.writeLock().unlock();
+        }
+    }
+
     /** Opens an existing file and returns its handle. */
     long open(String path, boolean writes, boolean synchronous, Caller caller) throws IOException {
         if (writes) {

@@ -61,6 +61,23 @@ final class VolumeTest {
         assertThat(root.resolve("log")).hasContent("durable");
     }
 
+    @ParameterizedTest
+    @CsvSource({"100, 0, 512", "100, 1, 4608", "8000, 0, 512", "8000, 1, 4608", "8000, 0.9, 4096"})
+    void tearsUnsyncedWritesAtASector(int durableSize, double share, int cut) throws IOException {
+        long file = volume.create("/log", 0600, false, ALIVE);
+        write(file, "o".repeat(durableSize), 0);
+        volume.sync(file, true, Operation.SYNC, ALIVE);
+        assertThat(volume.tear(share)).isZero();
+        write(file, "n".repeat(4_900), 100);
+
+        assertThat(volume.tear(share)).isOne();
+
+        assertThat(volume.loseUnsynced(0).bytes()).isEqualTo(5_000 - cut);
+        assertThat(root.resolve("log"))
+                .usingCharset(StandardCharsets.UTF_8)
+                .hasContent("o".repeat(100) + "n".repeat(cut - 100) + "o".repeat(Math.max(0, durableSize - cut)));
+    }
+
     @Test
     void leavesAFileThatWasNeverSyncedEmpty() throws IOException {
         write(volume.create("/new", 0600, false, ALIVE), "gone", 0);
