@@ -27,6 +27,7 @@ import io.schism.etcd.internal.external.ExternalEtcd;
 import io.schism.etcd.internal.release.EtcdRelease;
 import io.schism.etcd.internal.release.EtcdReleases;
 import io.schism.etcd.internal.release.EtcdVersion;
+import io.schism.etcd.internal.settings.EtcdFlags;
 import io.schism.etcd.internal.settings.EtcdSettings;
 import io.schism.nemesis.plan.Parameter;
 import io.schism.results.Cause;
@@ -131,11 +132,19 @@ public final class EtcdProvider
 
     /**
      * Enables etcd's corruption checks in every run, and authentication in three runs of four, so that most runs also
-     * test the permission checks.
+     * test the permission checks. Varies the flags that etcd documents as tuning.
      */
     @Override
     public SettingSpace realTimeSettings(Map<String, String> explicit) {
-        SettingSpace space = SettingSpace.EMPTY.always(EtcdSettings.CORRUPT_CHECK.name(), "10s");
+        SettingSpace space = EtcdFlags.withStorageVariants(SettingSpace.EMPTY)
+                .always(EtcdSettings.CORRUPT_CHECK.name(), "10s")
+                .sometimes("etcd.backend-batch-interval", "10ms", "500ms")
+                .sometimes("etcd.bootstrap-defrag-threshold-megabytes", "1")
+                .sometimes("etcd.compaction-batch-limit", "100")
+                .sometimes("etcd.initial-election-tick-advance", "false")
+                .sometimes("etcd.max-wals", "1")
+                .sometimes("etcd.FastLeaseKeepAlive", "false")
+                .sometimes("etcd.LeaseCheckpoint", "true");
         return EtcdSettings.allowsAuth(explicit)
                 ? space.always(EtcdSettings.AUTH.name(), "on", "on", "on", "off")
                 : space;

@@ -36,6 +36,7 @@ final class SteppedEtcd implements LockStep.Servers {
                     EtcdSettings.UNSAFE_NO_FSYNC,
                     EtcdSettings.KNOWN_BUGS,
                     EtcdSettings.FEATURE_GATES,
+                    EtcdSettings.NATIVE,
                     EtcdSettings.FLAG)
             .map(Parameter::name)
             .collect(Collectors.toUnmodifiableSet());
@@ -59,7 +60,7 @@ final class SteppedEtcd implements LockStep.Servers {
 
     /** Returns the shortest election timeout that etcd allows, with and without pre-vote and frequent snapshots. */
     static SettingSpace variants() {
-        return SettingSpace.EMPTY
+        return EtcdFlags.withStorageVariants(SettingSpace.EMPTY)
                 .always(EtcdSettings.ELECTION_TIMEOUT.name(), "500ms")
                 .always(EtcdSettings.PRE_VOTE.name(), "on", "off")
                 .always(List.of(

@@ -58,9 +58,12 @@ public final class EtcdRetuning implements SettingsControl {
         }
     }
 
-    /** Declares a flag or a gate with etcd's default and another value, unless the user has set it. */
+    /** Declares a flag or a gate with etcd's default and another value, unless the run has set it. */
     private void vary(String name, String... values) {
-        if (!(settings.get(EtcdSettings.FLAG) + settings.get(EtcdSettings.FEATURE_GATES)).contains(name)) {
+        if (!(settings.get(EtcdSettings.FLAG)
+                        + settings.get(EtcdSettings.FEATURE_GATES)
+                        + settings.matching(EtcdSettings.NATIVE).keySet())
+                .contains(name)) {
             variable.put(name, List.of(values));
         }
     }

@@ -6,7 +6,6 @@ import io.etcd.jetcd.api.MemberRemoveRequest;
 import io.schism.api.spi.admin.MemberData;
 import io.schism.checkers.spi.Formats;
 import io.schism.etcd.internal.client.EtcdMembers;
-import io.schism.etcd.internal.settings.EtcdSettings;
 import io.schism.grpc.spi.PinnedChannel;
 import io.schism.nemesis.ActiveFault;
 import io.schism.nemesis.Fault;
@@ -75,7 +74,7 @@ final class UnsafeChanges implements Fault {
     }
 
     private static Optional<String> unsupportedReason(EtcdOperator operator) {
-        if (operator.settings().get(EtcdSettings.FLAG).contains("strict-reconfig-check=false")) {
+        if (operator.settings().all().toString().contains("strict-reconfig-check=false")) {
             return Optional.of("etcd accepts every change with --strict-reconfig-check=false; remove that flag");
         }
         return operator.environment().nodes().size() % 2 == 0

@@ -1,6 +1,7 @@
 package io.schism.etcd.internal.settings;
 
 import io.schism.api.environment.NodeConfig;
+import io.schism.api.system.SettingSpace;
 import io.schism.api.system.Settings;
 import io.schism.etcd.internal.release.EtcdVersion;
 import io.schism.etcd.internal.settings.EtcdSettings.Tls;
@@ -12,6 +13,7 @@ import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Builds a member's command line, and handles the differences in flags between etcd versions. */
 public final class EtcdFlags {
@@ -46,6 +48,10 @@ public final class EtcdFlags {
             "warning-apply-duration",
             "warning-unary-request-duration",
             "watch-progress-notify-interval");
+
+    /** Those of the flags and gates that the seed varies which 3.4 lacks. */
+    private static final Set<String> SINCE_3_5 = Set.of(
+            "backend-bbolt-freelist-type", "bootstrap-defrag-threshold-megabytes", "TxnModeWriteWithSharedBuffer");
 
     private EtcdFlags() {}
 
@@ -107,6 +113,9 @@ public final class EtcdFlags {
                 flags.add(translate(version, "--compact-hash-check-time=" + checkMillis + "ms"));
             }
         }
+        settings.matching(EtcdSettings.NATIVE)
+                .forEach((name, value) -> nativeFlag(version, name.substring(name.indexOf('.') + 1), value)
+                        .ifPresent(flags::add));
         // The version can change during a run, so pass only the gates that this version supports.
         EtcdFeature.parse(settings.get(EtcdSettings.FEATURE_GATES))
                 .forEach((feature, on) ->
@@ -118,6 +127,28 @@ public final class EtcdFlags {
                     .forEach(flags::add);
         }
         return flags;
+    }
+
+    /** Returns the flag for a native setting, or empty if it is known that this version lacks it. */
+    private static Optional<String> nativeFlag(EtcdVersion version, String name, String value) {
+        if (SINCE_3_5.contains(name) && !version.atLeast(3, 5)) {
+            return Optional.empty();
+        }
+        if (!Character.isUpperCase(name.charAt(0))) {
+            return Optional.of(translate(version, "--" + name + "=" + value));
+        }
+        return Stream.of(EtcdFeature.values())
+                .filter(gate -> gate.toString().equals(name))
+                .findFirst()
+                .map(gate -> gate.flag(version, value))
+                .orElse(Optional.of("--feature-gates=" + name + "=" + value));
+    }
+
+    /** Adds the flags and gates that change how a member stores its data, but none of its guarantees or timers. */
+    public static SettingSpace withStorageVariants(SettingSpace space) {
+        return space.sometimes("etcd.backend-batch-limit", "10", "100")
+                .sometimes("etcd.backend-bbolt-freelist-type", "array")
+                .sometimes("etcd.TxnModeWriteWithSharedBuffer", "false");
     }
 
     /** Translates a flag from any version's spelling to the spelling of the given version. */

@@ -94,6 +94,13 @@ public final class EtcdSettings {
             "",
             "Extra flags for every member: `--set flag=\"--max-wals=3 --snapshot-catchup-entries=10\"`. Flags that were experimental"
                     + " before 3.6 are translated to each version's spelling.");
+    public static final Parameter<String> NATIVE = Parameter.text(
+                    "etcd.*",
+                    "",
+                    "Any flag or feature gate of etcd, such as `etcd.max-wals=3` or `etcd.LeaseCheckpoint=true`. The seed varies some. Use `flag` for paths and other text.")
+            .restrict(
+                    "a number, a duration, true, false, map or array",
+                    value -> value.matches("\\d+[a-z]{0,2}|true|false|map|array"));
     public static final Parameter<Proxy> PROXY = Parameter.choice(
             "proxy",
             Proxy.NONE,
@@ -120,6 +127,7 @@ public final class EtcdSettings {
             FEATURE_GATES,
             VERIFY,
             CORRUPT_CHECK,
+            NATIVE,
             FLAG,
             PROXY,
             PREFIX);
@@ -219,6 +227,12 @@ public final class EtcdSettings {
         if (settings.get(AUTH) && !clientsUseMembers(settings)) {
             throw new IllegalArgumentException(
                     "--set auth=on cannot be combined with --set client or proxy; remove those settings");
+        }
+        for (String name : settings.matching(NATIVE).keySet()) {
+            // A replayed file may set these without asking, so they must not reach the file system.
+            if (name.matches(".*(-dir|-file|-outputs?)")) {
+                throw new IllegalArgumentException("--set " + name + " names a file; use --set flag=--NAME=PATH");
+            }
         }
         var unused = EtcdFeature.parse(settings.get(FEATURE_GATES));
         return settings;

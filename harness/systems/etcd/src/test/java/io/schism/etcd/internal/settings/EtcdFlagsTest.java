@@ -144,4 +144,25 @@ class EtcdFlagsTest {
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageContaining("at least five times the heartbeat (500ms)");
     }
+
+    @Test
+    void passesNativeSettingsInTheSpellingOfEachVersion() {
+        Map<String, String> settings = Map.of(
+                "etcd.compaction-batch-limit",
+                "100",
+                "etcd.LeaseCheckpoint",
+                "true",
+                "etcd.backend-bbolt-freelist-type",
+                "array");
+
+        assertThat(flags("3.7.5", settings))
+                .contains(
+                        "--compaction-batch-limit=100",
+                        "--feature-gates=LeaseCheckpoint=true",
+                        "--backend-bbolt-freelist-type=array");
+        assertThat(flags("3.4.23", settings))
+                .contains("--experimental-compaction-batch-limit=100", "--experimental-enable-lease-checkpoint=true")
+                .noneMatch(flag -> flag.contains("freelist"));
+        assertThatThrownBy(() -> flags("3.7.5", Map.of("etcd.data-dir", "1"))).hasMessageContaining("names a file");
+    }
 }
