@@ -71,6 +71,9 @@ record PlannedRun(
     /** The smallest budget per target that still tests several combinations with {@link #LONG_TIME_LIMIT}. */
     private static final Duration BUDGET_FOR_LONG_RUNS = Duration.ofMinutes(20);
 
+    /** The same for targeted runs, whose scenarios of recovery and administration do not fit into a short run. */
+    private static final Duration BUDGET_FOR_LONG_TARGETED_RUNS = Duration.ofMinutes(4);
+
     private static final double LOWEST_RATE = 50;
     private static final double HIGHEST_RATE = 3000;
     /** The median latency in milliseconds below which the request rate is raised. */
@@ -216,7 +219,8 @@ record PlannedRun(
 
     /** Returns this run with a longer time limit if the budget of its target allows it. The canary is unchanged. */
     PlannedRun lengthenedFor(Duration budget) {
-        return extensible && budget.compareTo(BUDGET_FOR_LONG_RUNS) >= 0
+        Duration needed = faults.contains(Scenarios.ID) ? BUDGET_FOR_LONG_TARGETED_RUNS : BUDGET_FOR_LONG_RUNS;
+        return extensible && budget.compareTo(needed) >= 0
                 ? withTest(test.with(TestKey.TIME_LIMIT, LONG_TIME_LIMIT))
                 : this;
     }

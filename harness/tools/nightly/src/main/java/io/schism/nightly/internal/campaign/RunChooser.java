@@ -121,6 +121,12 @@ final class RunChooser {
                 .orElseThrow();
         int previousRuns = runs.getOrDefault(target.name(), 0L).intValue();
         List<String> general = general(target);
+        if (general.size() == 1
+                && target.allowsTargetedFaults()
+                && (previousRuns == 1 || previousRuns == TARGETED_PERIOD - 1)) {
+            // The first targeted run reaches the most, so it trades places with the second run.
+            previousRuns = TARGETED_PERIOD - previousRuns;
+        }
         if (previousRuns < INITIAL_FAULT_SETS.size() * general.size()) {
             List<String> drawn = new ArrayList<>(INITIAL_FAULT_SETS.get(previousRuns / general.size()));
             drawn.retainAll(target.faults());

@@ -181,8 +181,9 @@ class RunChooserTest {
         assertThat(runs)
                 .filteredOn(run -> run.arguments().contains("--keep-timeouts"))
                 .hasSize(2);
-        assertThat(runs.get(0).lengthenedFor(Duration.ofMinutes(5))).isEqualTo(runs.get(0));
-        assertThat(runs.get(0).lengthenedFor(Duration.ofHours(1)).arguments()).containsSequence("--time-limit", "120s");
+        assertThat(runs.get(0).lengthenedFor(Duration.ofMinutes(3))).isEqualTo(runs.get(0));
+        assertThat(runs.get(0).lengthenedFor(Duration.ofMinutes(5)).arguments())
+                .containsSequence("--time-limit", "120s");
     }
 
     @Test
