@@ -52,6 +52,7 @@ import java.util.Set;
  * <tr><td>{@link DataLayout}</td><td>faults that corrupt log and snapshot files</td></tr>
  * <tr><td>{@link Membership}</td><td>faults that add, remove, replace and wipe members</td></tr>
  * <tr><td>{@link Administration}</td><td>leadership transfer and maintenance faults</td></tr>
+ * <tr><td>{@link AdminRequests}</td><td>restarts after the log entries that no workload writes</td></tr>
  * <tr><td>{@link Snapshots}</td><td>faults that restore a backup</td></tr>
  * <tr><td>{@link Upgrades}</td><td>rolling upgrades and downgrades</td></tr>
  * <tr><td>{@link FaultControls}</td><td>any other control, for the system's own faults</td></tr>

@@ -10,6 +10,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
 /**
@@ -94,6 +95,9 @@ public interface FaultSource {
         default Duration writeOutage() {
             return Duration.ZERO;
         }
+
+        /** Blocks while a replica is behind and applies nothing, so that the next fault does not rescue it. */
+        default void awaitReplicas(BooleanSupplier cancelled) {}
 
         /** Returns the number of requests that have succeeded. */
         long successes();

@@ -77,6 +77,7 @@ final class ScenarioGap {
                 Collections.min(List.of(nemesis.now().plus(CLIENTS_TIMEOUT), deadline(healed, RESTART_TIMEOUT)));
         nemesis.awaitUnlessStopped(() -> nemesis.now().compareTo(latest) > 0 || feedback.successes() >= enough);
         nemesis.awaitUnlessStopped(() -> feedback.wroteSince(healed));
+        feedback.awaitReplicas(nemesis::stopped);
     }
 
     /** Returns the end of a wait, which leaves time for a last short scenario. */

@@ -14,12 +14,15 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 
 /** Tells the fault sources what the run has achieved so far. Thread-safe. */
 public final class CoverageFeedback implements FaultSource.Feedback {
     private final CoverageCheck coverage;
     private final NodeFiles nodes;
     private final Engine clients;
+    private final Consumer<BooleanSupplier> replicas;
     /** When each process invoked its pending write. */
     private final Map<Integer, Long> pendingWrites = new ConcurrentHashMap<>();
     /** The latest time at which a write was invoked that has succeeded. */
@@ -27,7 +30,14 @@ public final class CoverageFeedback implements FaultSource.Feedback {
     /** The latest time at which any write was invoked. */
     private volatile long latestAttempt;
 
-    public CoverageFeedback(EventStream events, CoverageCheck coverage, NodeFiles nodes, Engine clients) {
+    /** Creates the feedback; {@code replicas} implements {@link #awaitReplicas}. */
+    public CoverageFeedback(
+            EventStream events,
+            CoverageCheck coverage,
+            NodeFiles nodes,
+            Engine clients,
+            Consumer<BooleanSupplier> replicas) {
+        this.replicas = replicas;
         this.coverage = coverage;
         this.nodes = nodes;
         this.clients = clients;
@@ -77,5 +87,10 @@ public final class CoverageFeedback implements FaultSource.Feedback {
     @Override
     public boolean nearMissSince(Duration time) {
         return coverage.nearMissSince(time.toNanos());
+    }
+
+    @Override
+    public void awaitReplicas(BooleanSupplier cancelled) {
+        replicas.accept(cancelled);
     }
 }

@@ -7,6 +7,7 @@ import io.schism.api.event.RunEvent.FaultChanged;
 import io.schism.api.spi.tap.Tappable;
 import io.schism.api.system.Administration;
 import io.schism.api.system.ClientContext;
+import io.schism.api.system.DataLayout;
 import io.schism.api.system.Database;
 import io.schism.api.system.ElectionTimeout;
 import io.schism.api.system.FaultControls;
@@ -14,6 +15,7 @@ import io.schism.api.system.Leadership;
 import io.schism.api.system.Membership;
 import io.schism.api.system.Snapshots;
 import io.schism.api.system.Upgrades;
+import io.schism.core.internal.progress.IdleControl;
 import io.schism.core.spi.options.RunConfiguration;
 import io.schism.core.spi.options.RunFacts;
 import io.schism.core.spi.protocol.ProtocolExtension;
@@ -59,6 +61,7 @@ public final class FaultPlanning {
     private final EventStream events;
     private final ReportedLeader reportedLeader = new ReportedLeader();
     private final RequestedCompactions compactions = new RequestedCompactions();
+    private final IdleControl idle = new IdleControl();
     /** The source that the options select. */
     private final FaultSource selected;
     /** That source, and any that runs beside it. */
@@ -140,6 +143,7 @@ public final class FaultPlanning {
     public static Controls controls(RunConfiguration configuration, Environment environment, Database system) {
         MessageControl messages = ProtocolExtension.gate(configuration.protocol(), environment, system);
         return offeredControls(environment, system, messages, new ReportedLeader())
+                .add(IdleControl.class, offered(new IdleControl(), configuration, system))
                 .build();
     }
 
@@ -151,11 +155,21 @@ public final class FaultPlanning {
         }
         reportedLeader.follow(events);
         Controls.Builder controls = offeredControls(environment, system, messages, reportedLeader)
-                .add(NodeReports.class, new StreamedReports(environment, system, events));
+                .add(NodeReports.class, new StreamedReports(environment, system, events))
+                .add(IdleControl.class, offered(idle, configuration, system));
         if (configuration.selectedWorkload().compactsOnRequest(RunFacts.workload(configuration, system))) {
             controls.add(CompactionEvents.Clients.class, compactions.control(environment.nodes(), events));
         }
         return controls.build();
+    }
+
+    private static Optional<IdleControl> offered(IdleControl idle, RunConfiguration configuration, Database system) {
+        return Optional.of(idle).filter(any -> configuration.endpoints().isEmpty() && IdleControl.supports(system));
+    }
+
+    /** Returns the control with which faults pause the clients. */
+    public IdleControl idle() {
+        return idle;
     }
 
     /** Adds what the armed triggers wait for to the conditions that the run's coverage lacks. */
@@ -269,6 +283,11 @@ public final class FaultPlanning {
         @Override
         public Optional<Duration> electionTimeout() {
             return ElectionTimeout.of(system);
+        }
+
+        @Override
+        public boolean repairsTornWrites() {
+            return system instanceof DataLayout layout && layout.repairsTornWrites();
         }
 
         @Override

@@ -119,6 +119,14 @@ public final class ReplicaWatch implements AutoCloseable {
         return stuck;
     }
 
+    /** Publishes a node's state hash at a revision, and its members, beside the regular polls. Thread-safe. */
+    public static void recordState(Node node, Session session, long revision, EventStream events) {
+        NodeWatch watch = new NodeWatch(
+                node, session, events::nanos, observation -> events.publish(new ReplicaObserved(observation)));
+        watch.copy(revision, false);
+        watch.recordMembershipUnless(null);
+    }
+
     /** Returns the nodes that are below a revision and have not advanced between two rounds. */
     static List<Node> stuck(long revision, Map<Node, NodeStatus> before, Map<Node, NodeStatus> after) {
         List<Node> stuck = new ArrayList<>();

@@ -24,7 +24,8 @@ import java.util.Set;
 
 /**
  * Demands progress once all faults are healed. A stall is a failure of the system only if it lasted long, all
- * processes were alive, and the machine had capacity to spare; otherwise the run is unknown. Not thread-safe.
+ * processes were alive, and the machine had capacity to spare; otherwise the run is unknown. Thread-safe, except for
+ * {@link #awaitReady}.
  */
 public final class RecoveryCheck {
     private static final Duration PROBE_TIMEOUT = Duration.ofSeconds(5);
@@ -171,14 +172,40 @@ public final class RecoveryCheck {
         if (stuck.isEmpty()) {
             return reason;
         }
-        boolean minority = 2 * stuck.size() < environment.nodes().size();
-        String symptom = stuck.equals(environment.nodes())
-                ? "no node became ready"
-                : Node.names(stuck) + " did not become ready";
+
         String lastWords = CrashReport.in(log(stuck.get(0), LOG_LINES))
                 .map(report -> " (" + stuck.get(0) + ": " + report.message() + ")")
                 .orElse("");
-        return stalled(stuck, minority ? "node not ready" : "cluster not ready", symptom, problem.waited()) + lastWords;
+        return notReady(stuck, problem.waited()) + lastWords;
+    }
+
+    private String notReady(List<Node> nodes, Duration waited) {
+        boolean minority = 2 * nodes.size() < environment.nodes().size();
+        String symptom = nodes.equals(environment.nodes())
+                ? "no node became ready"
+                : Node.names(nodes) + " did not become ready";
+        return stalled(nodes, minority ? "node not ready" : "cluster not ready", symptom, waited);
+    }
+
+    /** Records that nodes have applied nothing for the {@link #stallLimit}; {@code ready} is whether they serve reads. */
+    public void stuck(List<Node> nodes, boolean ready) {
+        var unused = ready
+                ? stalled(
+                        nodes,
+                        "replica does not catch up",
+                        Node.names(nodes) + " lagged behind and applied nothing",
+                        stallLimit)
+                : notReady(nodes, stallLimit);
+    }
+
+    /** Returns the shortest stall that is a failure. */
+    public Duration stallLimit() {
+        return stallLimit;
+    }
+
+    /** Returns whether any node has exited, or this one may have stopped serving in correct response to a fault. */
+    public boolean mayHaveStopped(Node node) {
+        return supervisor.exemptions.forHalt(node).isPresent() || !supervisor.allAlive();
     }
 
     /**

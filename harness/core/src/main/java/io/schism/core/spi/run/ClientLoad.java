@@ -113,7 +113,10 @@ final class ClientLoad {
 
     /** Runs the main phase until the workload ends or {@code done} holds. */
     void runMainPhase(Engine clients, BooleanSupplier done) {
-        ended(clients.run(workload.pacedGenerator(options), run.events()::behind, done));
+        ended(clients.run(
+                workload.pacedGenerator(options),
+                () -> run.events().behind() || run.planning().idle().clientsPaused(),
+                done));
     }
 
     /** Runs the final phase or, after a violation, only its {@linkplain FinalPhase#finalReads reads}. */

@@ -1,14 +1,21 @@
 package io.schism.core.spi.run;
 
+import io.schism.api.environment.Environment;
+import io.schism.api.event.RunEvent;
+import io.schism.api.system.Database;
 import io.schism.api.system.ElectionTimeout;
 import io.schism.checkers.history.FaultTimeline;
 import io.schism.checkers.spi.Formats;
 import io.schism.checkers.spi.liveness.Outages;
 import io.schism.checkers.spi.liveness.Outages.Requests;
 import io.schism.core.internal.event.EventBus;
+import io.schism.core.internal.progress.IdleControl;
+import io.schism.core.internal.progress.ProgressCheck;
+import io.schism.core.internal.progress.UnansweredWrites;
 import io.schism.core.internal.replica.ReplicaWatch;
 import io.schism.core.internal.supervisor.RecoveryCheck;
 import io.schism.core.internal.supervisor.Supervisor;
+import io.schism.core.spi.engine.Engine;
 import io.schism.core.spi.engine.PhaseEnd;
 import io.schism.core.spi.engine.Recorder;
 import io.schism.core.spi.options.RunConfiguration;
@@ -26,10 +33,11 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Applies the {@link RecoveryCheck} to a run: after healing, all nodes must become ready, every replica must catch up,
- * and both reads and writes must be served. Not thread-safe.
+ * and both reads and writes must be served. Only {@link #awaitAdvance} is thread-safe.
  */
 final class RunRecovery implements RecoveryCheck.Run {
     private static final Duration MIN_STALL = Duration.ofSeconds(30);
@@ -48,8 +56,14 @@ final class RunRecovery implements RecoveryCheck.Run {
     private final RunProgress progress;
     private final Duration stallLimit;
     private final RecoveryCheck check;
-    private final boolean nemesisFinished;
-    private final boolean healedAsPlanned;
+    private final UnansweredWrites unanswered = new UnansweredWrites();
+    private final IdleControl idle;
+    private volatile Optional<ProgressCheck> replicaProgress = Optional.empty();
+
+    /** What the nemesis has done, once it has stopped. */
+    private volatile @Nullable NemesisSummary nemesis;
+
+    private boolean healedAsPlanned;
     private boolean ready;
 
     /** Runs the workload again with new clients. */
@@ -58,21 +72,49 @@ final class RunRecovery implements RecoveryCheck.Run {
         PhaseEnd run(Recorder recorder, BooleanSupplier done);
     }
 
-    RunRecovery(RunContext run, RunRecording recording, Supervisor supervisor, NemesisSummary nemesis) {
+    RunRecovery(RunContext run, RunRecording recording, Supervisor supervisor) {
         this.configuration = run.configuration();
         this.events = run.events();
         this.problems = run.problems();
         this.progress = run.progress();
         this.recording = recording;
-        this.nemesisFinished = nemesis.problems().stream()
-                .map(Problem::kind)
-                .noneMatch(kind -> kind == Problem.Kind.DIED || kind == Problem.Kind.PARTIALLY_INJECTED);
+        this.idle = run.planning().idle();
         Duration elections =
                 ElectionTimeout.of(run.system()).orElse(Duration.ZERO).multipliedBy(MIN_STALL_ELECTIONS);
         this.stallLimit = Collections.max(List.of(MIN_STALL, elections))
                 .plusSeconds(configuration.get(TestKey.PRELOAD) / SNAPSHOT_BYTES_PER_SECOND);
         this.check = new RecoveryCheck(supervisor, stallLimit, this);
-        this.healedAsPlanned = obstacle().isEmpty();
+    }
+
+    /** Starts the checks of progress that run beside the faults, if the system supports them. */
+    void watch(Database system, Environment environment, Engine clients) {
+        if (!configuration.endpoints().isEmpty() || !IdleControl.supports(system)) {
+            return;
+        }
+        ProgressCheck replicas = new ProgressCheck(system, environment, events, check, progress::stopped);
+        replicaProgress = Optional.of(replicas);
+        idle.start(new IdleControl.Run(
+                system, environment, events, replicas, () -> clients.progress().open()));
+        if (system.pinsClients()) {
+            events.subscribeRequired(RunEvent.class, unanswered::accept);
+        }
+    }
+
+    /** Holds up the next fault for a replica that seems stuck, if the run has enough time left to establish that. */
+    void awaitAdvance(BooleanSupplier cancelled) {
+        if (events.nanos() + stallLimit.toNanos() < configuration.timeLimit().toNanos()) {
+            replicaProgress.ifPresent(replicas -> replicas.awaitAdvance(cancelled));
+        }
+    }
+
+    /** Records that the nemesis has stopped, and adds what was found until then to the verdict. */
+    void healed(NemesisSummary summary) {
+        nemesis = summary;
+        healedAsPlanned = obstacle().isEmpty();
+        idle.result().ifPresent(problems::add);
+        if (healedAsPlanned) {
+            unanswered.violations().ifPresent(problems::add);
+        }
     }
 
     /** Waits for all nodes to become ready, and records it in the verdict if they do not. */
@@ -85,17 +127,19 @@ final class RunRecovery implements RecoveryCheck.Run {
             UnsavedWrites unsaved = recording.unsaved;
             unsaved.findViolation(unsaved.relevant(recording.recorder), nodes).ifPresent(problems::add);
         });
+        if (demandsProgress()) {
+            // The final phase may write, which could get a stuck replica going again.
+            replicaProgress.ifPresent(ProgressCheck::awaitCatchUp);
+        }
     }
 
     /** Waits for the replicas to catch up, and has their final states recorded. */
     void awaitReplicas(ReplicaWatch replicas) {
-        List<Node> stuck = replicas.conclude(demandsProgress() ? stallLimit : Duration.ZERO);
-        if (!stuck.isEmpty() && demandsProgress()) {
-            var unused = check.stalled(
-                    stuck,
-                    "replica does not catch up",
-                    Node.names(stuck) + " lagged behind and applied nothing",
-                    stallLimit);
+        boolean demanded = demandsProgress()
+                && replicaProgress.filter(ProgressCheck::hasReported).isEmpty();
+        List<Node> stuck = replicas.conclude(demanded ? stallLimit : Duration.ZERO);
+        if (!stuck.isEmpty() && demanded) {
+            check.stuck(stuck, true);
         }
     }
 
@@ -168,7 +212,13 @@ final class RunRecovery implements RecoveryCheck.Run {
         if (!configuration.endpoints().isEmpty()) {
             return Optional.of("Schism cannot see what else affects a running cluster");
         }
-        if (!nemesisFinished) {
+        NemesisSummary summary = nemesis;
+        if (summary == null) {
+            return Optional.empty(); // the ProgressCheck allows for the faults itself
+        }
+        if (summary.problems().stream()
+                .map(Problem::kind)
+                .anyMatch(kind -> kind == Problem.Kind.DIED || kind == Problem.Kind.PARTIALLY_INJECTED)) {
             return Optional.of("the nemesis failed");
         }
         events.catchUp();

@@ -144,9 +144,15 @@ public final class TestRun {
                         })
                         .decisions());
             }
+            RunRecovery recovery = new RunRecovery(run, recording, supervisor);
+            recovery.watch(run.system(), environment, clients);
             progress().enter(Phase.RUNNING);
             failFast.workloadStarted();
-            run.planning().start(nemesis, new CoverageFeedback(events(), recording.coverage, recording.nodes, clients));
+            run.planning()
+                    .start(
+                            nemesis,
+                            new CoverageFeedback(
+                                    events(), recording.coverage, recording.nodes, clients, recovery::awaitAdvance));
             companion.ifPresent(code -> code.started(cluster().orElseThrow()));
             load.runMainPhase(clients, this::endsEarly);
             companion.map(Companion::await).ifPresent(run.problems()::add);
@@ -158,7 +164,7 @@ public final class TestRun {
             if (broken.getAsBoolean()) {
                 return;
             }
-            RunRecovery recovery = new RunRecovery(run, recording, supervisor, nemesis.summary());
+            recovery.healed(nemesis.summary());
             recovery.awaitReady();
             if (broken.getAsBoolean()) {
                 return;

@@ -83,6 +83,15 @@ class OperatorFaultsIT {
                 .doesNotContain("accepted");
     }
 
+    @Test
+    void passesRestartsAfterAdministrativeRequests() throws IOException {
+        RunOutcome outcome = WholeRun.of(
+                run("3.7", "register", 16, fault(5, "idle", "restart", "").replace("100ms", "8s")));
+
+        assertThat(outcome.result().verdict()).as(outcome.result().reason()).isNotEqualTo(Verdict.INVALID);
+        assertThat(outcome.result().parts()).anyMatch(part -> part.checker().equals("admin-effects"));
+    }
+
     private static void assertDetected(String bug, RunOptions options) {
         RunOutcome outcome =
                 WholeRun.until(options, MAX_RUNS, each -> bugs(each).contains(bug));

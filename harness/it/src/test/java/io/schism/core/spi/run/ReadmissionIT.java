@@ -80,7 +80,9 @@ class ReadmissionIT {
             NemesisSummary noFaults = new NemesisSummary(0, 0, 0, 0, List.of(), List.of(), List.of(), Map.of());
             try (Supervisor supervisor =
                     Supervisor.start(environment, system, controls, recording.incidents, run.events())) {
-                new RunRecovery(run, recording, supervisor, noFaults).awaitReady();
+                RunRecovery recovery = new RunRecovery(run, recording, supervisor);
+                recovery.healed(noFaults);
+                recovery.awaitReady();
                 Readiness.await(environment, system, START_TIMEOUT);
             }
 

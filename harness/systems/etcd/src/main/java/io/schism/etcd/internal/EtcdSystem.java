@@ -12,6 +12,7 @@ import io.schism.api.event.RunEvent;
 import io.schism.api.event.RunExtension;
 import io.schism.api.spi.admin.NodePoll;
 import io.schism.api.spi.admin.OperatorClient;
+import io.schism.api.system.AdminRequests;
 import io.schism.api.system.Administration;
 import io.schism.api.system.CapabilityProbe;
 import io.schism.api.system.ClientContext;
@@ -53,6 +54,7 @@ import io.schism.etcd.internal.external.ExternalEtcd;
 import io.schism.etcd.internal.external.Sandbox;
 import io.schism.etcd.internal.external.SharedHistory;
 import io.schism.etcd.internal.jetcd.ReleasedJetcd;
+import io.schism.etcd.internal.operator.AdminSequence;
 import io.schism.etcd.internal.operator.EtcdOperator;
 import io.schism.etcd.internal.operator.OperatorCheck;
 import io.schism.etcd.internal.raft.EtcdDecoder;
@@ -101,6 +103,7 @@ import java.util.OptionalInt;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.random.RandomGenerator;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -120,6 +123,7 @@ public final class EtcdSystem
                 CapabilityProbe,
                 Membership,
                 Administration,
+                AdminRequests,
                 Snapshots,
                 Upgrades,
                 FaultControls,
@@ -321,13 +325,19 @@ public final class EtcdSystem
 
     @Override
     public boolean raftSkipsSyncs() {
-        return "on".equals(settings.all().get(EtcdSettings.UNSAFE_NO_FSYNC.name()))
-                || settings.get(EtcdSettings.FLAG).matches(".*--unsafe-no-fsync(=true)?( .*)?");
+        return EtcdFlags.ofSettings(newest, settings).stream()
+                .anyMatch(flag -> flag.matches("--unsafe-no-fsync(=true)?"));
     }
 
     @Override
     public Decoder raftDecoder() {
         return new EtcdDecoder();
+    }
+
+    /** etcd drops a torn last record of its WAL, and bbolt switches to new pages only after it has synced them. */
+    @Override
+    public boolean repairsTornWrites() {
+        return !configuredByUser && !raftSkipsSyncs();
     }
 
     @Override
@@ -423,6 +433,14 @@ public final class EtcdSystem
             controls.add(SettingsControl.class, new EtcdRetuning(roster, settings, oldest))
                     .add(EtcdOperator.class, etcdOperator(environment));
         }
+    }
+
+    @Override
+    public Optional<Sequence> adminRequests(Environment environment, RandomGenerator random) {
+        boolean updatesLearner = checkedIssues.contains(EtcdIssue.LEARNER_UPDATE);
+        return configuredByUser
+                ? Optional.empty()
+                : Optional.of(new AdminSequence(etcdOperator(environment), auth, updatesLearner, random));
     }
 
     private EtcdOperator etcdOperator(Environment environment) {

@@ -31,6 +31,9 @@ public final class EtcdErrors {
         if (text.equals("etcdserver: rpc not supported for learner")) {
             return Kind.NOT_LEADER; // rejected before it was proposed; the status code changed in 3.6
         }
+        if (text.endsWith("revision of auth store is old") || text.endsWith("revision in header is old")) {
+            return Kind.UNAVAILABLE; // the token has just become outdated, perhaps between the steps of a lock request
+        }
         if (MISSING_KEY.contains(text)) {
             return Kind.NOT_FOUND;
         }

@@ -39,13 +39,15 @@ record EtcdAlarm(long member, Type type) {
     }
 
     void disarm(PinnedChannel channel) {
-        var unused = channel.call(
-                MaintenanceGrpc.getAlarmMethod(),
-                AlarmRequest.newBuilder()
-                        .setAction(AlarmRequest.AlarmAction.DEACTIVATE)
-                        .setMemberID(member)
-                        .setAlarmValue(type.number)
-                        .build());
+        var unused = channel.call(MaintenanceGrpc.getAlarmMethod(), request(AlarmRequest.AlarmAction.DEACTIVATE));
+    }
+
+    AlarmRequest request(AlarmRequest.AlarmAction action) {
+        return AlarmRequest.newBuilder()
+                .setAction(action)
+                .setMemberID(member)
+                .setAlarmValue(type.number)
+                .build();
     }
 
     @Override

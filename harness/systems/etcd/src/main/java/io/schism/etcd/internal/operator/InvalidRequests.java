@@ -208,7 +208,7 @@ public record InvalidRequests(List<Node> targets, Controls controls, EtcdOperato
         return false;
     }
 
-    /** No request of a run changes a user or a role, so any change is the effect of one of these. */
+    /** No other request changes a user or a role for good, so any change is the effect of one of these. */
     private static List<Invalid> ofAuthentication(MemberView before) {
         Function<MemberView, Optional<String>> changed = view -> Stream.of(before, view)
                 .flatMap(each -> each.only("user", "role").keySet().stream())

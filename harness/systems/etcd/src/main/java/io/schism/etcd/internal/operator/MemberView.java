@@ -71,7 +71,7 @@ public record MemberView(NavigableMap<String, String> items) {
         return "lease " + Long.toHexString(id);
     }
 
-    private static String describe(Permission permission) {
+    static String describe(Permission permission) {
         HexFormat hex = HexFormat.of();
         return permission.getPermType() + " "
                 + hex.formatHex(permission.getKey().toByteArray()) + ".."

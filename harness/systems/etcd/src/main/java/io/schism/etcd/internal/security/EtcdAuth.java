@@ -8,6 +8,7 @@ import io.etcd.jetcd.api.AuthRoleGrantPermissionRequest;
 import io.etcd.jetcd.api.AuthUserAddRequest;
 import io.etcd.jetcd.api.AuthUserGrantRoleRequest;
 import io.etcd.jetcd.api.AuthenticateRequest;
+import io.etcd.jetcd.api.AuthenticateResponse;
 import io.etcd.jetcd.api.ClusterGrpc;
 import io.etcd.jetcd.api.KVGrpc;
 import io.etcd.jetcd.api.MaintenanceGrpc;
@@ -24,6 +25,7 @@ import io.schism.api.environment.EnvironmentException;
 import io.schism.api.spi.admin.OperatorClient;
 import io.schism.etcd.internal.client.EtcdMembers;
 import io.schism.grpc.spi.PinnedChannel;
+import io.schism.nemesis.FaultException;
 import io.schism.nemesis.Polling;
 import io.schism.workloads.client.StoreException;
 import java.net.InetSocketAddress;
@@ -32,9 +34,11 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiFunction;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -119,15 +123,38 @@ public final class EtcdAuth implements ClientInterceptor {
                                 .setRangeEnd(everything))
                         .build());
         call(channel, AuthGrpc.getAuthEnableMethod(), AuthEnableRequest.getDefaultInstance());
+        logIn(login -> Objects.requireNonNull(call(channel, AuthGrpc.getAuthenticateMethod(), login)));
+    }
+
+    /**
+     * Replaces the tokens, which a change of any user or role has made outdated.
+     *
+     * @throws FaultException if no member issues new ones
+     */
+    public void logInAgain(OperatorClient<PinnedChannel> operator) {
+        logIn(login -> Polling.until(
+                        Optional::isPresent,
+                        () -> authenticate(operator, login),
+                        RETRY_INTERVAL,
+                        CALL_TIMEOUT.multipliedBy(3))
+                .orElseThrow(() -> new FaultException("no member issued a token for " + login.getName())));
+    }
+
+    private static Optional<AuthenticateResponse> authenticate(
+            OperatorClient<PinnedChannel> operator, AuthenticateRequest login) {
+        return operator.environment().nodes().stream()
+                .flatMap(node ->
+                        operator.query(node, channel -> channel.call(AuthGrpc.getAuthenticateMethod(), login)).stream())
+                .findFirst();
+    }
+
+    private void logIn(Function<AuthenticateRequest, AuthenticateResponse> authenticate) {
         for (String name : List.of(ROOT, CLIENT)) {
             AuthenticateRequest login = AuthenticateRequest.newBuilder()
                     .setName(name)
                     .setPassword(password)
                     .build();
-            tokens.put(
-                    name,
-                    Objects.requireNonNull(call(channel, AuthGrpc.getAuthenticateMethod(), login))
-                            .getToken());
+            tokens.put(name, authenticate.apply(login).getToken());
         }
     }
 

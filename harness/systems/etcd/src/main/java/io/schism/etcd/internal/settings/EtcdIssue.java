@@ -34,6 +34,8 @@ public enum EtcdIssue {
     OLD_READS("18667", "3.7.0", Feature.HISTORICAL_READS_IN_TRANSACTIONS),
     /** A watch on a future revision receives earlier events when its member catches up from a snapshot. */
     FUTURE_WATCHES("20221", "3.4.38 3.5.22 3.6.2", Feature.FUTURE_WATCHES),
+    /** An update of a learner's peer URLs promotes it. */
+    LEARNER_UPDATE("21736", "3.5.31 3.6.12"),
     /** A {@code keys_only} range omits the leases of the keys. */
     LEASES_OF_KEYS("22209", 7, ""),
     /** Transactions and streams mishandle a negative revision, and streams a sort target without a sort order. */
@@ -93,7 +95,7 @@ public enum EtcdIssue {
     public static List<Guarantee> avoided(String workload, Set<EtcdIssue> checkedIssues) {
         Set<EtcdIssue> reachable =
                 switch (workload) {
-                    case "store" -> EnumSet.allOf(EtcdIssue.class);
+                    case "store" -> EnumSet.complementOf(EnumSet.of(LEARNER_UPDATE));
                     case "kubernetes", "application" -> EnumSet.of(PROGRESS, COMPACTION);
                     case "watch" -> EnumSet.of(PROGRESS);
                     case "lease", "service-discovery" -> EnumSet.of(PROGRESS, LEASES);

@@ -20,8 +20,8 @@ class EtcdIssueTest {
         "3.5.16, 11456 15220 15247 17529 22209",
         "3.5.30, 11456 15220 15247 17529 18089 20221 22209",
         "3.6.1, 11456 15220 15247 17529 18089 22209",
-        "3.7.1, 11456 15220 15247 17529 18089 18667 20221",
-        "3.7.0-rc.0, 11456 15220 15247 17529 18089 20221",
+        "3.7.1, 11456 15220 15247 17529 18089 18667 20221 21736",
+        "3.7.0-rc.0, 11456 15220 15247 17529 18089 20221 21736",
     })
     void checksIssuesThatDoNotAffectVersion(String version, String checkedIssues) {
         assertThat(checkedIssues(version, Set.of())).isEqualTo(checkedIssues);

@@ -1,0 +1,125 @@
+package io.schism.core.internal.progress;
+
+import io.schism.api.event.RunEvent;
+import io.schism.api.event.RunEvent.OperationRecorded;
+import io.schism.api.event.RunEvent.ReplicaObserved;
+import io.schism.checkers.Anomaly;
+import io.schism.checkers.CheckResult;
+import io.schism.checkers.Verdict;
+import io.schism.checkers.ViolationCollector;
+import io.schism.checkers.history.ErrorKind;
+import io.schism.checkers.history.FaultPeriod;
+import io.schism.checkers.history.FaultTimeline;
+import io.schism.checkers.history.Operation;
+import io.schism.checkers.replica.Observation;
+import io.schism.checkers.spi.Formats;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Checks that a stable leader answers every write that it has accepted. A timeout alone shows nothing, because the
+ * machine may be slow. It counts only if the leader kept its term, no fault affected it, and it acknowledged a write
+ * that was sent at least a second later. Followers are exempt, because Raft may drop what they forward. Retains the
+ * terms and the writes that were overtaken. Thread-safe.
+ */
+public final class UnansweredWrites {
+
+    /** The writes that take one request. Others may be loops in the client. */
+    private static final Set<String> WRITES = Set.of("put", "write");
+
+    private static final long OVERTAKING_NANOS = TimeUnit.SECONDS.toNanos(1);
+    private static final int MAX_SUSPECTS = 10_000;
+
+    private final FaultTimeline faults = new FaultTimeline();
+    private final Map<Integer, Operation> pending = new HashMap<>();
+    private final Map<String, Operation> latestAnswered = new HashMap<>();
+    private final Map<Long, Term> terms = new HashMap<>();
+    private final List<Suspect> suspects = new ArrayList<>();
+
+    /** The period in which a node is known to have led a term, in nanoseconds. */
+    private record Term(String leader, long from, long to) {}
+
+    private record Suspect(String node, Operation invocation, Operation timeout, Operation later) {}
+
+    /** Consumes the next event of the run. */
+    public synchronized void accept(RunEvent event) {
+        if (event instanceof OperationRecorded recorded) {
+            faults.accept(recorded.operation());
+            if (WRITES.contains(recorded.operation().f())) {
+                acceptWrite(recorded.operation());
+            }
+        } else if (event instanceof ReplicaObserved observed
+                && observed.observation() instanceof Observation.Status status
+                && status.coherent()
+                && status.leads()) {
+            terms.merge(
+                    status.term(),
+                    new Term(
+                            status.node(),
+                            status.occasion().responseTime(),
+                            status.occasion().requestTime()),
+                    (first, last) -> new Term(first.leader, first.from, last.to));
+        }
+    }
+
+    private void acceptWrite(Operation operation) {
+        if (operation.type() == Operation.Type.INVOKE) {
+            pending.put(operation.process(), operation);
+            return;
+        }
+        Operation invocation = pending.remove(operation.process());
+        String node = operation.node();
+        if (invocation == null || node == null) {
+            return;
+        }
+        Operation later = latestAnswered.getOrDefault(node, invocation);
+        if (operation.type() == Operation.Type.OK && invocation.time() >= later.time()) {
+            latestAnswered.put(node, invocation);
+        } else if (operation.errorKind() == ErrorKind.TIMEOUT
+                && later.time() - invocation.time() > OVERTAKING_NANOS
+                && suspects.size() < MAX_SUSPECTS
+                && undisturbed(node, invocation, operation)) {
+            suspects.add(new Suspect(node, invocation, operation, later));
+        }
+    }
+
+    /** Only a fault that is confined to other nodes excuses nothing. */
+    private boolean undisturbed(String node, Operation invocation, Operation timeout) {
+        return faults.overlapping(invocation.time() - OVERTAKING_NANOS, timeout.time()).stream()
+                .allMatch(fault -> fault.is(
+                                FaultPeriod.Family.KILL,
+                                FaultPeriod.Family.POWER,
+                                FaultPeriod.Family.RESTART,
+                                FaultPeriod.Family.PAUSE)
+                        && !fault.affects(node));
+    }
+
+    /** Returns the violations, if there are any. Call this after all faults have been recorded. */
+    public synchronized Optional<CheckResult> violations() {
+        ViolationCollector findings = new ViolationCollector("unanswered-writes");
+        for (Suspect write : suspects) {
+            boolean led = terms.values().stream()
+                    .anyMatch(term -> term.leader.equals(write.node)
+                            && term.from < write.invocation.time()
+                            && term.to > write.timeout.time());
+            if (led && undisturbed(write.node, write.invocation, write.timeout)) {
+                findings.add(
+                        Anomaly.of("unanswered-write"),
+                        "Unanswered write: the leader " + write.node + " did not respond for "
+                                + Formats.duration(write.timeout.time() - write.invocation.time()) + " to a "
+                                + write.invocation.f() + " sent" + Formats.at(write.invocation.time())
+                                + ", although it kept its term, had no fault, and acknowledged one sent"
+                                + Formats.at(write.later.time()),
+                        List.of(write.invocation, write.later, write.timeout),
+                        Map.of("failing", write.timeout.index()));
+            }
+        }
+        return Optional.of(findings.result(Map.of(), null, "no write was overtaken"))
+                .filter(result -> result.verdict() == Verdict.INVALID);
+    }
+}

@@ -1,0 +1,37 @@
+package io.schism.core.internal.progress;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.schism.nemesis.control.Node;
+import io.schism.workloads.client.Replica.NodeStatus;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+
+class CatchUpTest {
+    private static final Node N1 = new Node("n1");
+    private static final Node N2 = new Node("n2");
+
+    private static Map<Node, NodeStatus> round(long first, long second) {
+        return Map.of(N1, NodeStatus.ofRevision("n1", first), N2, NodeStatus.ofRevision("n2", second));
+    }
+
+    @Test
+    void countsOnlyTheTimeWithoutAnAdvanceOrAFault() {
+        CatchUp catchUp = new CatchUp(0, Map.of());
+        assertThat(catchUp.behind(1, round(9, 4))).containsExactly(N2);
+        assertThat(catchUp.behind(10, round(12, 4))).containsExactly(N2);
+        assertThat(catchUp.idle(N2, 10)).hasNanos(10);
+
+        assertThat(catchUp.behind(20, round(12, 5))).containsExactly(N2);
+        assertThat(catchUp.idle(N2, 25)).hasNanos(5);
+        catchUp.disturbed(24);
+        assertThat(catchUp.idle(N2, 25)).hasNanos(1);
+        assertThat(catchUp.behind(30, round(15, 9))).isEmpty();
+    }
+
+    @Test
+    void requiresTheRevisionFromBeforeARestartEvenIfAllNodesHaveLostIt() {
+        assertThat(new CatchUp(0, round(9, 9)).behind(1, round(8, 8))).containsExactly(N1, N2);
+        assertThat(new CatchUp(0, round(9, 9)).behind(1, round(9, 9))).isEmpty();
+    }
+}

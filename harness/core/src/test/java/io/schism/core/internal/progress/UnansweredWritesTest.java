@@ -1,0 +1,67 @@
+package io.schism.core.internal.progress;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.schism.api.event.RunEvent;
+import io.schism.checkers.history.ErrorKind;
+import io.schism.checkers.history.Operation;
+import io.schism.checkers.replica.Observation;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class UnansweredWritesTest {
+    private final UnansweredWrites check = new UnansweredWrites();
+    private long index;
+
+    @ParameterizedTest
+    @CsvSource({
+        "n1, 2, 4000, kill, n2, true",
+        "n1, 2, 2500, kill, n2, false",
+        "n1, 3, 4000, kill, n2, false",
+        "n3, 2, 4000, kill, n2, false",
+        "n1, 2, 4000, pause, n1, false",
+        "n1, 2, 4000, partition, n2, false"
+    })
+    void reportsOnlyAWriteThatAStableLeaderHasOvertaken(
+            String leader, long laterTerm, long laterWrite, String fault, String target, boolean reported) {
+        leads(leader, 2, 1_000);
+        put(0, Operation.Type.INVOKE, 2_000);
+        put(1, Operation.Type.INVOKE, laterWrite);
+        put(1, Operation.Type.OK, laterWrite + 5);
+        put(0, Operation.Type.INFO, 6_000);
+        Map<String, Object> begun =
+                Map.of("id", 1L, "phase", "begun", "targets", List.of(target), "since", nanos(3_000));
+        check.accept(new RunEvent.OperationRecorded(new Operation(
+                index++, nanos(6_500), Operation.NEMESIS, Operation.Type.INFO, fault, null, begun, null)));
+        leads(leader, laterTerm, 7_000);
+
+        assertThat(check.violations().isPresent()).isEqualTo(reported);
+    }
+
+    private void put(int process, Operation.Type type, long millis) {
+        boolean timeout = type == Operation.Type.INFO;
+        check.accept(new RunEvent.OperationRecorded(new Operation(
+                index++,
+                nanos(millis),
+                process,
+                type,
+                "put",
+                null,
+                null,
+                timeout ? "timeout" : null,
+                "n1",
+                timeout ? ErrorKind.TIMEOUT : null)));
+    }
+
+    private void leads(String node, long term, long millis) {
+        Observation.Timing timing = new Observation.Timing(nanos(millis), nanos(millis), false);
+        check.accept(
+                new RunEvent.ReplicaObserved(new Observation.Status(node, timing, true, true, term, node, node, 1, 1)));
+    }
+
+    private static long nanos(long millis) {
+        return millis * 1_000_000;
+    }
+}

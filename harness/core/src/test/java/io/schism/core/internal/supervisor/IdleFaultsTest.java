@@ -1,0 +1,169 @@
+package io.schism.core.internal.supervisor;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.schism.api.environment.Environment;
+import io.schism.api.system.AdminRequests;
+import io.schism.api.system.ClientContext;
+import io.schism.api.system.CompositeSession;
+import io.schism.checkers.CheckResult;
+import io.schism.core.internal.event.EventBus;
+import io.schism.core.internal.progress.IdleControl;
+import io.schism.core.internal.progress.ProgressCheck;
+import io.schism.core.spi.engine.Clock;
+import io.schism.core.spi.plugin.Plugins;
+import io.schism.nemesis.ActiveFault;
+import io.schism.nemesis.Polling;
+import io.schism.nemesis.Verification;
+import io.schism.nemesis.control.Node;
+import io.schism.nemesis.family.Controls;
+import io.schism.nemesis.plan.PlannedFault;
+import io.schism.workloads.client.Replica;
+import io.schism.workloads.client.Session;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Random;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.random.RandomGenerator;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Runs the faults that pause the clients against simulated nodes with a seeded bug. */
+class IdleFaultsTest implements RecoveryCheck.Run {
+
+    private enum Bug {
+        NONE,
+        STAYS_BEHIND,
+        LOSES_REVISION,
+        FORGETS_USER
+    }
+
+    private static final class Replicas extends ScriptedCluster implements AdminRequests, AdminRequests.Sequence {
+        private final Bug bug;
+        private final Set<Node> restarted = ConcurrentHashMap.newKeySet();
+
+        Replicas(Bug bug) {
+            this.bug = bug;
+        }
+
+        @Override
+        public void start(Node node) {
+            restarted.add(node);
+            super.start(node);
+        }
+
+        @Override
+        public Session connect(ClientContext context) {
+            Node node = context.node();
+            boolean behind =
+                    bug == Bug.STAYS_BEHIND ? node.equals(N2) : bug == Bug.LOSES_REVISION && restarted.contains(node);
+            return new CompositeSession(() -> {}, new Replica() {
+                @Override
+                public NodeStatus status() {
+                    return NodeStatus.ofRevision(node.name(), behind ? 4 : 5);
+                }
+
+                @Override
+                public Optional<Digest> digest(long revision) {
+                    return Optional.empty();
+                }
+            });
+        }
+
+        @Override
+        public Optional<Sequence> adminRequests(Environment environment, RandomGenerator random) {
+            return Optional.of(this);
+        }
+
+        @Override
+        public String sendNext(Node node) {
+            return "UserAdd";
+        }
+
+        @Override
+        public Map<String, String> acknowledged() {
+            return Map.of("user", "present");
+        }
+
+        @Override
+        public Optional<Map<String, String>> read(Node node) {
+            return Optional.of(
+                    bug == Bug.FORGETS_USER && restarted.contains(node) ? Map.of("user", "absent") : acknowledged());
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "catch-up, NONE, ''",
+        "catch-up, STAYS_BEHIND, no-progress",
+        "restart, NONE, ''",
+        "restart, LOSES_REVISION, no-progress",
+        "restart, FORGETS_USER, wrong-admin-effect"
+    })
+    void detectsTheBugAndResumesTheClients(String variant, Bug bug, String anomaly, @TempDir Path directory) {
+        Replicas cluster = new Replicas(bug);
+        IncidentLog incidents = new IncidentLog(directory.resolve("incidents.jsonl"));
+        IdleControl control = new IdleControl();
+        Controls controls = Controls.builder(cluster, cluster, cluster)
+                .add(IdleControl.class, control)
+                .build();
+        EventBus events = new EventBus(Duration.ZERO);
+        events.useClock(Clock.startingNow());
+        try (events;
+                Supervisor supervisor = new Supervisor(cluster, cluster, controls, incidents, events)) {
+            events.start();
+            RecoveryCheck recovery = new RecoveryCheck(supervisor, Duration.ofMillis(100), this);
+            control.start(new IdleControl.Run(
+                    cluster,
+                    cluster,
+                    events,
+                    new ProgressCheck(cluster, cluster, events, recovery, () -> false),
+                    () -> 0));
+            PlannedFault planned =
+                    new PlannedFault(1, Duration.ZERO, Duration.ofSeconds(1), "idle", variant, 1, Map.of());
+
+            try (ActiveFault fault = Plugins.installed()
+                    .faults()
+                    .variant("idle", variant)
+                    .create(planned, controls, new Random(1))
+                    .inject()) {
+                assertThat(control.clientsPaused()).isTrue();
+                assertThat(Polling.until(
+                                        Verification::verified,
+                                        fault::verify,
+                                        Duration.ofMillis(5),
+                                        Duration.ofMinutes(1))
+                                .verified())
+                        .isTrue();
+            }
+        }
+
+        assertThat(control.clientsPaused()).isFalse();
+        assertThat(Stream.concat(Stream.of(incidents.result()), control.result().stream())
+                        .flatMap(CheckResult::allEvidence)
+                        .map(found -> found.anomaly().id().replaceAll(" .*", ""))
+                        .findFirst()
+                        .orElse(""))
+                .isEqualTo(anomaly);
+    }
+
+    @Override
+    public Optional<String> obstacle() {
+        return Optional.empty();
+    }
+
+    @Override
+    public Optional<Long> appliedIndex(Node node) {
+        return Optional.empty();
+    }
+
+    @Override
+    public void repair(String family, String name, Node node, Runnable work) {
+        throw new AssertionError("nothing may rescue the cluster");
+    }
+}
