@@ -18,6 +18,7 @@ import io.schism.workloads.client.RevisionedStore.Feature;
 import io.schism.workloads.generate.Context;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Set;
 import java.util.random.RandomGenerator;
@@ -35,7 +36,7 @@ record FollowUp(int node, StoreRequest request) {
     private static final Duration KNOWN_BUGS_UNTIL = Duration.ofMinutes(3);
 
     /** One put in this many is followed up. Other requests are rare enough to follow up each. */
-    private static final int PUT_PERIOD = 8;
+    private static final int PUT_PERIOD = 3;
 
     /** Draws the follow-up of a request that has succeeded on a node, or returns null. */
     static @Nullable FollowUp of(
@@ -57,7 +58,7 @@ record FollowUp(int node, StoreRequest request) {
                 uses.add(Txn.of(new Get(put.key())).onlyIf(unchanged));
             }
             if (known.store.transactions() && allowsEmptyTransactions(context.time(), options.extras())) {
-                uses.add(Txn.of().onlyIf(unchanged));
+                uses.addAll(Collections.nCopies(3, Txn.of().onlyIf(unchanged))); // no other client may send these
             }
         } else if (request instanceof Grant grant && grant.lease() == 0 && response instanceof LeaseResponse granted) {
             uses.add(new KeepAlive(granted.lease()));

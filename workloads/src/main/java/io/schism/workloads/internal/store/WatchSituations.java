@@ -250,7 +250,7 @@ final class WatchSituations {
         if (rounds == 0 || !StreamScripts.supported(options)) {
             return Generators.nothing();
         }
-        Put last = new Put(BURST_PREFIX, options.extras().contains(Feature.LARGE_VALUES) ? "last*120000" : "last");
+        Put last = new Put(BURST_PREFIX, options.extras().contains(Feature.LARGE_VALUES) ? "v00*120000" : "last");
         return Step.send(thread(2), last, put -> scripts(put.revision(), put.ok() ? rounds : 0));
     }
 
