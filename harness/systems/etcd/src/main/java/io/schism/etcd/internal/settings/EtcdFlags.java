@@ -50,8 +50,8 @@ public final class EtcdFlags {
             "watch-progress-notify-interval");
 
     /** Those of the flags and gates that the seed varies which 3.4 lacks. */
-    private static final Set<String> SINCE_3_5 = Set.of(
-            "backend-bbolt-freelist-type", "bootstrap-defrag-threshold-megabytes", "TxnModeWriteWithSharedBuffer");
+    private static final Set<String> SINCE_3_5 =
+            Set.of("bootstrap-defrag-threshold-megabytes", "TxnModeWriteWithSharedBuffer");
 
     private EtcdFlags() {}
 
@@ -147,7 +147,6 @@ public final class EtcdFlags {
     /** Adds the flags and gates that change how a member stores its data, but none of its guarantees or timers. */
     public static SettingSpace withStorageVariants(SettingSpace space) {
         return space.sometimes("etcd.backend-batch-limit", "10", "100")
-                .sometimes("etcd.backend-bbolt-freelist-type", "array")
                 .sometimes("etcd.TxnModeWriteWithSharedBuffer", "false");
     }
 

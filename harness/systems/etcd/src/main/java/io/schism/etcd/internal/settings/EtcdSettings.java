@@ -98,9 +98,7 @@ public final class EtcdSettings {
                     "etcd.*",
                     "",
                     "Any flag or feature gate of etcd, such as `etcd.max-wals=3` or `etcd.LeaseCheckpoint=true`. The seed varies some. Use `flag` for paths and other text.")
-            .restrict(
-                    "a number, a duration, true, false, map or array",
-                    value -> value.matches("\\d+[a-z]{0,2}|true|false|map|array"));
+            .restrict("a number, a duration, true or false", value -> value.matches("\\d+[a-z]{0,2}|true|false"));
     public static final Parameter<Proxy> PROXY = Parameter.choice(
             "proxy",
             Proxy.NONE,

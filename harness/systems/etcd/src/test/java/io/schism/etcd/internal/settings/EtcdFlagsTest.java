@@ -152,17 +152,17 @@ class EtcdFlagsTest {
                 "100",
                 "etcd.LeaseCheckpoint",
                 "true",
-                "etcd.backend-bbolt-freelist-type",
-                "array");
+                "etcd.bootstrap-defrag-threshold-megabytes",
+                "1");
 
         assertThat(flags("3.7.5", settings))
                 .contains(
                         "--compaction-batch-limit=100",
                         "--feature-gates=LeaseCheckpoint=true",
-                        "--backend-bbolt-freelist-type=array");
+                        "--bootstrap-defrag-threshold-megabytes=1");
         assertThat(flags("3.4.23", settings))
                 .contains("--experimental-compaction-batch-limit=100", "--experimental-enable-lease-checkpoint=true")
-                .noneMatch(flag -> flag.contains("freelist"));
+                .noneMatch(flag -> flag.contains("defrag"));
         assertThatThrownBy(() -> flags("3.7.5", Map.of("etcd.data-dir", "1"))).hasMessageContaining("names a file");
     }
 }
