@@ -17,11 +17,16 @@ public sealed interface DiskImpairment {
         }
     }
 
-    /** Delays every fsync. */
-    record SlowSync(Duration delay) implements DiskImpairment {
+    /** Delays every fsync, or only those of the write-ahead log if the system declares its files. */
+    record SlowSync(Duration delay, boolean logOnly) implements DiskImpairment {
+        /** Delays every fsync. */
+        public SlowSync(Duration delay) {
+            this(delay, false);
+        }
+
         @Override
         public String kind() {
-            return "slow-fsync";
+            return logOnly ? "slow-log-fsync" : "slow-fsync";
         }
     }
 

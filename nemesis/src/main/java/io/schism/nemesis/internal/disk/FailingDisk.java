@@ -39,6 +39,8 @@ import java.util.function.Function;
  * @param stops whether the impairment takes the node out of service
  */
 record FailingDisk(DiskImpairment impairment, boolean stops, List<Node> nodes, Controls controls) implements Fault {
+    private static final Parameter<Boolean> LOG_ONLY = Parameter.onOff(
+            "logOnly", false, "whether only the write-ahead log is affected, if the system declares its files");
     private static final Parameter<Duration> DELAY = Parameter.duration(
                     "delay", "500ms", "the delay added to every fsync")
             .restrict("more than 0", delay -> !delay.isZero());
@@ -62,8 +64,9 @@ record FailingDisk(DiskImpairment impairment, boolean stops, List<Node> nodes, C
                                 "Delays every fsync.",
                                 Intensity.LOW,
                                 false,
-                                planned -> new DiskImpairment.SlowSync(planned.get(DELAY)),
-                                DELAY),
+                                planned -> new DiskImpairment.SlowSync(planned.get(DELAY), planned.get(LOG_ONLY)),
+                                DELAY,
+                                LOG_ONLY),
                         slowDbSync(),
                         variant(
                                 "Blocks reads and writes until the fault is healed.",

@@ -30,11 +30,12 @@
     - {fault: partition@one, hold: 2.5T+1500ms}
     - {at: 2.5T+1200ms, fault: reset@all, optional: true}
 
-# The leader's timers keep running while its fsync is blocked, until more than 2 s after it was replaced.
+# The leader's timers keep running while its fsync is blocked, until more than 2 s after it was replaced. A blocked
+# database would hold them up, so only the log is.
 - scenario: stalled-leader
   coverage: [disk-fault, lease-across-leaders]
   plan:
-    - {fault: disk:slow-fsync, hold: 2.3T+2300ms, parameters: {target: leader, delay: 2.3T+2300ms},
+    - {fault: disk:slow-fsync, hold: 2.3T+2300ms, parameters: {target: leader, delay: 2.3T+2300ms, logOnly: "on"},
        until: {event: role, role: leader, after: 2600ms}}
     - {at: 0.4T, fault: partition@leader, hold: 1.5T+300ms, until: {event: role, role: leader}, optional: true}
 

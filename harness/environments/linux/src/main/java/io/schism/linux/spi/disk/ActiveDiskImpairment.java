@@ -26,10 +26,10 @@ abstract class ActiveDiskImpairment {
             return new Failing(Reason.READ_ONLY);
         }
         if (impairment instanceof DiskImpairment.SlowSync slow) {
-            return new SlowSync(slow.delay().toNanos(), false);
+            return new SlowSync(slow.delay().toNanos(), true, !slow.logOnly());
         }
         if (impairment instanceof DiskImpairment.SlowDbSync slow) {
-            return new SlowSync(slow.delay().toNanos(), true);
+            return new SlowSync(slow.delay().toNanos(), false, true);
         }
         if (impairment instanceof DiskImpairment.Throttled throttled) {
             return new Throttled(throttled.writesPerSecond());
@@ -130,16 +130,18 @@ abstract class ActiveDiskImpairment {
 
     private static final class SlowSync extends ActiveDiskImpairment {
         private final long nanos;
-        private final boolean stateOnly;
+        private final boolean log;
+        private final boolean state;
 
-        SlowSync(long nanos, boolean stateOnly) {
+        SlowSync(long nanos, boolean log, boolean state) {
             this.nanos = nanos;
-            this.stateOnly = stateOnly;
+            this.log = log;
+            this.state = state;
         }
 
         @Override
         void admit(Operation operation, Caller caller) throws RefusedException {
-            if (operation == Operation.SYNC_STATE || (operation == Operation.SYNC && !stateOnly)) {
+            if ((operation == Operation.SYNC_STATE && state) || (operation == Operation.SYNC && log)) {
                 countAffected();
                 delay(nanos, caller);
             }
@@ -148,7 +150,7 @@ abstract class ActiveDiskImpairment {
         /** Suspends write-back while fsync is stalled. Otherwise a power failure would have no data to lose. */
         @Override
         boolean writesBack() {
-            return stateOnly || nanos < TimeUnit.SECONDS.toNanos(DiskServer.WRITE_BACK_SECONDS);
+            return !log || nanos < TimeUnit.SECONDS.toNanos(DiskServer.WRITE_BACK_SECONDS);
         }
     }
 

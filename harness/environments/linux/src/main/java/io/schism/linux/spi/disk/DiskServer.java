@@ -250,6 +250,7 @@ public final class DiskServer {
         return switch (kind) {
             case "full" -> new DiskImpairment.Full();
             case "slow-fsync" -> new DiskImpairment.SlowSync(Duration.ofMillis(number));
+            case "slow-log-fsync" -> new DiskImpairment.SlowSync(Duration.ofMillis(number), true);
             case "slow-db-fsync" -> new DiskImpairment.SlowDbSync(Duration.ofMillis(number));
             case "hung" -> new DiskImpairment.Hung();
             case "throttled" -> new DiskImpairment.Throttled((int) number);

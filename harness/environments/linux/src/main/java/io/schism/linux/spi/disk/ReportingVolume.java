@@ -58,8 +58,9 @@ final class ReportingVolume {
 
     void sync(String path, long handle, boolean dataOnly, Caller caller) throws IOException {
         Path file = Path.of(path.equals(UNLINKED) ? path : path.substring(1));
-        Operation operation =
-                logFiles.stream().anyMatch(log -> log.matches(file)) ? Operation.SYNC : Operation.SYNC_STATE;
+        Operation operation = logFiles.isEmpty() || logFiles.stream().anyMatch(log -> log.matches(file))
+                ? Operation.SYNC
+                : Operation.SYNC_STATE;
         Call call = Call.of(Kind.SYNC, path, volume.fileId(handle), 0);
         report(call, caller, () -> volume.sync(handle, dataOnly, operation, caller));
     }
