@@ -23,6 +23,9 @@ import java.util.random.RandomGenerator;
 
 /** Draws from {@link RandomRequests} and {@link LeaseRequests}, scaled to a history of a few dozen requests. Not thread-safe. */
 final class SingleRequests implements RequestSource {
+    /** Revocations wait for this many leases, so that some are old enough to have met a fault. */
+    private static final int FEW_LEASES = 3;
+
     private static final long[] TTLS = {2, 2, 4, 8, ENDLESS_TTL};
 
     private final WorkloadOptions options;
@@ -104,15 +107,16 @@ final class SingleRequests implements RequestSource {
                         false));
     }
 
-    /** Mostly continues with the lease of the last response, so that another node is asked about it at once. */
+    /** Often continues with the lease of the last response, so that another node is asked about it at once. */
     private StoreRequest lease() {
-        long lease = recentLease != 0 && (!leases.contains(recentLease) || random.nextInt(4) > 0)
+        boolean revoked = recentLease != 0 && !leases.contains(recentLease);
+        long lease = revoked || (recentLease != 0 && random.nextBoolean())
                 ? recentLease
                 : leases.isEmpty() ? 0 : leases.get(random.nextInt(leases.size()));
         recentLease = 0;
         // A revoked lease is only used, which must fail.
-        int draw = random.nextInt(leases.contains(lease) ? 0 : 5, 12);
-        if (lease == 0 || draw < 2) {
+        int draw = random.nextInt(revoked ? 5 : 0, 10);
+        if (lease == 0 || draw < (leases.size() < FEW_LEASES ? 5 : 1)) {
             return new Grant(expiring ? TTLS[random.nextInt(TTLS.length)] : ENDLESS_TTL, nextLease++);
         } else if (draw < 5) {
             leases.remove(lease);

@@ -34,6 +34,9 @@ final class EpisodeLog {
     /** See {@link Episode#shutdowns}. */
     int shutdowns;
 
+    /** Whether a leader may serve reads without confirming its leadership. Only the history can then show a wrong read. */
+    boolean leaderLeases;
+
     private final List<String> reactions = new ArrayList<>();
     private final Set<Long> ledTerms = new HashSet<>();
     private int step;
@@ -93,9 +96,17 @@ final class EpisodeLog {
         reactions.add(reaction);
     }
 
+    /** Returns whether the rules of Raft apply to a type of message. */
+    boolean traces(MessageType type) {
+        return !leaderLeases || (type != MessageType.READ_INDEX && type != MessageType.READ_INDEX_RESPONSE);
+    }
+
     /** Records the delivery of a message. */
     void delivered(HeldMessages.Held held) {
-        held.message().raft().ifPresent(raft -> trace.add(new RaftEvent.Delivered(now(), raft, held.sentTime())));
+        held.message()
+                .raft()
+                .filter(raft -> traces(raft.type()))
+                .ifPresent(raft -> trace.add(new RaftEvent.Delivered(now(), raft, held.sentTime())));
         // A heal delivers messages too, but only its own.
         if (stepOf(held.sentTime(), lines) < step) {
             causes.put(step, stepOf(held.sentTime(), lines));
@@ -119,7 +130,7 @@ final class EpisodeLog {
         long sentTime = now();
         reacted(message.kind() + " to " + message.to()
                 + message.raft().map(EpisodeLog::describe).orElse(""));
-        message.raft().ifPresent(raft -> {
+        message.raft().filter(raft -> traces(raft.type())).ifPresent(raft -> {
             trace.add(new RaftEvent.Sent(sentTime, raft, 0));
             boolean leads = raft.type() == MessageType.APPEND || raft.type() == MessageType.HEARTBEAT;
             if (leads && ledTerms.add(raft.term())) {

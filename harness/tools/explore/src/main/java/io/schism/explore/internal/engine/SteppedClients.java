@@ -44,9 +44,6 @@ final class SteppedClients {
     private Optional<Evidence> divergence = Optional.empty();
     private int comparisons;
 
-    /** False if a leader may serve reads under a lease, and so need not confirm its leadership for each. */
-    boolean tracesOwnReads = true;
-
     /** A request, and its response once it has one. */
     static final class Invocation {
         final int process;
@@ -183,7 +180,7 @@ final class SteppedClients {
 
     /** A leader serves its own clients without a message, so the trace gets one from the node to itself. */
     private void traceOwnRead(Invocation call, MessageType type) {
-        if (!tracesOwnReads) {
+        if (!log.traces(type)) {
             return;
         }
         String node = call.node.name();

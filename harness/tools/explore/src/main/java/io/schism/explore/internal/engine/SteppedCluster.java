@@ -111,7 +111,7 @@ final class SteppedCluster implements LockStep.Host, AutoCloseable {
                         driver.store().orElseThrow(),
                         servers.storeSupport().orElseThrow()))
                 : Optional.empty();
-        clients.tracesOwnReads = !servers.needsSharedClock();
+        log.leaderLeases = servers.needsSharedClock();
         log.trace.add(new RaftEvent.Bootstrapped(
                 log.now(), 0, voters.stream().map(Node::name).toList(), decoder.quorums()));
     }
