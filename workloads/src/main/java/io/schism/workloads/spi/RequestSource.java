@@ -3,7 +3,6 @@ package io.schism.workloads.spi;
 import io.schism.checkers.store.StoreRequest;
 import io.schism.checkers.store.StoreResponse;
 import io.schism.workloads.WorkloadOptions;
-import java.util.Optional;
 
 /** Draws the requests of the {@code store} workload for a caller that decides when and where to send each. Not thread-safe. */
 public interface RequestSource {
@@ -16,18 +15,7 @@ public interface RequestSource {
         READ,
         WATCH,
         COMPACTION,
-        LEASE;
-
-        /** Returns the family of a request; empty for those of locks and elections. */
-        public static Optional<Family> of(StoreRequest request) {
-            return switch (request.type()) {
-                case PUT, APPEND, GET, DELETE, TXN -> Optional.of(request.readOnly() ? READ : WRITE);
-                case CHANGES -> Optional.of(WATCH);
-                case COMPACT -> Optional.of(COMPACTION);
-                case GRANT, KEEP_ALIVE, REVOKE, LIST_LEASES -> Optional.of(LEASE);
-                case LOCK, CAMPAIGN, UNLOCK, RESIGN, LEADER, PROCLAIM -> Optional.empty();
-            };
-        }
+        LEASE
     }
 
     /** A workload that has such a source. */

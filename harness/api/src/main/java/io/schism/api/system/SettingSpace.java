@@ -85,6 +85,13 @@ public final class SettingSpace {
         return choices.stream().flatMap(Choice::names).collect(Collectors.toUnmodifiableSet());
     }
 
+    /** Returns whether some draw gives a setting this value. */
+    public boolean offers(String name, String value) {
+        return choices.stream()
+                .flatMap(choice -> choice.alternatives().stream())
+                .anyMatch(settings -> value.equals(settings.get(name)));
+    }
+
     /** Returns the draw with the usual values and no optional setting. */
     public Map<String, String> usual() {
         Map<String, String> settings = new TreeMap<>();

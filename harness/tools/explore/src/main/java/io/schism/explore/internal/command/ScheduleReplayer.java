@@ -9,11 +9,13 @@ import io.schism.checkers.Verdict;
 import io.schism.core.spi.options.TestNames;
 import io.schism.core.spi.plugin.Plugins;
 import io.schism.core.spi.run.Replayer;
+import io.schism.core.spi.run.ScheduleSearch;
 import io.schism.core.spi.verdict.Fingerprint;
 import io.schism.core.spi.verdict.RunOutcome;
 import io.schism.explore.internal.engine.Episode;
 import io.schism.explore.internal.engine.TimedFailovers;
 import io.schism.explore.internal.run.FailureStory;
+import io.schism.explore.internal.run.GuidedSearch;
 import io.schism.explore.internal.run.InteractivePlayer;
 import io.schism.explore.internal.run.LockStepTarget;
 import io.schism.explore.internal.run.ScheduleReplay;
@@ -31,14 +33,23 @@ import java.io.StringWriter;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.function.Function;
 
 /** Replays the schedules of {@code explore} in lock-step. */
-public final class ScheduleReplayer implements Replayer, Replayer.Stepwise {
+public final class ScheduleReplayer implements Replayer, Replayer.Stepwise, ScheduleSearch {
+    @Override
+    public Optional<Found> search(
+            DatabaseProvider system, Clues clues, Path runs, Duration limit, Consumer<Runnable> started)
+            throws IOException {
+        return GuidedSearch.search(system, clues, runs, limit, started);
+    }
+
     @Override
     public State play(
             Plugins plugins,

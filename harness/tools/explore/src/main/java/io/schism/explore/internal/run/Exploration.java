@@ -8,6 +8,7 @@ import io.schism.checkers.Verdict;
 import io.schism.checkers.spi.Formats;
 import io.schism.checkers.spi.raft.ProtocolReport;
 import io.schism.core.spi.jvm.Heap;
+import io.schism.core.spi.verdict.Fingerprint;
 import io.schism.core.spi.verdict.RunOutcome;
 import io.schism.core.spi.verdict.RunVerdict;
 import io.schism.explore.internal.compare.Classifier;
@@ -80,6 +81,9 @@ public final class Exploration {
     private final List<String> unconfirmed = new ArrayList<>();
 
     private final List<String> skipped = new ArrayList<>();
+
+    private Optional<String> sought = Optional.empty();
+    private boolean seeksOld;
 
     private volatile boolean stopped;
     private volatile String phase = "starting";
@@ -159,6 +163,16 @@ public final class Exploration {
         this.progress = progress;
     }
 
+    /**
+     * Ignores all failures but those of one guarantee. Call this before {@link #execute}.
+     *
+     * @param old whether one counts even if the reference has it too, as it does anyway if the reference is the tested build
+     */
+    void seek(String guarantee, boolean old) {
+        sought = Optional.of(guarantee);
+        seeksOld = old;
+    }
+
     /** Ends the current phase soon, and skips the remaining ones. */
     public void stop() {
         stopped = true;
@@ -195,7 +209,9 @@ public final class Exploration {
             pool.open(Optional.of(pool.servers(variants.usual())));
             RandomSearch search = new RandomSearch(pool, options.seed(), selectExtraSteps(pool, variants.usual()));
             search.focusOn(options.focus());
-            if (reference == null) {
+            if (reference == null
+                    || seeksOld
+                    || (sought.isPresent() && reference.build().unchanged())) {
                 Optional<Hit> hit = search(search, variants, episode -> examine(episode, null, pool, run));
                 if (hit.isPresent()) {
                     shrinkAndInvestigate(hit.get(), search, pool, run);
@@ -383,6 +399,8 @@ public final class Exploration {
         verdict.accepted()
                 .forEach(decision -> violations.removeIf(violation ->
                         violation.anomaly().equals(decision.failure().anomaly())));
+        sought.ifPresent(guarantee -> violations.removeIf(violation ->
+                !Fingerprint.guarantee(Hit.of(episode, violation).failure()).equals(guarantee)));
         if (verdict.rejected().isEmpty() || violations.isEmpty()) {
             return Optional.empty();
         }
@@ -532,6 +550,8 @@ public final class Exploration {
                                 + " is undecided: the reference neither has it nor clearly passes the steps of "
                                 + first.reproducer() + "; replay that file on both builds"))
                 .or(totals::undecided)
+                .or(() -> sought.map(
+                        guarantee -> "the search looked only for violations of " + guarantee + ", and found none"))
                 .or(() -> stopped ? Optional.of("the search was stopped before its time limit") : Optional.empty());
         String summary = "no " + (accepted.isEmpty() && shownOld.isEmpty() ? "" : "new ") + "violation in "
                 + Formats.count(totals.episodes(), "episode") + ", " + Formats.count(totals.steps(), "step") + " and "

@@ -6,14 +6,17 @@ import io.schism.cli.spi.console.HelpPosition;
 import io.schism.cli.spi.console.Interrupts;
 import io.schism.cli.spi.console.Subcommand;
 import io.schism.cli.spi.console.UsageException;
+import io.schism.nightly.internal.campaign.LockStepShrinker;
 import io.schism.nightly.internal.campaign.RunShrinker;
 import io.schism.results.spi.store.RunStore;
 import io.schism.results.spi.store.RunStoreException;
 import java.io.IOException;
-import java.io.PrintWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -24,7 +27,7 @@ import picocli.CommandLine.ParentCommand;
         name = "shrink",
         description = {
             "Shrink a failing run to a short reproducer, which replay takes.",
-            "Starts with the last fault of the failing node. Each candidate is run several times, because failures depend on timing. Run the same command"
+            "Tries lock-step first, with the same kinds of request and fault. In real time, starts with the last fault of the failing node. Each candidate is run several times, because failures depend on timing. Run the same command"
                     + " again to resume an interrupted search."
         },
         footer = {"", "Exit codes: 0 shrunk, 2 not reproduced or interrupted, 64 usage error, 70 harness error."})
@@ -36,29 +39,48 @@ public final class ShrinkCommand extends Subcommand {
     @Option(names = "--budget", paramLabel = "TIME", description = "Time limit for the search (default: 10m).")
     private Duration budget = Duration.ofMinutes(10);
 
+    @Option(names = "--real-time", description = "Do not try lock-step first.")
+    private boolean realTime;
+
     @ParentCommand
     @SuppressWarnings("NullAway.Init") // picocli sets it
     private Main main;
 
     @Override
     public Integer call() throws IOException {
-        PrintWriter out = out();
-        RunShrinker shrink = shrink(out);
-
+        // Resolves a link such as latest, which the next run would move.
+        Path directory = Files.exists(run) ? run.toRealPath() : run;
+        RunShrinker shrink = shrink(directory, budget);
+        if (!realTime) {
+            long start = System.nanoTime();
+            LockStepShrinker lockStep = new LockStepShrinker(plugins(), RunStore.open(directory), out()::println);
+            try (Interrupts interrupts = Interrupts.handledBy(lockStep::stop)) {
+                Optional<RunShrinker.Result> found = lockStep.run(budget);
+                if (found.isPresent() || lockStep.stopped()) {
+                    return print(
+                            found.orElse(new RunShrinker.Result(Optional.empty(), List.of("The search was stopped."))),
+                            lockStep.stopped());
+                }
+            }
+            shrink = shrink(
+                    directory,
+                    Collections.max(List.of(budget.dividedBy(2), budget.minusNanos(System.nanoTime() - start))));
+        }
         try (Interrupts interrupts = Interrupts.handledBy(shrink::stop)) {
-            RunShrinker.Result result = shrink.run();
-            out.println();
-            result.lines().forEach(out::println);
-            out.flush();
-            return (result.reproducer().isPresent() && !shrink.stopped() ? ExitCode.VALID : ExitCode.UNKNOWN).number();
+            return print(shrink.run(), shrink.stopped());
         }
     }
 
-    private RunShrinker shrink(PrintWriter out) throws IOException {
-        // Resolves a link such as latest, which the next run would move.
-        Path directory = Files.exists(run) ? run.toRealPath() : run;
+    private int print(RunShrinker.Result result, boolean stopped) {
+        out().println();
+        result.lines().forEach(out()::println);
+        out().flush();
+        return (result.reproducer().isPresent() && !stopped ? ExitCode.VALID : ExitCode.UNKNOWN).number();
+    }
+
+    private RunShrinker shrink(Path directory, Duration limit) {
         try {
-            return RunShrinker.of(plugins(), main.relaunchCommand(), RunStore.open(directory), budget, out::println);
+            return RunShrinker.of(plugins(), main.relaunchCommand(), RunStore.open(directory), limit, out()::println);
         } catch (RunStoreException e) {
             throw new UsageException(e.getMessage() + "; specify the directory of an invalid run");
         } catch (IllegalArgumentException e) {

@@ -1,0 +1,118 @@
+package io.schism.nightly.internal.campaign;
+
+import io.schism.api.environment.provider.Placement;
+import io.schism.api.system.DatabaseProvider;
+import io.schism.api.system.LockStep;
+import io.schism.checkers.history.FaultPeriod;
+import io.schism.checkers.spi.Formats;
+import io.schism.core.spi.plugin.Plugins;
+import io.schism.core.spi.run.ScheduleSearch;
+import io.schism.results.RunInfo;
+import io.schism.results.spec.Expectation;
+import io.schism.results.spec.TestKey;
+import io.schism.results.spi.report.CommandLine;
+import io.schism.results.spi.store.AtomicFile;
+import io.schism.results.spi.store.RunDirectory;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+
+/**
+ * Searches in lock-step for the failure of a real-time run, because a schedule replays exactly and a plan does not. Call
+ * {@link #run} once. {@link #stop} is thread-safe.
+ */
+public final class LockStepShrinker {
+    private static final int RECENT_FAULTS = 4;
+
+    private final Plugins plugins;
+    private final RunDirectory run;
+    private final Consumer<String> progress;
+    private volatile Runnable stopSearch = () -> {};
+    private volatile boolean stopped;
+
+    /** Prepares a search for an invalid run whose directory the user trusts. {@code progress} receives one-line messages. */
+    public LockStepShrinker(Plugins plugins, RunDirectory run, Consumer<String> progress) {
+        this.plugins = plugins;
+        this.run = run;
+        this.progress = progress;
+    }
+
+    /** Takes at most about half of a budget. Returns empty if it has found no schedule that replays exactly. */
+    public Optional<RunShrinker.Result> run(Duration budget) throws IOException {
+        RecordedIncident incident = new RecordedIncident(plugins, run, Optional.empty());
+        RunInfo info = incident.info();
+        DatabaseProvider system = plugins.system(incident.system());
+        Optional<ScheduleSearch> search = ScheduleSearch.installed();
+        // Lock-step cannot start the servers of an image or a remote host. A resumed search has been here before.
+        if (search.isEmpty()
+                || !(system instanceof LockStep)
+                || Files.exists(run.path().resolve("shrunk/trials.jsonl"))
+                || info.test().has(TestKey.ENDPOINTS)
+                || plugins.environments().stream()
+                        .noneMatch(environment -> environment.name().equals(info.environment())
+                                && environment.placement() == Placement.PROCESSES)) {
+            return Optional.empty();
+        }
+        Expectation expected = incident.whole().expected();
+        List<FaultPeriod> faults = incident.faultsBeforeViolation().stream()
+                .map(InjectedFault::period)
+                .toList();
+        ScheduleSearch.Clues clues = new ScheduleSearch.Clues(
+                info,
+                expected.guarantee(),
+                !expected.bug().isEmpty(),
+                incident.functions(),
+                faults.subList(Math.max(0, faults.size() - RECENT_FAULTS), faults.size()));
+        Duration limit = budget.dividedBy(4);
+        progress.accept("searching in lock-step for the same kind of violation (" + expected.guarantee()
+                + "), for up to " + Formats.duration(limit.toNanos()));
+        Optional<ScheduleSearch.Found> found;
+        try {
+            found = search.get().search(system, clues, RunShrinker.trialsIn(run.path()), limit, this::started);
+        } catch (IllegalArgumentException e) {
+            progress.accept("  skipped: " + e.getMessage());
+            return Optional.empty();
+        }
+        if (found.isEmpty()
+                || found.get().replays().isEmpty()
+                || found.get().replays().contains(false)) {
+            progress.accept(found.map(flaky -> "  " + flaky.file() + " has failed, but is not known to replay exactly")
+                    .orElse("  no episode had it"));
+            return Optional.empty();
+        }
+        ScheduleSearch.Found schedule = found.get();
+        Path file = run.path().resolve("shrunk/reproducer-" + incident.id() + ".schedule");
+        AtomicFile.write(file, Files.readString(schedule.file()));
+        return Optional.of(new RunShrinker.Result(
+                Optional.of(file),
+                List.of(
+                        "shrunk  " + Formats.count(schedule.steps(), "step") + " in lock-step: " + schedule.violation(),
+                        "rate    failed in " + schedule.replays().size() + " of "
+                                + Formats.count(schedule.replays().size(), "replay"),
+                        "file    " + file,
+                        "replay  " + CommandLine.replay(info, file.toString()),
+                        "If this violation has another cause than that of the run, shrink again with --real-time.")));
+    }
+
+    private void started(Runnable stop) {
+        stopSearch = stop;
+        if (stopped) {
+            stop.run();
+        }
+    }
+
+    /** Stops the search. */
+    public void stop() {
+        stopped = true;
+        stopSearch.run();
+    }
+
+    /** Returns whether {@link #stop} was called. */
+    public boolean stopped() {
+        return stopped;
+    }
+}
