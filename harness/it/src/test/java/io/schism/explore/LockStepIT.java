@@ -42,7 +42,9 @@ class LockStepIT {
     @Test
     @Tag("smoke")
     void shrinksAFailureToAScheduleThatFailsOnlyWithTheBug() throws IOException {
-        JsonNode found = run(1, "explore --system etcd --nodes 3 --seed 2 --set read=serializable --shrink-limit 20s");
+        JsonNode found = run(
+                1,
+                "explore --system etcd --nodes 3 --seed 2 --workload list-append --set read=serializable --shrink-limit 20s");
         Path reproducer = Path.of(found.get("reproducer").asText());
 
         assertThat(found.get("confirmedReplays").asInt()).isEqualTo(3);
@@ -68,7 +70,8 @@ class LockStepIT {
 
     @Test
     void continuesPastWhatTheBaselineAccepts() throws IOException {
-        String search = "explore --system etcd --nodes 3 --seed 2 --set read=serializable --shrink-limit 0s";
+        String search =
+                "explore --system etcd --nodes 3 --seed 2 --workload list-append --set read=serializable --shrink-limit 0s";
         String id = run(1, search).get("rejected").get(0).get("id").asText();
         Path baseline =
                 Files.writeString(directory.resolve("baseline.yaml"), "- id: \"" + id + "\"\n  reason: a test\n");
@@ -216,6 +219,7 @@ class LockStepIT {
     void rejectsWhatItCannotHonor() throws IOException {
         assertUsageError("explore --system etcd --set tls=mutual", "--set tls is not supported in lock-step");
         assertUsageError("explore --system etcd --against ./missing", "the reference ./missing cannot be used");
+        assertUsageError("explore --system etcd --workload bank", "use store or list-append");
         assertUsageError("explore --system etcd --nodes 6", "must be from 1 to 5");
         assertUsageError("replay " + schedule("voters=3", "explode n1"), "line 4: unknown step");
         assertUsageError("replay " + schedule("voters=3", "set flag=--name=x\nheal"), "repeat it with --set flag");

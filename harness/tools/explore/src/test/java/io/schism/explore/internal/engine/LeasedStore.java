@@ -1,0 +1,158 @@
+package io.schism.explore.internal.engine;
+
+import io.schism.api.system.EmbeddedServers;
+import io.schism.api.system.LockStep;
+import io.schism.api.system.SteppedStore;
+import io.schism.api.system.SystemOptions;
+import io.schism.checkers.store.Entry;
+import io.schism.checkers.store.StoreRequest;
+import io.schism.checkers.store.StoreRequest.Changes;
+import io.schism.checkers.store.StoreRequest.Get;
+import io.schism.checkers.store.StoreRequest.Grant;
+import io.schism.checkers.store.StoreRequest.ListLeases;
+import io.schism.checkers.store.StoreRequest.Put;
+import io.schism.checkers.store.StoreResponse;
+import io.schism.checkers.store.StoreResponse.GetResult;
+import io.schism.checkers.store.StoreResponse.LeaseList;
+import io.schism.checkers.store.StoreResponse.LeaseResponse;
+import io.schism.checkers.store.StoreResponse.WatchResponse;
+import io.schism.explore.ToyStore;
+import io.schism.explore.internal.schedule.ClusterShape;
+import io.schism.nemesis.control.Node;
+import io.schism.workloads.client.RevisionedStore.Feature;
+import io.schism.workloads.client.RevisionedStore.LeaseStore;
+import java.lang.reflect.Proxy;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Function;
+
+/** A single node whose store has leases, watches and a retry cache. The setting {@code flaw} seeds a bug in one of them. */
+final class LeasedStore extends ToyStore {
+    @Override
+    public Servers lockStep(SystemOptions options) {
+        EmbeddedServers servers = (EmbeddedServers) super.lockStep(options);
+        return overriding(
+                EmbeddedServers.class,
+                servers,
+                Map.of(
+                        "storeSupport",
+                                none -> Optional.of(new SteppedStore.Support(
+                                        Set.of(LeaseStore.class),
+                                        Set.of(Feature.PROGRESS, Feature.LEASE_LISTS),
+                                        Optional.of(Duration.ofSeconds(10)))),
+                        "drive",
+                                arguments -> {
+                                    SteppedCluster cluster = (SteppedCluster) arguments[1];
+                                    State state = new State(
+                                            cluster, servers.nodeSettings().get("flaw"));
+                                    return overriding(
+                                            LockStep.Driver.class,
+                                            cluster.embed(servers, ClusterShape.nodes(1)),
+                                            Map.of("store", none -> Optional.of(state), "poll", none -> state.poll()));
+                                }));
+    }
+
+    private static <T> T overriding(Class<T> type, T target, Map<String, Function<Object[], Object>> methods) {
+        return type.cast(Proxy.newProxyInstance(
+                type.getClassLoader(),
+                new Class<?>[] {type},
+                (proxy, method, arguments) -> methods.containsKey(method.getName())
+                        ? methods.get(method.getName()).apply(arguments)
+                        : method.invoke(target, arguments)));
+    }
+
+    /** Each key is written once, and each lease has at most one key and a TTL of 3 s. */
+    private static final class State implements SteppedStore, SteppedStore.Watches {
+        private static final Duration TTL = Duration.ofSeconds(3);
+
+        private final SteppedCluster cluster;
+        private final String flaw;
+        private final List<Entry> events = new ArrayList<>();
+        private final Map<String, Entry> keys = new TreeMap<>();
+        private final Map<Long, Long> expiries = new TreeMap<>();
+        private final Map<Long, StoreResponse> cache = new HashMap<>();
+        private final Map<Long, Listener> watches = new TreeMap<>();
+
+        State(SteppedCluster cluster, String flaw) {
+            this.cluster = cluster;
+            this.flaw = flaw;
+        }
+
+        boolean poll() {
+            expiries.values().removeIf(expiry -> expiry <= cluster.elapsed() && !flaw.equals("immortal"));
+            for (Entry entry : List.copyOf(keys.values())) {
+                if (entry.lease() != 0 && !expiries.containsKey(entry.lease())) {
+                    change(Entry.deletion(entry.key(), events.size() + 1L));
+                }
+            }
+            return false;
+        }
+
+        private void change(Entry event) {
+            events.add(event);
+            keys.compute(event.key(), (key, old) -> event.deleted() ? null : event);
+            watches.values().forEach(watch -> watch.received(new WatchResponse(events.size(), List.of(event))));
+        }
+
+        @Override
+        public void execute(Node node, long id, StoreRequest request, Listener listener) {
+            listener.received(
+                    flaw.equals("uncached") ? apply(request) : cache.computeIfAbsent(id, first -> apply(request)));
+        }
+
+        private StoreResponse apply(StoreRequest request) {
+            long revision = events.size();
+            if (request instanceof Put put) {
+                change(new Entry(put.key(), revision + 1, put.value(), 1, revision + 1, put.lease()));
+                return new StoreResponse.PutResult(revision + 1, null);
+            } else if (request instanceof Get get) {
+                List<Entry> found = keys.values().stream()
+                        .filter(entry -> get.keys().contains(entry.key()))
+                        .toList();
+                return new GetResult(revision, found.size(), false, found);
+            } else if (request instanceof ListLeases) {
+                return new LeaseList(
+                        revision, revision, flaw.equals("unlisted") ? List.of() : List.copyOf(expiries.keySet()), null);
+            }
+            long lease = (Long) request.json().get("lease");
+            if (request instanceof Grant || !flaw.equals("unrenewed")) {
+                expiries.put(lease, cluster.elapsed() + TTL.toNanos());
+            }
+            return new LeaseResponse(revision, lease, TTL.toSeconds(), 0);
+        }
+
+        @Override
+        public Watches watches(Node node) {
+            return this;
+        }
+
+        @Override
+        public void create(long id, Changes watch, Listener listener) {
+            if (events.isEmpty() || !flaw.equals("mute")) {
+                watches.put(id, listener);
+                int skipped = flaw.equals("gap") ? 1 : 0;
+                listener.received(new WatchResponse(
+                        events.size(),
+                        events.stream().skip(watch.from() - 1 + skipped).toList()));
+            }
+        }
+
+        @Override
+        public void cancel(long id) {
+            watches.remove(id);
+        }
+
+        @Override
+        public void requestProgress() {
+            if (!flaw.equals("deaf")) {
+                watches.values().forEach(watch -> watch.received(new WatchResponse(events.size(), List.of())));
+            }
+        }
+    }
+}
