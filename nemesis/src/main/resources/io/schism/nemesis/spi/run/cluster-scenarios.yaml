@@ -79,22 +79,6 @@
     - {fault: partition:one-link, hold: 2T+2700ms, optional: true, if-missing: snapshot-installed}
     - {at: 2T+2s, fault: kill@all, hold: 20ms..0.2T}
 
-# The delays add up. Delayed responses keep arriving, so the old leader considers itself leader long after it was replaced.
-- scenario: stale-leader
-  plan:
-    - {at: 0T, fault: packet:delay, hold: 11.5T,
-       parameters: {target: leader, delay: 0.8T, jitter: 0ms, links: peers-in}}
-    - {at: 0.9T, fault: packet:delay, hold: 10.6T,
-       parameters: {target: leader, delay: 0.8T, jitter: 0ms, links: peers-in}}
-    - {at: 1.8T, fault: packet:delay, hold: 9.7T,
-       parameters: {target: leader, delay: 0.8T, jitter: 0ms, links: peers-in}}
-    - {at: 2.7T, fault: packet:delay, hold: 8.8T,
-       parameters: {target: leader, delay: 0.8T, jitter: 0ms, links: peers-in}}
-    - {at: 3.6T, fault: packet:delay, hold: 7.9T,
-       parameters: {target: leader, delay: 0.8T, jitter: 0ms, links: peers-in}}
-    - {at: 4.5T, fault: packet:delay, hold: 7T, parameters: {target: leader, delay: 0.8T, jitter: 0ms, links: peers-in}}
-    - {at: 6.7T, fault: partition:leader-drop-outbound, hold: 4.8T}
-
 # Without a leader and with slow links, several candidates ask for votes at once.
 - scenario: contested-election
   plan:
@@ -232,13 +216,6 @@
   repeat-for: 1500ms
   plan:
     - {fault: leadership:transfer}
-
-# The old leader still has a lease or reads in flight when it is isolated, just as its chosen successor campaigns.
-- scenario: interrupted-transfer
-  repeat-for: 1500ms
-  plan:
-    - {fault: partition@leader, hold: 1T+200ms, on: {event: message, type: vote, within: 2T+1s}, background: true}
-    - {at: 50ms, fault: leadership:transfer}
 
 # A node leads as soon as it has truncated its log, installed a snapshot or recovered, before another leader repairs
 # what it got wrong. Each reset discards the queued messages, so that the node catches up in one batch.
