@@ -5,6 +5,7 @@ import io.schism.checkers.store.StoreRequest;
 import io.schism.checkers.store.StoreRequest.Changes;
 import io.schism.checkers.store.StoreRequest.Compact;
 import io.schism.checkers.store.StoreRequest.Grant;
+import io.schism.checkers.store.StoreRequest.KeepAlive;
 import io.schism.checkers.store.StoreRequest.ListLeases;
 import io.schism.checkers.store.StoreRequest.Put;
 import io.schism.checkers.store.StoreRequest.Revoke;
@@ -24,9 +25,9 @@ import java.util.random.RandomGenerator;
 /** Draws from {@link RandomRequests} and {@link LeaseRequests}, scaled to a history of a few dozen requests. Not thread-safe. */
 final class SingleRequests implements RequestSource {
     /** Revocations wait for this many leases, so that some are old enough to have met a fault. */
-    private static final int FEW_LEASES = 3;
+    private static final int FEW_LEASES = 2;
 
-    private static final long[] TTLS = {2, 2, 4, 8, ENDLESS_TTL};
+    private static final long[] TTLS = {2, 4, 8, 8, ENDLESS_TTL};
 
     private final WorkloadOptions options;
     private final RandomGenerator random;
@@ -116,11 +117,13 @@ final class SingleRequests implements RequestSource {
         recentLease = 0;
         // A revoked lease is only used, which must fail.
         int draw = random.nextInt(revoked ? 5 : 0, 10);
-        if (lease == 0 || draw < (leases.size() < FEW_LEASES ? 5 : 1)) {
+        if (lease == 0 || draw < (leases.size() < FEW_LEASES ? 5 : 2)) {
             return new Grant(expiring ? TTLS[random.nextInt(TTLS.length)] : ENDLESS_TTL, nextLease++);
         } else if (draw < 5) {
             leases.remove(lease);
             return new Revoke(lease);
+        } else if (revoked && random.nextBoolean()) {
+            return new KeepAlive(lease);
         } else if (unused.remove(lease) && leases.contains(lease)) {
             // Only its keys show when a lease ends.
             return new Put(LeaseRequests.key(1 + random.nextInt(8)), known.value(), lease, false);

@@ -49,9 +49,4 @@ public record ClusterShape(int voters, int learners, boolean disks, Map<String, 
     public ClusterShape withSettings(Map<String, String> others) {
         return new ClusterShape(voters, learners, disks, others, kind);
     }
-
-    /** Returns this shape for another kind of episode. */
-    public ClusterShape withKind(EpisodeKind other) {
-        return new ClusterShape(voters, learners, disks, settings, other);
-    }
 }

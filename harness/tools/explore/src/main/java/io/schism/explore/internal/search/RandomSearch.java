@@ -5,6 +5,7 @@ import io.schism.checkers.spi.raft.ProtocolReport;
 import io.schism.explore.internal.engine.Episode;
 import io.schism.explore.internal.engine.Stepper;
 import io.schism.explore.internal.schedule.ClusterShape;
+import io.schism.explore.internal.schedule.EpisodeKind;
 import io.schism.explore.internal.schedule.Occurrence;
 import io.schism.explore.internal.schedule.ScheduleStep;
 import io.schism.results.Failure;
@@ -117,8 +118,11 @@ public final class RandomSearch {
                 random.nextBoolean() && disks,
                 settings.draw(random));
         int length = anyOf(LENGTHS, random);
+        EpisodeKind kind = focus.draw(pool.servers(shape.settings()), random);
+        // Only on a shared clock can a disk be slow, so more of those episodes get one.
+        boolean onDisks = shape.disks() || (disks && kind.sharedClock() && random.nextBoolean());
         return new Draw(
-                shape.withKind(focus.draw(pool.servers(shape.settings()), random)),
+                new ClusterShape(shape.voters(), shape.learners(), onDisks, shape.settings(), kind),
                 cluster -> Policy.play(cluster, random, length, extras, focus));
     }
 

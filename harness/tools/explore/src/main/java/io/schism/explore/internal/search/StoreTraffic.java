@@ -25,7 +25,6 @@ import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 
 /**
@@ -34,6 +33,7 @@ import java.util.Set;
  */
 final class StoreTraffic {
     private static final int MAX_DELIVERIES = 16;
+    private static final int MAX_BACKLOG = 10;
 
     /** A longer request would make the schedule unreadable. */
     private static final int MAX_CHARACTERS = 1_000;
@@ -89,7 +89,7 @@ final class StoreTraffic {
         atLeader = policy.oneOf(0.1, 0.5);
         waits = policy.oneOf(0.1, 0.25);
         retries = store.support().retryWindow().isPresent() ? policy.oneOf(0, 0.15, 0.4) : 0;
-        slowState = policy.oneOf(0, 0.15, 0.3);
+        slowState = policy.oneOf(0, 0.1, 0.25, 0.25);
     }
 
     /** Applies some steps, while the episode is shorter than the given length. */
@@ -103,8 +103,9 @@ final class StoreTraffic {
             rebuildsSeen.put(node.name(), node.rebuilds());
         }
         while (cluster.length() < length && !cluster.ended() && policy.chance(policy.hasLeader() ? persistence : 0.3)) {
-            act(policy.anyNode(atLeader, node -> node.leads() && !node.holdsStateSyncs())
-                    .name());
+            if (!policy.hasLeader() || !policy.chance(slowState) || !buildBacklog()) {
+                act(policy.anyNode(atLeader, SteppedNode::leads).name());
+            }
             if (policy.chance(0.9)) {
                 deliver();
             }
@@ -112,9 +113,7 @@ final class StoreTraffic {
     }
 
     private void act(Node node) throws IOException {
-        if (policy.chance(slowState)) {
-            toggleStateSyncs(policy.anyNode(0.5, SteppedNode::leads).name());
-        }
+
         if (policy.chance(waits)) {
             policy.apply(
                     cluster.shape().kind().sharedClock() && policy.chance(0.6) ? StepKind.PAUSE : StepKind.TICK, node);
@@ -131,18 +130,27 @@ final class StoreTraffic {
         }
     }
 
-    /** Slows down the state machine of one node at a time. Its next periodic sync blocks. */
-    private void toggleStateSyncs(Node node) throws IOException {
-        Optional<SteppedNode> slow =
-                cluster.running().stream().filter(SteppedNode::holdsStateSyncs).findFirst();
-        if (slow.isPresent()) {
-            if (policy.chance(0.5)) {
-                policy.apply(StepKind.SYNC, slow.get().name());
-            }
-        } else if (cluster.apply(ScheduleStep.of(StepKind.HOLD_SYNC, node).with("state"))
-                .isPresent()) {
-            policy.apply(StepKind.TICK, node);
+    /**
+     * Blocks the state machine of one node while the others serve requests, and returns whether that was possible. The node
+     * then mostly works off its backlog, together with the reads that have waited. Otherwise it stays blocked for the next fault.
+     */
+    private boolean buildBacklog() throws IOException {
+        Node slow = policy.anyNode(0.5, SteppedNode::leads).name();
+        if (cluster.apply(ScheduleStep.of(StepKind.HOLD_SYNC, slow).with("state"))
+                .isEmpty()) {
+            return cluster.running().stream().anyMatch(SteppedNode::holdsStateSyncs)
+                    && cluster.apply(ScheduleStep.of(StepKind.SYNC, slow)).isPresent();
         }
+        // Its next periodic sync blocks.
+        policy.apply(StepKind.TICK, slow);
+        for (int i = policy.random.nextInt(MAX_BACKLOG); i >= 0; i--) {
+            send(policy.anyNode(1, node -> !node.holdsStateSyncs()).name());
+            deliver();
+        }
+        if (policy.chance(0.8)) {
+            policy.apply(StepKind.SYNC, slow);
+        }
+        return true;
     }
 
     private void send(Node node) throws IOException {
@@ -156,7 +164,7 @@ final class StoreTraffic {
             return;
         }
         boolean repeatable = request.readOnly() || request instanceof KeepAlive;
-        if (repeatable && policy.chance(0.4)) {
+        if (repeatable && (policy.chance(0.3) || cluster.running().stream().anyMatch(SteppedNode::holdsStateSyncs))) {
             // One of them may lag.
             for (SteppedNode each : cluster.running()) {
                 cluster.apply(ScheduleStep.of(StepKind.REQUEST, each.name()).with(text));
