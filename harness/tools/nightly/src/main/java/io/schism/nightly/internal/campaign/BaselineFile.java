@@ -44,8 +44,6 @@ public final class BaselineFile {
     /** The same in the format of {@code --baseline}. */
     private static final String EXPORT = "baseline.yaml";
 
-    private static final List<String> KEYS =
-            List.of("id", "failure", "reason", "issue", "until", "faults", "max-violations");
     private static final String HEADER =
             "# Failures that do not fail schism nightly. Add one with schism nightly accept.\n";
 
