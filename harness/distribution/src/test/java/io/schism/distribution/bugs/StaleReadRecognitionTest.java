@@ -145,4 +145,13 @@ class StaleReadRecognitionTest extends RecognitionFixture {
         assertThat(failures("ratis", RATIS)).containsExactly("1 nonlinearizable");
         assertThat(failures("ratis", Map.of("read", "logged"))).containsExactly("1 nonlinearizable");
     }
+
+    @ParameterizedTest
+    @CsvSource({"idempotent, ratis-linearizable-reads", "retrying, none"})
+    void findsTheStaleLeaderIfOnlyTheNodesRetry(String client, String expected) {
+        staleRead("a", 2);
+
+        assertThat(outcome("ratis", Map.of("version", "3.3.0", "read", "linearizable", "client", client)))
+                .isEqualTo(expected);
+    }
 }

@@ -32,7 +32,7 @@ public final class Causes {
         if (context.violation().anomaly().equals(Anomaly.LEASE_EXPIRED_EARLY)) {
             return Optional.empty(); // depends on how the system implements leases
         }
-        if (!Set.of("", "pinned").contains(context.setting("client"))) {
+        if (!Set.of("", "pinned", "idempotent").contains(context.setting("client"))) {
             return Optional.empty(); // responses cannot be attributed to nodes
         }
         PowerLossCause power = new PowerLossCause(context);
