@@ -253,8 +253,10 @@ public final class Campaign {
         });
         progress.accept(storedPlan.describe());
         CampaignTarget.scope(targets, "").references().forEach(progress);
-        triage.comparePending(gate);
         EarlierCampaigns earlier = EarlierCampaigns.before(campaignDirectory);
+        triage.beforeComparison(() -> report(earlier, inProgressStatus(), true));
+        triage.comparePending(gate);
+
         CampaignPlan plan = new CampaignPlan(matrix.plugins(), storedPlan);
         Steering steering = new Steering(matrix, storedPlan.targets(), executor::unexplorableReason);
         Set<Integer> completedNumbers = executor.completedNumbers(gate);

@@ -64,6 +64,7 @@ final class Triage {
     /** The fingerprints of the failures that this process has tried to shrink. */
     private final Set<String> shrunk = new HashSet<>();
 
+    private Runnable beforeComparison = () -> {};
     private volatile Runnable stopTrials = () -> {};
 
     Triage(
@@ -84,6 +85,11 @@ final class Triage {
                 time.total().dividedBy(CANARY_BUDGET_DIVISOR),
                 () -> time.hasTimeForRun(Duration.ZERO),
                 line -> progress.accept("        " + line));
+    }
+
+    /** Sets what to do before the trials of a failure, during which the campaign may be killed. */
+    void beforeComparison(Runnable action) {
+        beforeComparison = action;
     }
 
     /** Stops the current search, if there is one. */
@@ -150,6 +156,7 @@ final class Triage {
                     lapse(run, decision.id(), gate.baseline())
                             .ifPresent(lapsed -> campaignDirectory.attribute(run, lapsed));
                 } else if (!time.stopped() && needsTrials(run, decision.id())) {
+                    beforeComparison.run();
                     Attribution found = compare(run, decision, gate);
                     campaignDirectory.attribute(run, found);
                     progress.accept("        " + found.id() + " is "
