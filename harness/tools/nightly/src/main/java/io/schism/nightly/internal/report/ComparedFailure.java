@@ -58,7 +58,11 @@ record ComparedFailure(
 
         Stream<Anomaly> harm() {
             return finding()
-                    .map(found -> found.harm().stream())
+                    .map(found -> Stream.concat(
+                            found.harm().stream(),
+                            Stream.of(found.anomaly())
+                                    .filter(own -> own.systemFailure().isPresent()
+                                            || own.guarantee().isPresent())))
                     .orElseGet(() -> failures().stream()
                             .filter(failure -> !failure.checker().equals(ProtocolReport.NAME))
                             .map(Failure::anomaly));
