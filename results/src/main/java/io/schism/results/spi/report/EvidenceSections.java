@@ -61,7 +61,7 @@ record EvidenceSections(List<EvidenceSection> sections, String omittedNote, Map<
             Anomaly anomaly = found.evidence().anomaly();
             boolean consequence = diverged
                     && !sections.isEmpty()
-                    && anomaly.mayFollow(Anomaly.REPLICAS_DIVERGED)
+                    && (anomaly.mayFollow(Anomaly.REPLICAS_DIVERGED) || followsDivergence(found, all))
                     && (!anomaly.isDivergence() || before > 1);
             if (sections.size() >= maxSections
                     || consequence
@@ -83,6 +83,15 @@ record EvidenceSections(List<EvidenceSection> sections, String omittedNote, Map<
                 : Formats.count(omitted, "more piece") + " of evidence " + (omitted == 1 ? "is" : "are") + " not shown"
                         + (diverged ? ", such as what follows from the divergence" : "") + "; see verdict.json.";
         return new EvidenceSections(sections, note, drawings);
+    }
+
+    /** A checker that has seen replicas diverge has no single state to compare later responses with. */
+    private static boolean followsDivergence(CheckerEvidence later, List<CheckerEvidence> all) {
+        return all.stream()
+                .filter(other -> other.evidence().anomaly().isDivergence()
+                        && other.checker().checker().equals(later.checker().checker()))
+                .anyMatch(other -> other.evidence().time().orElse(Long.MAX_VALUE)
+                        < later.evidence().time().orElse(-1));
     }
 
     private static List<CheckerEvidence> found(List<CheckResult> results) {
