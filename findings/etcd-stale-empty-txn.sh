@@ -47,6 +47,7 @@ echo "{\"key\": \"AA==\", \"value\": \"$(head -c 1000000 /dev/zero | base64 | tr
 for _ in $(seq 40); do await 1 kv/put @filler revision >>responses; done
 await 1 kv/put '{"key": "aw=="}' revision >>responses
 kill -KILL "${pids[1]}" "${pids[2]}"
+wait "${pids[1]}" "${pids[2]}" 2>/dev/null || true
 kill -CONT "${pids[3]}"
 
 absent='"compare": [{"key": "aw==", "target": "VERSION", "version": 0}]'
