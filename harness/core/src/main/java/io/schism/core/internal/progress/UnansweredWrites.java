@@ -34,6 +34,7 @@ public final class UnansweredWrites {
 
     private static final long OVERTAKING_NANOS = TimeUnit.SECONDS.toNanos(1);
     private static final int MAX_SUSPECTS = 10_000;
+    private static final int MAX_VALUE_LENGTH = 1_000;
 
     private final FaultTimeline faults = new FaultTimeline();
     private final Map<Integer, Operation> pending = new HashMap<>();
@@ -83,12 +84,19 @@ public final class UnansweredWrites {
         } else if (operation.errorKind() == ErrorKind.TIMEOUT
                 && later.time() - invocation.time() > OVERTAKING_NANOS
                 && suspects.size() < MAX_SUSPECTS
+                && isSmall(invocation)
                 && undisturbed(node, invocation, operation)) {
             suspects.add(new Suspect(node, invocation, operation, later));
         }
     }
 
-    /** Only a fault that is confined to other nodes excuses nothing. */
+    /** Small writes can overtake a large one on its way to the node. A history abbreviates it as {@code NAME*BYTES}. */
+    private static boolean isSmall(Operation invocation) {
+        String value = String.valueOf(invocation.value());
+        return value.length() < MAX_VALUE_LENGTH && !value.contains("*");
+    }
+
+    /** Returns whether all faults of that time merely stopped other nodes. */
     private boolean undisturbed(String node, Operation invocation, Operation timeout) {
         return faults.overlapping(invocation.time() - OVERTAKING_NANOS, timeout.time()).stream()
                 .allMatch(fault -> fault.is(

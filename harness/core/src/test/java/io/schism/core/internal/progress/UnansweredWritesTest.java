@@ -8,12 +8,14 @@ import io.schism.checkers.history.Operation;
 import io.schism.checkers.replica.Observation;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class UnansweredWritesTest {
     private final UnansweredWrites check = new UnansweredWrites();
     private long index;
+    private String value = "v1";
 
     @ParameterizedTest
     @CsvSource({
@@ -40,6 +42,13 @@ class UnansweredWritesTest {
         assertThat(check.violations().isPresent()).isEqualTo(reported);
     }
 
+    @Test
+    void ignoresALargeWriteThatMayStillBeOnItsWay() {
+        value = "v1*1000000";
+
+        reportsOnlyAWriteThatAStableLeaderHasOvertaken("n1", 2, 4_000, "kill", "n2", false);
+    }
+
     private void put(int process, Operation.Type type, long millis) {
         boolean timeout = type == Operation.Type.INFO;
         check.accept(new RunEvent.OperationRecorded(new Operation(
@@ -49,7 +58,7 @@ class UnansweredWritesTest {
                 type,
                 "put",
                 null,
-                null,
+                value,
                 timeout ? "timeout" : null,
                 "n1",
                 timeout ? ErrorKind.TIMEOUT : null)));
