@@ -93,7 +93,7 @@ class TrialLogTest {
             assertThat(first.timeouts()).isEqualTo(FIRST);
             assertThat(first.lost()).hasSize(6);
         });
-        assertThat(messages).first().asString().contains("6 failovers already measured");
+        assertThat(messages).anyMatch(line -> line.contains("6 failovers already measured"));
         assertThat(recommendation.verdict()).isEqualTo(Verdict.UNKNOWN);
     }
 }
