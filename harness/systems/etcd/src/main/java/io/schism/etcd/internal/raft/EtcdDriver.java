@@ -69,7 +69,7 @@ public final class EtcdDriver implements LockStep.Driver {
     private final Map<Link, Connection> inboxes = new HashMap<>();
 
     private final Map<Link, Connection> outboxes = new HashMap<>();
-    private final Map<Node, GrpcConnection> clients = new HashMap<>();
+    private final Map<Node, UnixGrpcClient> clients = new HashMap<>();
     private final SteppedStore store;
 
     private String clusterId = "";
@@ -377,10 +377,10 @@ public final class EtcdDriver implements LockStep.Driver {
         return Optional.of(store);
     }
 
-    private GrpcConnection client(Node node) throws IOException {
-        GrpcConnection connection = clients.get(node);
+    private UnixGrpcClient client(Node node) throws IOException {
+        UnixGrpcClient connection = clients.get(node);
         if (connection == null || !connection.isOpen()) {
-            connection = new GrpcConnection(sockets, node, socket("client", node));
+            connection = new UnixGrpcClient(sockets, node, socket("client", node));
             clients.put(node, connection);
         }
         return connection;

@@ -29,7 +29,7 @@ import java.util.Queue;
 import java.util.TreeMap;
 
 /** A gRPC connection to one member, without the threads and timers of grpc-java. Netty speaks HTTP/2. Not thread-safe. */
-final class GrpcConnection implements UnixSockets.Receiver {
+final class UnixGrpcClient implements UnixSockets.Receiver {
     /** A message starts with a flag for compression, and its length. */
     private static final int PREFIX_BYTES = 5;
 
@@ -51,7 +51,7 @@ final class GrpcConnection implements UnixSockets.Receiver {
         void run() throws IOException;
     }
 
-    GrpcConnection(UnixSockets sockets, Node node, Path path) throws IOException {
+    UnixGrpcClient(UnixSockets sockets, Node node, Path path) throws IOException {
         channel.config().setAllocator(PlainHttp.HEAP);
         context = channel.pipeline().addLast(http).context(http);
         socket = sockets.connect(node, path, output(), this);
