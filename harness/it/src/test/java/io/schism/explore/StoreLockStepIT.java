@@ -101,7 +101,7 @@ class StoreLockStepIT {
         NeedsEtcd.version("3.7");
         run(
                 1,
-                "test --system etcd --binary 3.7 --nodes 3 --workload store --faults none --set read=serializable --time-limit 5 --seed 1 --fail-fast");
+                "test --system etcd --binary 3.7 --nodes 3 --workload store --set read=serializable --time-limit 60 --seed 1 --fail-fast");
 
         CommandRun shrink =
                 CommandRun.of("shrink", directory.resolve("store/latest").toString());
