@@ -221,7 +221,7 @@ final class WatchSituations {
     /** Starts a watch far behind, writes when it has gone idle, and lets both watches deliver that write. */
     private Generator lag(State state, long current, int times) {
         if (times == 0) {
-            return beginScripts(state);
+            return beginScripts(current);
         }
         long from = Math.max(compacted + 1, state.written - MAX_BACKLOG);
         return drain(
@@ -245,13 +245,21 @@ final class WatchSituations {
     }
 
     /** Ends the backlog with an event that is large enough to fill a stream. */
-    private Generator beginScripts(State state) {
+    private Generator beginScripts(long current) {
         int rounds = (int) Duration.ofNanos(budgetNanos).toSeconds() / 3;
         if (rounds == 0 || !StreamScripts.supported(options)) {
             return Generators.nothing();
         }
         Put last = new Put(BURST_PREFIX, options.extras().contains(Feature.LARGE_VALUES) ? "v00*120000" : "last");
-        return Step.send(thread(2), last, put -> scripts(put.revision(), put.ok() ? rounds : 0));
+        return Step.send(
+                thread(2),
+                last,
+                put -> follow(
+                        0,
+                        current + 1,
+                        put.revision(),
+                        null,
+                        watch -> scripts(put.revision(), put.ok() && watch.arrived ? rounds : 0)));
     }
 
     /** Opens a round of scripted watches at once. Each replaces the watch of the previous round on its thread. */
