@@ -81,6 +81,7 @@ final class ElectionRules {
     boolean lead(TermState term, Traced sent) {
         String sender = sent.message().from();
         if (!term.hasLeader()) {
+            checkOwnVote(term, sent);
             elect(term, sent);
             return term.hasLeader();
         }
@@ -106,6 +107,19 @@ final class ElectionRules {
             tally.suspend(sent.event().time(), "the log of a term with two leaders is ambiguous");
         }
         return once;
+    }
+
+    /** A leader without vote requests may be the only voter, but even that one must not have voted for another. */
+    private void checkOwnVote(TermState term, Traced led) {
+        String leader = led.message().from();
+        Traced vote = term.votes.get(leader);
+        if (vote != null && !term.campaigns.containsKey(leader) && tally.violated(RaftRule.ONE_VOTE_PER_TERM, false)) {
+            tally.report(
+                    RaftRule.ONE_VOTE_PER_TERM,
+                    "%s voted for %s in term %s, but led that term"
+                            .formatted(leader, candidate(vote.message()), term.number),
+                    cite(vote).cite(led));
+        }
     }
 
     /** Returns whether the leader of a term lost power, and then campaigned in that term again. */

@@ -132,6 +132,18 @@ final class RaftRulesTest {
     }
 
     @Test
+    void detectsALeaderThatVotedForAnotherAndNeverCampaigned() {
+        for (boolean granted : List.of(true, false)) {
+            RaftScript script = new RaftScript()
+                    .firstTerm()
+                    .send(vote("c", "b", 2).withRejected(!granted))
+                    .send(heartbeat("c", "a", 2, 0));
+
+            assertThat(script.broken().contains("one-vote-per-term")).isEqualTo(granted);
+        }
+    }
+
+    @Test
     void detectsAVoteThatIsErasedWithoutARestart() {
         Supplier<RaftScript> voted = () -> new RaftScript().firstTerm().send(vote("c", "b", 2));
 
