@@ -40,6 +40,7 @@ import org.apache.ratis.server.leader.LeaderState;
 import org.apache.ratis.server.leader.LogAppender;
 import org.apache.ratis.server.storage.RaftStorage;
 import org.apache.ratis.statemachine.StateMachine;
+import org.apache.ratis.thirdparty.com.codahale.metrics.jmx.JmxReporter;
 import org.apache.ratis.thirdparty.io.grpc.ManagedChannel;
 import org.apache.ratis.thirdparty.io.grpc.ManagedChannelBuilder;
 import org.apache.ratis.thirdparty.io.grpc.Server;
@@ -84,6 +85,10 @@ public final class EmbeddedRatis implements EmbeddedNode {
         node.grpc.addService(service);
         return builder;
     }
+
+    /** Registers no metrics with JMX, which slows down each start. */
+    @Intercepts
+    public static void start(JmxReporter reporter, EmbeddedRatis node) {}
 
     /** Returns a server that opens no port. */
     @Intercepts

@@ -11,6 +11,7 @@ import io.schism.results.Incident;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -19,7 +20,7 @@ final class NodeThreads {
     private final SteppedCluster cluster;
 
     /** See {@link Stepper#parkWhere}. */
-    Preemption.@Nullable Chooser chooser;
+    @Nullable Function<SteppedNode, Preemption.Chooser> choosers;
 
     NodeThreads(SteppedCluster cluster) {
         this.cluster = cluster;
@@ -30,7 +31,7 @@ final class NodeThreads {
         boolean chooses = step.kind() != StepKind.UNPARK;
         for (SteppedNode node : cluster.nodes()) {
             if (node.process instanceof VirtualProcess process) {
-                process.preemption().beginStep(chooses ? chooser : null);
+                process.preemption().beginStep(chooses && choosers != null ? choosers.apply(node) : null);
             }
         }
     }

@@ -28,6 +28,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CancellationException;
 import java.util.function.BooleanSupplier;
+import java.util.function.Function;
 
 /**
  * Runs one episode: sets up a new cluster, and then applies the steps that a {@link Script} chooses. All calls must come
@@ -274,11 +275,12 @@ public final class Stepper {
     }
 
     /**
-     * From now on, parks a thread of a Java node whenever a chooser accepts its site. The schedule then gets the {@code park}
+     * From now on, parks a thread of a Java node whenever the chooser for that node and step accepts its site.
+     * The schedule then gets the {@code park}
      * step that has the same effect.
      */
-    public void parkWhere(Preemption.Chooser chooser) {
-        cluster.threads.chooser = chooser;
+    public void parkWhere(Function<SteppedNode, Preemption.Chooser> choosers) {
+        cluster.threads.choosers = choosers;
     }
 
     /** Applies a step as a part of the current one, and returns whether it applied. */

@@ -21,10 +21,10 @@ public final class Preemption {
     /** A race needs a write, and reads are far more frequent, so the sites next to a write weigh more. */
     static final double WRITE = 1;
 
-    private static final double READ = 0.15;
+    static final double READ = 0.2;
 
     /** Under a lock that other threads use too, most of them would only wait. */
-    private static final double UNDER_LOCK = 0.2;
+    private static final double UNDER_LOCK = 0.5;
 
     private static final int MAX_CHOSEN = 2;
 
@@ -147,9 +147,7 @@ public final class Preemption {
     }
 
     private void arrive(Strand strand, String site, double weight) {
-        if (!parked.isEmpty()) {
-            strand.passedSite();
-        }
+        strand.passedSite();
         if (!armed.isEmpty() && armed.containsKey(site)) {
             if (armed.merge(site, -1, Integer::sum) < 0) {
                 park(strand, site, OptionalInt.empty());

@@ -21,7 +21,7 @@ final class Strand {
     /** How far such a strand runs in each later step, in which it can notice that its wait is over. */
     private static final int ITERATIONS_PER_STEP = 10_000;
 
-    private static final int ITERATIONS_PER_SITE = 50;
+    private static final int ITERATIONS_PER_SITE = 20;
 
     /** A strand that survives this many errors, as by a {@code continue} in a finally block, is left blocked. */
     private static final int MAX_UNWINDINGS = 1_000;
@@ -42,7 +42,7 @@ final class Strand {
     @Nullable Predicate<Strand> blockedBy;
 
     /** The weight of its access to shared state since its last site, or 0; see {@link Preemption#beforeCall}. */
-    double lastAccess = Preemption.WRITE;
+    double lastAccess = Preemption.READ;
 
     boolean notified;
     boolean interrupted;
@@ -166,7 +166,7 @@ final class Strand {
         }
     }
 
-    /** Ends a busy wait sooner. It may be one for a parked strand, with far more work in each iteration. */
+    /** Ends a busy wait sooner if each of its iterations does much work. */
     void passedSite() {
         iterations += ITERATIONS_PER_SITE;
     }
@@ -208,7 +208,7 @@ final class Strand {
         clockReads = 0;
         iterations = 0;
         draws = 0;
-        lastAccess = Preemption.WRITE;
+        lastAccess = Preemption.READ;
         int holder = monitors.isEmpty() ? 0 : 1;
         process.monitorHolders += holder;
         if (unwindings < MAX_UNWINDINGS) {

@@ -3,10 +3,13 @@ package io.schism.explore.internal.search;
 import io.schism.explore.internal.engine.HeldMessages.Held;
 import io.schism.explore.internal.engine.SteppedNode;
 import io.schism.explore.internal.engine.Stepper;
+import io.schism.explore.internal.process.Preemption;
 import io.schism.explore.internal.schedule.ScheduleStep;
 import io.schism.explore.internal.schedule.StepKind;
 import io.schism.nemesis.control.Node;
+import io.schism.results.RoleChange.Role;
 import java.io.IOException;
+import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -30,7 +33,9 @@ final class RandomPreemption {
 
     private final Policy policy;
     private final Stepper cluster;
-    private final Map<String, Integer> visits = new HashMap<>();
+
+    /** Visits count by role, because the same code runs beside different threads in each. */
+    private final Map<Role, Map<String, Integer>> visits = new EnumMap<>(Role.class);
 
     /** For each parked thread, the step that resumes it and the probability of that step after an input of its node. */
     private final Map<ScheduleStep, Double> releases = new HashMap<>();
@@ -41,16 +46,23 @@ final class RandomPreemption {
     RandomPreemption(Policy policy, Stepper cluster, Set<ExtraSteps> extras) {
         this.policy = policy;
         this.cluster = cluster;
-        double rate = extras.contains(ExtraSteps.PREEMPTION) ? policy.oneOf(0, 0.03, 0.1) : 0;
+        double rate = extras.contains(ExtraSteps.PREEMPTION) ? policy.oneOf(0, 0.02, 0.06) : 0;
         if (rate > 0) {
             long seed = policy.random.nextLong();
-            cluster.parkWhere((site, weight) -> {
-                // No sequence of random numbers, which any visit during the initialization of a class would shift.
-                int visit = visits.merge(site, 1, Integer::sum);
-                return new SplittableRandom(seed + ((long) site.hashCode() << Integer.SIZE) + visit).nextDouble()
-                        < rate * weight * FREQUENT / (FREQUENT + visit);
-            });
+            cluster.parkWhere(node -> chooser(node.state().role(), seed, rate));
         }
+    }
+
+    private Preemption.Chooser chooser(Role role, long seed, double rate) {
+        Map<String, Integer> counts = visits.computeIfAbsent(role, first -> new HashMap<>());
+        long roleSeed = seed + role.name().hashCode();
+        return (site, weight) -> {
+            // No sequence of random numbers, which any visit during the initialization of a class would shift.
+            int visit = counts.merge(site, 1, Integer::sum);
+            double draw =
+                    new SplittableRandom(roleSeed + ((long) site.hashCode() << Integer.SIZE) + visit).nextDouble();
+            return draw < rate * weight * FREQUENT / (FREQUENT + visit);
+        };
     }
 
     /** Reacts to a step in which a node got an input. */
@@ -85,7 +97,7 @@ final class RandomPreemption {
     /** Prompts the node or a peer a few times, and hands the node what that peer sent last. */
     private void provoke(SteppedNode node) throws IOException {
         StepKind kind = policy.chance(0.4) ? policy.drawKind() : policy.anyOf(PROMPTS);
-        SteppedNode source = policy.chance(0.25)
+        SteppedNode source = policy.chance(0.4)
                 ? node
                 : policy.anyNode(
                         1,
