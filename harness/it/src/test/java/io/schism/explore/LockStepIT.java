@@ -106,6 +106,23 @@ class LockStepIT {
     }
 
     @Test
+    void stopsANodeAtAFileOperationAndAgainDuringItsRecovery() throws IOException {
+        Requires.fuse();
+        NeedsEtcd.version("3.7");
+        Path schedule = schedule("voters=3 disks=on", """
+                crash-at n2 sync
+                write n1
+                deliver append n1>n2 -> stops before sync
+                crash-at n2 create
+                power n2 pages=1 -> stops before create
+                start n2
+                heal
+                """);
+
+        run(0, "replay " + schedule + " --binary 3.7");
+    }
+
+    @Test
     void keepsAFollowerFromAcknowledgingWhileItsSyncIsHeld() throws IOException {
         Requires.fuse();
         Path schedule = schedule("voters=3 disks=on", """
@@ -220,6 +237,8 @@ class LockStepIT {
         assertUsageError("explore --system etcd --set tls=mutual", "--set tls is not supported in lock-step");
         assertUsageError("explore --system etcd --against ./missing", "the reference ./missing cannot be used");
         assertUsageError("explore --system etcd --workload bank", "use store or list-append");
+        assertUsageError("explore --system etcd --extra-steps preemption", "etcd does not support preemption");
+        assertUsageError("explore --system etcd --extra-steps threads", "must be none, or some of");
         assertUsageError("explore --system etcd --nodes 6", "must be from 1 to 5");
         assertUsageError("replay " + schedule("voters=3", "explode n1"), "line 4: unknown step");
         assertUsageError("replay " + schedule("voters=3", "set flag=--name=x\nheal"), "repeat it with --set flag");

@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.schism.cli.CommandRun;
-import io.schism.linux.Requires;
 import io.schism.ratis.internal.RatisProvider;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -54,7 +53,7 @@ class RatisLockStepIT {
     @Test
     @Tag("smoke")
     void losesAWriteInAPowerFailureOnlyIfItWasAcknowledgedBeforeItsSync() throws IOException {
-        Requires.fuse();
+
         Path schedule = schedule("voters=1 disks=on", "hold-sync n1\nwrite n1\npower n1\nheal");
 
         run(1, "replay " + schedule + " --set flush=unsafe");
@@ -89,6 +88,8 @@ class RatisLockStepIT {
                 "ratis-ignored-configuration",
                 "ratis-reverted-configuration",
                 "ratis-append-after-vote",
+                "ratis-double-vote",
+                "ratis-unelected-leader",
                 "ratis-stale-entries-after-snapshot",
                 "ratis-skipped-joint-consensus"
             })
