@@ -17,6 +17,7 @@ import io.schism.api.system.EmbeddedNode;
 import io.schism.api.system.LockStep.Request;
 import io.schism.statemachine.KeyValueStateMachine;
 import java.util.Collection;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /** A node in lock-step: the same SOFAJRaft node and RocksDB log, with Schism as its network. */
