@@ -213,7 +213,7 @@ final class SteppedCluster implements LockStep.Host, AutoCloseable {
         store.ifPresent(all -> all.abandon(node.name()));
     }
 
-    /** Arms a node's {@link CrashPoint}, and returns false if its disk does not support that. */
+    /** Arms a node's {@link CrashTrigger}, and returns false if its disk does not support that. */
     boolean crashAt(SteppedNode node, String operation, int skip) throws IOException {
         if (!onDisks || workspace.crashPointsUnsupportedReason().isPresent()) {
             return false;

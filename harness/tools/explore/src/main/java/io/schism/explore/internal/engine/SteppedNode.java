@@ -18,7 +18,7 @@ public final class SteppedNode {
 
     private final Node name;
     final SyncGate gate;
-    final CrashPoint crashPoint = new CrashPoint();
+    final CrashTrigger crashPoint = new CrashTrigger();
 
     @Nullable ControlledProcess process;
 

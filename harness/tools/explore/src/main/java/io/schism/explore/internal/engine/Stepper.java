@@ -45,7 +45,7 @@ public final class Stepper {
     private static final int TIMEOUTS_TO_CAMPAIGN = 4;
 
     final SteppedCluster cluster;
-    final Outages outages;
+    final OutageSteps outages;
     private final ClusterShape shape;
     private final BooleanSupplier proceed;
     private final Duration tick;
@@ -82,7 +82,7 @@ public final class Stepper {
         this.proceed = proceed;
         this.cluster = cluster;
         this.shape = shape;
-        outages = new Outages(cluster, shape.disks());
+        outages = new OutageSteps(cluster, shape.disks());
         tick = servers.tick();
         skipsMissedTicks = servers.skipsMissedTicks();
         electionTicks = servers.electionTimeout().dividedBy(tick);
@@ -327,7 +327,7 @@ public final class Stepper {
         SteppedNode node = named.get();
         if (step.kind() == StepKind.JOIN) {
             return node.mayJoin() && join(node);
-        } else if (Outages.KINDS.contains(step.kind())) {
+        } else if (OutageSteps.KINDS.contains(step.kind())) {
             return outages.apply(node, step);
         }
         return node.running() && actOn(node, step);

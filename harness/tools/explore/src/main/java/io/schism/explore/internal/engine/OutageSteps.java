@@ -6,7 +6,7 @@ import java.io.IOException;
 import java.util.Set;
 
 /** The steps that take nodes and links down, and bring them back. Not thread-safe. */
-final class Outages {
+final class OutageSteps {
     static final Set<StepKind> KINDS = Set.of(
             StepKind.DROP,
             StepKind.CUT,
@@ -20,7 +20,7 @@ final class Outages {
     private final SteppedCluster cluster;
     private final boolean onDisks;
 
-    Outages(SteppedCluster cluster, boolean onDisks) {
+    OutageSteps(SteppedCluster cluster, boolean onDisks) {
         this.cluster = cluster;
         this.onDisks = onDisks;
     }

@@ -5,7 +5,7 @@ import io.schism.nemesis.control.DiskControl.Subscription;
 import java.util.Optional;
 
 /** The file operation before which a node is to be killed. It stays armed across restarts. Thread-safe. */
-final class CrashPoint {
+final class CrashTrigger {
     private String kind = "";
     private int skip;
     private Optional<FileOperation> reached = Optional.empty();
