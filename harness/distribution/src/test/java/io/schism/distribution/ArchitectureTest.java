@@ -56,9 +56,12 @@ class ArchitectureTest {
                 .that(not(named("io.schism.cli.Main")))
                 .should()
                 .callMethod(System.class, "exit", int.class)),
+        // The standard streams of an embedded node lead to its own log.
         ONLY_THE_COMMAND_LINE_PRINTS(() -> noClasses()
                 .that()
                 .resideOutsideOfPackages(COMMAND_LINE)
+                .and()
+                .doNotImplement("io.schism.api.system.EmbeddedNode")
                 .should()
                 .accessField(System.class, "out")
                 .orShould()
