@@ -123,9 +123,9 @@ final class ReplaySeries {
         control.ifPresent(trial -> lines.add("control " + trial.describe()));
         if (control.filter(trial -> trial.verdict() == Verdict.INVALID).isPresent()) {
             outcome = new Assessment.Result(
-                    Verdict.UNKNOWN,
+                    Verdict.INVALID,
                     "the control run has a violation too, so this replay does not show the bug's cause");
-            lines.addAll(List.of("", "UNKNOWN  " + outcome.reason()));
+            lines.addAll(List.of("", "INVALID  " + outcome.reason()));
         }
         Map<String, Object> json = json(shown, outcome);
         control.ifPresent(trial -> json.put("control", trial.verdict()));
