@@ -43,7 +43,12 @@ public final class Reference implements AutoCloseable {
         /** Returns whether it took and checked every step that led to a failure of the tested build. */
         boolean followed(Hit hit) {
             boolean brokenRule = hit.failure().checker().equals(ProtocolReport.NAME);
+            // A park step applies even if the build has no such site, as after a method was renamed.
+            boolean sameParks = hit.episode().parks().entrySet().stream()
+                    .allMatch(park ->
+                            park.getValue() > hit.step() || episode.parks().containsKey(park.getKey()));
             return transfer.appliedThrough(hit.step())
+                    && sameParks
                     && episode.result().verdict() != Verdict.UNKNOWN
                     && (!brokenRule
                             || episode.protocol().notChecked().size()

@@ -34,6 +34,7 @@ import java.util.stream.Collectors;
  *
  * @param lines the steps that applied, with their recordings
  * @param causes for the number of each delivery, the number of the step that sent its message
+ * @param parks for each site at which a thread has parked, the number of the first such step
  * @param counts the number of steps of each kind, including those within {@code heal}
  * @param elections the number of elections that produced a leader, after the first
  * @param shutdowns how often an added node shut itself down although its removal was not requested, which is no crash
@@ -46,6 +47,7 @@ public record Episode(
         ClusterShape shape,
         List<Line> lines,
         Map<Integer, Integer> causes,
+        Map<String, Integer> parks,
         Map<StepKind, Long> counts,
         int elections,
         int shutdowns,

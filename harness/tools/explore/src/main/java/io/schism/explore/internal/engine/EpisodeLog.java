@@ -27,6 +27,7 @@ final class EpisodeLog {
 
     final List<Line> lines = new ArrayList<>();
     final Map<Integer, Integer> causes = new HashMap<>();
+    final Map<String, Integer> parks = new HashMap<>();
     final List<RaftEvent> trace = new ArrayList<>();
     final List<RoleChange> roles = new ArrayList<>();
     final List<Episode.Milestone> milestones = new ArrayList<>();
@@ -99,6 +100,12 @@ final class EpisodeLog {
     /** Returns whether the rules of Raft apply to a type of message. */
     boolean traces(MessageType type) {
         return !leaderLeases || (type != MessageType.READ_INDEX && type != MessageType.READ_INDEX_RESPONSE);
+    }
+
+    /** Records that a thread has stopped at a site. */
+    void parked(String site) {
+        parks.putIfAbsent(site, step);
+        reacted("parks at " + site);
     }
 
     /** Records the delivery of a message. */

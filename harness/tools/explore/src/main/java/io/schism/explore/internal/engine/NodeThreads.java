@@ -75,7 +75,7 @@ final class NodeThreads {
                     .ifPresent(skip -> cluster.log.insert(ScheduleStep.of(StepKind.PARK, node.name())
                             .with(stop.site() + (skip == 0 ? "" : " skip=" + skip) + source)));
             // The recording has no line number, so that it holds for another build.
-            cluster.log.reacted("parks at " + stop.site());
+            cluster.log.parked(stop.site());
             cluster.log.milestone("a thread of " + node.name() + " was parked at " + stop.site() + source);
         }
         List<LockWaits.Blocked> cycle = LockWaits.deadlock(process);

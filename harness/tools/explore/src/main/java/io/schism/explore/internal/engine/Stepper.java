@@ -483,6 +483,7 @@ public final class Stepper {
                 shape,
                 log.lines,
                 log.causes,
+                log.parks,
                 counts,
                 log.elections(),
                 log.shutdowns,
