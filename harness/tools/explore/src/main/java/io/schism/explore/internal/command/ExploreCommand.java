@@ -11,6 +11,7 @@ import io.schism.cli.spi.console.TestOptions;
 import io.schism.cli.spi.console.UsageException;
 import io.schism.core.spi.verdict.Baseline.Decision;
 import io.schism.core.spi.verdict.RunOutcome;
+import io.schism.explore.internal.compare.Classifier;
 import io.schism.explore.internal.run.Exploration;
 import io.schism.explore.internal.run.Exploration.Found;
 import io.schism.explore.internal.run.Exploration.Saved;
@@ -200,8 +201,11 @@ public final class ExploreCommand extends LockStepCommand {
     private void printComparison(ReferenceComparison comparison, Exploration.Result result) {
         ReferenceComparison.Build build = comparison.reference();
         String finding = result.found()
-                .map(found ->
-                        found.old() ? "; the failure is old, and --against would accept it" : "; the failure is new")
+                .map(found -> switch (found.kind()) {
+                    case OLD -> "; the failure is old, and --against would accept it";
+                    case NEW -> "; the failure is new";
+                    case UNDECIDED -> "; the failure could be old or new";
+                })
                 .orElse("");
         row(
                 "against",
@@ -212,7 +216,7 @@ public final class ExploreCommand extends LockStepCommand {
                         + (build.unchanged() ? ", the tested build itself" : "")
                         + finding);
         comparison.undecided().forEach(undecided -> printFinding("unknown", undecided, result));
-        if (result.found().filter(found -> !found.old()).isEmpty()) {
+        if (result.found().filter(found -> found.kind() == Classifier.Kind.NEW).isEmpty()) {
             comparison.old().forEach(old -> printFinding("old", old, result));
         } else if (comparison.oldEpisodes() > 0) {
             row(

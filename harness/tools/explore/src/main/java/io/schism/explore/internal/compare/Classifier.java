@@ -43,7 +43,8 @@ public final class Classifier {
     private long oldEpisodes;
     private long slipped;
 
-    private enum Kind {
+    /** How a failure relates to the reference. */
+    public enum Kind {
         OLD,
         NEW,
         UNDECIDED

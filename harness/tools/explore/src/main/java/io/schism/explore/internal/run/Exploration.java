@@ -125,9 +125,9 @@ public final class Exploration {
      *
      * @param replays for each replay of the reproducer, whether the failure and the recording were the same
      * @param harm the schedule that extends a broken rule to harm, if one was found
-     * @param old whether the reference has it too
+     * @param kind how it relates to the reference; new if there is none
      */
-    public record Found(Saved reproducer, List<Boolean> replays, Optional<Saved> harm, boolean old) {
+    public record Found(Saved reproducer, List<Boolean> replays, Optional<Saved> harm, Classifier.Kind kind) {
         /** Returns the number of replays that were the same. */
         public int confirmed() {
             return Collections.frequency(replays, true);
@@ -309,7 +309,13 @@ public final class Exploration {
             list(reference, classifier, Duration.ZERO, pool, run);
         }
         if (hit.isPresent()) {
-            investigate(hit.get(), false, reference.violationsIn(hit.get().episode()), search, pool, run);
+            investigate(
+                    hit.get(),
+                    Classifier.Kind.NEW,
+                    reference.violationsIn(hit.get().episode()),
+                    search,
+                    pool,
+                    run);
             return;
         }
         List<Hit> old = list(reference, classifier, shrinkShare(2), pool, run);
@@ -318,9 +324,16 @@ public final class Exploration {
         } else if (!old.isEmpty() && options.acceptsOld()) {
             shown = Optional.of(old.get(0).episode());
             shownOld = old.get(0).episode().violations();
+        } else if (!options.acceptsOld() && !classifier.undecided().isEmpty()) {
+            // It fails the run whichever it is.
+            FailureGroup group = classifier.undecided().get(0);
+            originalSteps = group.example().episode().lines().size();
+            if (confirm(group.example(), pool, run)) {
+                investigate(group.example(), Classifier.Kind.UNDECIDED, List.of(), search, pool, run);
+            }
         } else if (!old.isEmpty() && confirm(old.get(0), pool, run)) {
             originalSteps = classifier.old().get(0).example().episode().lines().size();
-            investigate(old.get(0), true, List.of(), search, pool, run);
+            investigate(old.get(0), Classifier.Kind.OLD, List.of(), search, pool, run);
         }
     }
 
@@ -464,7 +477,13 @@ public final class Exploration {
     private void shrinkAndInvestigate(Hit original, RandomSearch search, EpisodePool pool, LockStepRun run)
             throws IOException {
         // Saved at once, so that it survives whatever happens to this process.
-        keep(original, new Found(save(run, "reproducer", original, List.of()), List.of(), Optional.empty(), false));
+        keep(
+                original,
+                new Found(
+                        save(run, "reproducer", original, List.of()),
+                        List.of(),
+                        Optional.empty(),
+                        Classifier.Kind.NEW));
         progress.accept("found " + original.failure().anomaly() + " after "
                 + Formats.count(totals.episodes(), "episode") + "; shrinking " + Formats.count(originalSteps, "step"));
         phase = "shrinking";
@@ -472,7 +491,7 @@ public final class Exploration {
         // Shrinking keeps only the anomaly, so it can end at a failure that is accepted or needs shared classes.
         boolean usable = !run.verdictOf(shrunk.episode()).rejected().isEmpty()
                 && (shrunk.equals(original) || recurs(shrunk, pool));
-        investigate(usable ? shrunk : original, false, List.of(), search, pool, run);
+        investigate(usable ? shrunk : original, Classifier.Kind.NEW, List.of(), search, pool, run);
     }
 
     /**
@@ -481,14 +500,19 @@ public final class Exploration {
      * @param besides the violations that the reference has in the same steps
      */
     private void investigate(
-            Hit shrunk, boolean old, List<Occurrence> besides, RandomSearch search, EpisodePool pool, LockStepRun run)
+            Hit shrunk,
+            Classifier.Kind kind,
+            List<Occurrence> besides,
+            RandomSearch search,
+            EpisodePool pool,
+            LockStepRun run)
             throws IOException {
         BooleanSupplier inTime = within(shrinkShare(1));
         Saved reproducer = save(run, "reproducer", shrunk, besides);
         shownOld = besides;
-        keep(shrunk, new Found(reproducer, List.of(), Optional.empty(), old));
+        keep(shrunk, new Found(reproducer, List.of(), Optional.empty(), kind));
         List<Boolean> replays = replay(shrunk, pool, inTime);
-        keep(shrunk, new Found(reproducer, replays, Optional.empty(), old));
+        keep(shrunk, new Found(reproducer, replays, Optional.empty(), kind));
         if (shrunk.failure().checker().equals(ProtocolReport.NAME)) {
             phase = "looking for harm";
 
@@ -500,7 +524,8 @@ public final class Exploration {
                 if (shrunk.in(shrunkHarm.episode()).isPresent() && recurs(shrunkHarm, pool)) {
                     keep(
                             shrunk,
-                            new Found(reproducer, replays, Optional.of(save(run, "harm", shrunkHarm, List.of())), old));
+                            new Found(
+                                    reproducer, replays, Optional.of(save(run, "harm", shrunkHarm, List.of())), kind));
                 }
             }
         }
