@@ -75,7 +75,7 @@ class ReplaySeriesTest {
 
         ReplaySeries.Result result = replay("F", Optional.empty(), 1);
 
-        assertThat(result.verdict()).isEqualTo(Verdict.UNKNOWN);
+        assertThat(result.verdict()).isEqualTo(Verdict.INVALID);
         assertThat(result.json()).containsEntry("failed", 1).containsEntry("control", Verdict.INVALID);
     }
 
