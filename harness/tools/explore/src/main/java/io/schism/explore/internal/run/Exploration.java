@@ -318,7 +318,11 @@ public final class Exploration {
                     run);
             return;
         }
-        List<Hit> old = list(reference, classifier, shrinkShare(2), pool, run);
+        // Accepted failures must not take much of a campaign's time.
+        Duration limit = options.acceptsOld()
+                ? Collections.min(List.of(shrinkShare(2), options.timeLimit().dividedBy(4)))
+                : shrinkShare(2);
+        List<Hit> old = list(reference, classifier, limit, pool, run);
         if (!reference.intact()) {
             throw new IOException("the reference was replaced during the search; run it again");
         } else if (!old.isEmpty() && options.acceptsOld()) {

@@ -54,7 +54,7 @@ record PlannedRun(
             Set.of(TestKey.SYSTEM, TestKey.BINARY, TestKey.SET, TestKey.NODES, TestKey.TIME_LIMIT);
 
     /** The time limit of a search in lock-step, which needs almost no time for setup and checking. */
-    private static final Duration EXPLORE_TIME_LIMIT = Duration.ofSeconds(30);
+    private static final Duration EXPLORE_TIME_LIMIT = Duration.ofSeconds(60);
 
     /**
      * One run in this many enables the system's internal assertions. As many take frequent snapshots, and the

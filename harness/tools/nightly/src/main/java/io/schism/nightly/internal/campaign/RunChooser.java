@@ -178,7 +178,8 @@ final class RunChooser {
         remember(target.name(), workload, faults);
         long count = campaignRuns.merge(target.name(), 1L, Long::sum);
         int runSeed = random.nextInt(1_000_000);
-        if (target.explores() && count % EXPLORE_PERIOD == EXPLORE_PERIOD / 2) {
+        // The first exploration precedes the first targeted run, which can use up a short budget.
+        if (target.explores() && count % EXPLORE_PERIOD == 1) {
             dueExploration = Optional.of(PlannedRun.exploring(target, runSeed));
         }
         return PlannedRun.of(plugins, target, workload, faults, runSeed);

@@ -276,7 +276,7 @@ class CampaignIT {
     void previewExploresOnlyLocalTargetsThatSupportItAndThatTheMatrixLeavesOpen() throws IOException {
         String etcd = "targets: [{system: etcd, binary: /absent/etcd}]\n";
 
-        assertThat(preview(etcd)).anyMatch(line -> line.matches(" +3 +etcd custom, lock-step +explore"));
+        assertThat(preview(etcd)).anyMatch(line -> line.matches(" +2 +etcd custom, lock-step +explore"));
         assertThat(preview(etcd + "faults: [kill]\nexplore: true")).anyMatch(line -> line.endsWith(" explore"));
         assertThat(preview("targets: [{system: ratis}]")).anyMatch(line -> line.endsWith(" explore"));
         for (String yaml : List.of(
