@@ -281,6 +281,10 @@ public final class ExploreCommand extends LockStepCommand {
         totals.firstGap()
                 .ifPresent(gap -> missed.add("the rules in " + Formats.count(totals.partlyChecked(), "episode") + " ("
                         + gap.replaceFirst("^after [^,]*, ", "") + ")"));
+        if (totals.unsettled() > 0) {
+            missed.add("progress in " + Formats.count(totals.unsettled()) + " of "
+                    + Formats.count(totals.steps(StepKind.SETTLE), "settle step") + ", for lack of a stable leader");
+        }
         if (totals.shutdowns() > 0) {
             missed.add(
                     Formats.count(totals.shutdowns(), "shutdown") + " of added nodes, which did not count as crashes");
@@ -310,6 +314,7 @@ public final class ExploreCommand extends LockStepCommand {
             long searchMillis,
             long storeEpisodes,
             long sharedClockEpisodes,
+            long unsettled,
             Map<String, Long> storeCases,
             Map<String, Long> cases,
 
@@ -339,6 +344,7 @@ public final class ExploreCommand extends LockStepCommand {
                     result.searchTime().toMillis(),
                     result.totals().storeEpisodes(),
                     result.totals().sharedClockEpisodes(),
+                    result.totals().unsettled(),
                     result.totals().storeCases(),
                     result.totals().cases(),
                     result.accepted(),

@@ -38,6 +38,7 @@ import java.util.stream.Collectors;
  * @param counts the number of steps of each kind, including those within {@code heal}
  * @param elections the number of elections that produced a leader, after the first
  * @param shutdowns how often an added node shut itself down although its removal was not requested, which is no crash
+ * @param unsettled how many {@code settle} steps reached no verdict, because no leader was stable for long enough
  * @param milestones the events that tell its story
  * @param checker has checked the history
  * @param output what each node logged
@@ -51,6 +52,7 @@ public record Episode(
         Map<StepKind, Long> counts,
         int elections,
         int shutdowns,
+        int unsettled,
         List<Milestone> milestones,
         History history,
         Checker checker,

@@ -35,6 +35,9 @@ final class EpisodeLog {
     /** See {@link Episode#shutdowns}. */
     int shutdowns;
 
+    /** See {@link Episode#unsettled}. */
+    int unsettled;
+
     /** Whether a leader may serve reads without confirming its leadership. Only the history can then show a wrong read. */
     boolean leaderLeases;
 

@@ -26,7 +26,7 @@ import java.util.Set;
  *   <li>a follower serves a linearizable read, or else the leader does.
  * </ol>
  *
- * <p>After a restart, these reads show what was recovered. A cluster without a stable leader is left to {@link FinalHeal}.
+ * <p>After a restart, these reads show what was recovered. A cluster without a stable leader is counted, and left to {@link FinalHeal}.
  * Not thread-safe.
  */
 final class Settling {
@@ -89,7 +89,12 @@ final class Settling {
                 return;
             }
         }
-        if (!stepper.ended() && rounds.count() - stableSince >= STABLE_ROUNDS) {
+        if (stepper.ended()) {
+            return;
+        }
+        if (stalls.isEmpty() || rounds.count() - stableSince < STABLE_ROUNDS) {
+            cluster.log.unsettled++;
+        } else {
             for (Stall stall : stalls) {
                 StallKind kind = stall.kind() == StallKind.LAGGING_MEMBER
                         ? rounds.lagOf(stall.node(), stall.kind())

@@ -487,6 +487,7 @@ public final class Stepper {
                 counts,
                 log.elections(),
                 log.shutdowns,
+                log.unsettled,
                 log.milestones,
                 history,
                 ofStore.map(StoreHistory::checker).orElse(Episode.HISTORY_CHECKER),

@@ -596,6 +596,7 @@ public final class Exploration {
                         totals.operations(),
                         totals.steps(StepKind.CRASH, StepKind.POWER),
                         totals.shutdowns(),
+                        totals.unsettled(),
                         totals.cases(),
                         accepted));
         List<CheckResult> parts = new ArrayList<>(List.of(search));
@@ -621,6 +622,7 @@ public final class Exploration {
             long operations,
             long restarts,
             long shutdowns,
+            long unsettled,
             Map<String, Long> cases,
 
             Map<String, Long> accepted) {}

@@ -21,6 +21,7 @@ public final class SearchTotals {
     private long episodes;
     private long elections;
     private long shutdowns;
+    private long unsettled;
     private long operations;
     private long storeEpisodes;
     private long sharedClockEpisodes;
@@ -42,6 +43,7 @@ public final class SearchTotals {
         }
         elections += episode.elections();
         shutdowns += episode.shutdowns();
+        unsettled += episode.unsettled();
         operations += episode.history().invocations();
         episode.counts().forEach((kind, count) -> steps.merge(kind, count, Long::sum));
         ProtocolReport protocol = episode.protocol();
@@ -96,6 +98,11 @@ public final class SearchTotals {
     /** Returns the number of {@linkplain Episode#shutdowns shutdowns} that did not count as crashes. */
     public synchronized long shutdowns() {
         return shutdowns;
+    }
+
+    /** Returns the number of {@code settle} steps that {@linkplain Episode#unsettled reached no verdict}. */
+    public synchronized long unsettled() {
+        return unsettled;
     }
 
     /** Returns the number of reads and writes in the histories. */

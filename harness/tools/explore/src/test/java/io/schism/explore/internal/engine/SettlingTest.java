@@ -12,9 +12,12 @@ import io.schism.explore.ToyStore;
 import io.schism.explore.internal.schedule.ClusterShape;
 import io.schism.explore.internal.schedule.ScheduleStep;
 import io.schism.explore.internal.search.EpisodePool;
+import io.schism.explore.internal.search.SearchTotals;
 import io.schism.statemachine.KeyValueStateMachine;
 import io.schism.workloads.generate.Context;
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.EnumSet;
@@ -52,6 +55,15 @@ class SettlingTest {
     void detectsASeededBugThatTheControlLacks(String flaw, String steps, String anomaly) throws IOException {
         assertThat(failures(flaw, steps)).containsOnly(anomaly);
         assertThat(failures("none", steps)).isEmpty();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"none, settle, 0", "lazy, write n1; settle, 0", "abdicating, crash n1; settle, 1"})
+    void countsTheStepsWithoutAVerdict(String flaw, String steps, long expected) throws IOException {
+        SearchTotals totals = new SearchTotals();
+        totals.add(run(new PrimaryBackup(), 3, flaw, steps));
+
+        assertThat(totals.unsettled()).isEqualTo(expected);
     }
 
     @Test
@@ -116,11 +128,14 @@ class SettlingTest {
         private record State(List<byte[]> log, Set<String> members) {}
 
         @Override
-        public void start(Context newContext) {
+        public void start(Context newContext) throws IOException {
             context = newContext;
             flaw = context.setting("flaw");
             members = new TreeSet<>(context.voters());
-            if (context.name().equals("n1")) {
+            Path marker = context.data().resolve("started");
+            boolean abdicates = flaw.equals("abdicating") && Files.exists(marker);
+            Files.writeString(marker, "");
+            if (context.name().equals("n1") && !abdicates) {
                 var unused = Executors.newSingleThreadScheduledExecutor()
                         .scheduleAtFixedRate(() -> send(flaw.equals("lazy") ? List.of() : log), 1, 1, TimeUnit.SECONDS);
             }
