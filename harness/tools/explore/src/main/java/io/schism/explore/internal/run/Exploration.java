@@ -222,7 +222,8 @@ public final class Exploration {
             pool.unmodeledFile()
                     .ifPresent(file -> skipped.add("power failures for files that bypass the disk model, such as "
                             + CrashReport.printable(file)));
-        } catch (IOException | OutOfMemoryError e) {
+        } catch (IOException | IllegalArgumentException | OutOfMemoryError e) {
+            // A drawn setting that is rejected is no usage error, after which a campaign would skip lock-step.
             problem = Optional.of(Heap.exhaustion(e).orElse(String.valueOf(e.getMessage())));
         }
         List<String> notes = new ArrayList<>(List.of(ScheduleReplay.TIME_NOTE));
