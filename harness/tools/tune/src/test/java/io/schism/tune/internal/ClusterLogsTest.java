@@ -61,6 +61,18 @@ class ClusterLogsTest {
     }
 
     @Test
+    void listsAnEmptyLogAsSkipped() throws IOException {
+        Path log = Files.writeString(directory.resolve("n1.log"), ETCD);
+        Path empty = Files.createFile(directory.resolve("n2.log"));
+
+        ClusterLogs.OtherFiles others =
+                ClusterLogs.read(List.of(log, empty), SYSTEMS).get(0).others();
+
+        assertThat(others.skipped()).containsExactly(empty.toString());
+        assertThat(others.unreadable()).isEmpty();
+    }
+
+    @Test
     void parsesEtcdFieldsInEveryEncoding() throws IOException {
         String console =
                 ETCD.replace("\":\"", "\": \"").replace("{\"level\"", "2026-12-21T10:00:00Z\twarn\t{\"level\"");

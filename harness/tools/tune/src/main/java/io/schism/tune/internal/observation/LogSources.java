@@ -237,7 +237,7 @@ final class LogSources {
                     .filter(deployment -> deployment.isNamedIn(file))
                     .forEach(deployment ->
                             own.forEach(source -> source.linesByDeployment.put(deployment, (long) Integer.MAX_VALUE)));
-        } else if (!found.isEmpty()) {
+        } else if (!file.endsWith("/")) { // an archive also has entries for its directories
             skipped.add(file);
             if (!unparsed.isEmpty()) {
                 damaged.add(file);
