@@ -31,6 +31,9 @@ public record Measurement(
         Optional<String> problem,
         Consistency consistency,
         Optional<Measurement> virtual) {
+    /** The fewest failovers in real time against which the virtual ones can be checked. */
+    public static final int MIN_REAL_FAILOVERS = 3;
+
     /** The factor by which real failovers may lie outside the range of the virtual ones. */
     private static final double TOLERANCE = 1.15;
 
@@ -64,16 +67,16 @@ public record Measurement(
     }
 
     /**
-     * Returns the trials on the virtual clock if they are more, and the real median lies between their 5th and 95th
-     * percentiles, or their extremes if there are fewer than three real trials. Otherwise returns those in real time.
+     * Returns the trials on the virtual clock if they are more, and the median of at least {@link #MIN_REAL_FAILOVERS}
+     * real ones lies roughly between their 5th and 95th percentiles. Otherwise returns those in real time. This rules
+     * out only a gross difference: the medians may still differ.
      */
     public Measurement sample() {
-        int tail = lost.size() < 3 ? 0 : 5;
-        return virtual.filter(trials -> !isEmpty() && trials.lost.size() > lost.size())
+        return virtual.filter(trials -> lost.size() >= MIN_REAL_FAILOVERS && trials.lost.size() > lost.size())
                 .filter(trials -> {
                     double real = (double) outages().median().toNanos();
-                    return real * TOLERANCE >= trials.outages().percentile(tail).toNanos()
-                            && real <= trials.outages().percentile(100 - tail).toNanos() * TOLERANCE;
+                    return real * TOLERANCE >= trials.outages().percentile(5).toNanos()
+                            && real <= trials.outages().percentile(95).toNanos() * TOLERANCE;
                 })
                 .orElse(this);
     }

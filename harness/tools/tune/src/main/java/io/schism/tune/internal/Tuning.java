@@ -30,8 +30,6 @@ public final class Tuning {
     /** The fewest failovers that give their median a confidence interval. */
     private static final int REAL_CHECKS = 6;
 
-    private static final Duration MIN_CHECK_TIME = Duration.ofSeconds(20);
-
     private static final int CALIBRATION_TRIALS = 300;
     private static final Duration MIN_ROLLOUT_TIME = Duration.ofSeconds(10);
     private static final Duration MAX_DISK_LATENCY = Duration.ofMillis(100);
@@ -201,10 +199,7 @@ public final class Tuning {
             progress.accept("continuing without the virtual clock: " + e.getMessage());
         }
         Duration left = time.minusNanos(System.nanoTime() - began);
-        Duration check = Collections.min(List.of(left, Grid.max(MIN_CHECK_TIME, budget.dividedBy(20))));
-        Measurement real = virtual.isPresent()
-                ? measureInRealTime(activity, trials, REAL_CHECKS, check)
-                : measureInRealTime(activity, trials, MAX_FAILOVERS, left);
+        Measurement real = measureInRealTime(activity, trials, virtual.isPresent() ? REAL_CHECKS : MAX_FAILOVERS, left);
         Measurement both = virtual.map(real::withVirtual).orElse(real);
         if (!both.isEmpty() || both.violatesConsistency()) {
             measured.add(both);
@@ -236,7 +231,6 @@ public final class Tuning {
                     + Formats.count(measurement.lost().size(), "failover") + " already measured" + timeLeftSuffix());
         }
         if (finished || (!measurement.isEmpty() && time.compareTo(budget.dividedBy(20)) < 0)) {
-
             return measurement;
         }
         if (remaining().compareTo(budget.dividedBy(20)) < 0) {

@@ -24,10 +24,10 @@ class MeasurementTest {
         Measurement virtual = trials(100, 1000, elections, verdict);
 
         assertThat(Recommendation.confirms(
-                        trials(2, realMillis, 0, Verdict.VALID).withVirtual(virtual)))
+                        trials(3, realMillis, 0, Verdict.VALID).withVirtual(virtual)))
                 .isEqualTo(confirms);
         assertThat(Recommendation.confirms(
-                        trials(0, realMillis, 0, Verdict.VALID).withVirtual(virtual)))
+                        trials(2, realMillis, 0, Verdict.VALID).withVirtual(virtual)))
                 .isFalse();
     }
 

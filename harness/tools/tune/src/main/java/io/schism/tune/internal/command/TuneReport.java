@@ -233,12 +233,7 @@ final class TuneReport {
         sentences.add(summarize(
                 sample, conditions.describe(measured.timeouts()), software + (virtual ? " on a virtual clock" : "")));
         measured.virtual().ifPresent(trials -> {
-            sentences.add(
-                    virtual
-                            ? "As a check, " + Formats.count(measured.lost().size(), "failover")
-                                    + " in real time took about "
-                                    + Timeouts.format(measured.outages().median()) + "."
-                            : "The failovers on the virtual clock are fewer or disagree, so they do not count.");
+            sentences.add(compareClocks(measured));
             trials.pauseElections(advice.stall())
                     .ifPresent(elections -> sentences.add("On the virtual clock: " + elections));
         });
@@ -257,6 +252,21 @@ final class TuneReport {
                     recommendation.rollout().map(TuneReport::describeRollout).orElse("The rollout was not tested."));
         }
         return sentences;
+    }
+
+    /** Says whether the failovers on the virtual clock count, and how far those in real time support them. */
+    private static String compareClocks(Measurement measured) {
+        int real = measured.lost().size();
+        if (real < Measurement.MIN_REAL_FAILOVERS) {
+            return "The failovers on the virtual clock do not count, because only " + real + " of the required "
+                    + Measurement.MIN_REAL_FAILOVERS + " ran in real time.";
+        }
+        if (measured.sample().equals(measured)) {
+            return "The failovers on the virtual clock are fewer or disagree, so they do not count.";
+        }
+        return "In real time, which includes processing and client retries, " + Formats.count(real, "failover")
+                + " took about " + Timeouts.format(measured.outages().median())
+                + ". So few trials rule out only a gross difference between the clocks.";
     }
 
     private static String describeRollout(Measurement rollout) {

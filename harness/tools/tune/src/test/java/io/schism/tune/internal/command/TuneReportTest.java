@@ -96,6 +96,25 @@ class TuneReportTest {
     }
 
     @Test
+    void oneRealFailoverDoesNotConfirmTheVirtualOnes() {
+        TuneReport report = report("etcd", CHOSEN, onBothClocks(1));
+
+        assertThat(report.verdict()).isEqualTo(Verdict.UNKNOWN);
+        assertThat(text(report))
+                .contains("only 1 of the required 3 ran in real time", "increase --budget")
+                .doesNotContain("disagree");
+    }
+
+    @Test
+    void statesTheMedianOfEachClock() {
+        TuneReport report = report("etcd", CHOSEN, onBothClocks(3));
+
+        assertThat(report.verdict()).isEqualTo(Verdict.VALID);
+        assertThat(text(report))
+                .contains("takes about 700 ms", "3 failovers took about 780 ms", "only a gross difference");
+    }
+
+    @Test
     void omitsFlagsForRejectedSetting() {
         TuneReport report =
                 report("etcd", TOO_FAST, measured(DEFAULTS, 30, 1300, 0, 0), measured(TOO_FAST, 12, 300, 12, 9));
@@ -156,6 +175,19 @@ class TuneReportTest {
                 Way.KILL,
                 "the system 1.2.3",
                 "");
+    }
+
+    private static Measurement onBothClocks(int realFailovers) {
+        Measurement real = measured(CHOSEN, realFailovers, 780, realFailovers, 0);
+        return new Measurement(
+                CHOSEN,
+                real.lost(),
+                real.pauses(),
+                0,
+                0,
+                real.problem(),
+                real.consistency(),
+                Optional.of(measured(CHOSEN, 100, 700, 20, 0)));
     }
 
     private static Measurement measured(Timeouts timeouts, int failovers, int outage, int pauses, int elections) {
