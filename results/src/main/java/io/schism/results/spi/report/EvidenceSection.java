@@ -2,11 +2,9 @@ package io.schism.results.spi.report;
 
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Evidence;
-import io.schism.checkers.SystemFailure;
 import io.schism.checkers.history.FaultPeriod;
 import io.schism.checkers.history.History;
 import io.schism.checkers.linear.Linearizable;
-import io.schism.checkers.raft.RaftRule;
 import io.schism.checkers.spi.Formats;
 import io.schism.results.RecordedCall;
 import io.schism.results.RunInfo;
@@ -21,6 +19,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -64,7 +64,7 @@ record EvidenceSection(
         String surroundingsCaption,
         String indices,
         long moment) {
-
+    private static final Pattern ANOMALY_NAME = Pattern.compile("([A-Z][^:.]{1,60}): ");
     private static final int MAX_CALLS = 300;
     private static final int MAX_EXPLANATION_LENGTH = 20_000;
     private static final int MAX_LISTED_INDICES = 12;
@@ -225,18 +225,10 @@ record EvidenceSection(
         return message.startsWith(prefix) ? message.substring(prefix.length()) : message;
     }
 
-    /** Returns the name of the anomaly, such as "Stale read". The ids of Raft's rules and Adya's phenomena stay as they are. */
+    /** Returns the anomaly name that starts the message, such as "Stale read", or else the anomaly's id. */
     private static String heading(Evidence evidence) {
-        String id = evidence.anomaly()
-                .systemFailure()
-                .map(SystemFailure::id)
-                .orElse(evidence.anomaly().id());
-        if (Stream.of(RaftRule.values()).anyMatch(rule -> rule.id().equals(id))) {
-            return "Raft rule " + id;
-        }
-        return id.isEmpty() || Character.isUpperCase(id.charAt(0))
-                ? id
-                : Character.toUpperCase(id.charAt(0)) + id.substring(1).replace('-', ' ');
+        Matcher name = ANOMALY_NAME.matcher(evidence.message());
+        return name.lookingAt() ? name.group(1) : evidence.anomaly().id();
     }
 
     private static String explanation(Evidence evidence) {

@@ -70,7 +70,7 @@ class ReportTest {
         String html = Report.html(SampleRuns.invalid(2000), "runs/register/latest");
 
         assertThat(html)
-                .contains("<h3>Nonlinearizable <span", "<p class=\"violation\">Stale read: read ")
+                .contains("<h3>Stale read <span", "<p class=\"violation\">read ")
                 .contains("./schism test --system ratis --set read&#x3D;default --seed 42")
                 .contains("./schism check runs/register/latest");
     }
