@@ -33,7 +33,7 @@ public final class Classifier {
     private static final int NODE_SEEDS = 8;
 
     /** An anomaly that the reference never shows is new after this many episodes, even if their steps do not apply. */
-    private static final int EPISODES_WITHOUT_TRANSFER = 3;
+    private static final int UNDECIDED_EPISODES_UNTIL_NEW = 3;
 
     private final EpisodePool tested;
     private final Reference reference;
@@ -50,7 +50,7 @@ public final class Classifier {
         UNDECIDED
     }
 
-    private record Judgment(Kind kind, Hit shrunk) {}
+    private record Attribution(Kind kind, Hit shrunk) {}
 
     /**
      * Creates a classifier for two open builds.
@@ -77,18 +77,17 @@ public final class Classifier {
         Set<Anomaly> examined = new HashSet<>();
         Optional<Hit> doubtful = Optional.empty();
         for (Occurrence violation : violations) {
-            // Later mismatches follow from the first. They need a look only if the reference has never had their
-            // anomaly.
+            // Assume that later mismatches follow from the first, unless the reference has never had their anomaly.
             if (outcome.violations().contains(violation)
                     || (!examined.isEmpty() && reference.hasShown(violation.anomaly()))
                     || !examined.add(violation.anomaly())) {
                 continue;
             }
-            Judgment judgment = examine(Hit.of(episode, violation), outcome);
-            if (judgment.kind() == Kind.NEW) {
-                return Optional.of(judgment.shrunk());
-            } else if (judgment.kind() == Kind.UNDECIDED) {
-                doubtful = Optional.of(judgment.shrunk());
+            Attribution attribution = examine(Hit.of(episode, violation), outcome);
+            if (attribution.kind() == Kind.NEW) {
+                return Optional.of(attribution.shrunk());
+            } else if (attribution.kind() == Kind.UNDECIDED) {
+                doubtful = Optional.of(attribution.shrunk());
             }
         }
         if (doubtful.isPresent()) {
@@ -99,17 +98,18 @@ public final class Classifier {
         return Optional.empty();
     }
 
-    private Judgment examine(Hit hit, Reference.Outcome outcome) throws IOException {
+    private Attribution examine(Hit hit, Reference.Outcome outcome) throws IOException {
         BooleanSupplier inTime = shrinkTime.get();
         Anomaly anomaly = hit.failure().anomaly();
         // Preserving only the anomaly strips what made the builds drift apart, but can slip to an old bug of that kind.
-        Judgment plain = outcome.has(anomaly)
-                ? new Judgment(Kind.OLD, hit)
-                : judge(ScheduleShrinker.shrink(tested, hit, inTime));
+        Attribution plain = outcome.has(anomaly)
+                ? new Attribution(Kind.OLD, hit)
+                : compareAcrossSeeds(ScheduleShrinker.shrink(tested, hit, inTime));
         if (plain.kind() == Kind.NEW || !outcome.followed(hit)) {
             return plain;
         }
-        Judgment differential = judge(ScheduleShrinker.shrink(tested, hit, trial -> unmatched(trial, anomaly), inTime));
+        Attribution differential =
+                compareAcrossSeeds(ScheduleShrinker.shrink(tested, hit, trial -> unmatched(trial, anomaly), inTime));
         return differential.kind() == Kind.NEW ? differential : plain;
     }
 
@@ -129,15 +129,15 @@ public final class Classifier {
                 .filter(outcome::followed);
     }
 
-    private Judgment judge(Hit hit) throws IOException {
+    private Attribution compareAcrossSeeds(Hit hit) throws IOException {
         Anomaly anomaly = hit.failure().anomaly();
         ClusterShape shape = hit.episode().shape();
         List<ScheduleStep> steps = hit.episode().steps();
         List<Integer> passed = new ArrayList<>();
         for (int seed = 0; seed < NODE_SEEDS; seed++) {
-            Reference.Outcome outcome = reference.play(shape, Transfer.lenient(steps, seed));
+            Reference.Outcome outcome = reference.play(shape, ReplayScript.lenient(steps, seed));
             if (outcome.has(anomaly)) {
-                return new Judgment(Kind.OLD, hit);
+                return new Attribution(Kind.OLD, hit);
             } else if (outcome.followed(hit)) {
                 passed.add(seed);
             }
@@ -146,14 +146,14 @@ public final class Classifier {
         int needed = reference.hasShown(anomaly) ? NODE_SEEDS / 2 : 1;
         int differences = 0;
         for (int seed : passed) {
-            if (tested.run(shape, Transfer.exact(steps, seed), () -> true)
+            if (tested.run(shape, ReplayScript.exact(steps, seed), () -> true)
                             .flatMap(hit::in)
                             .isPresent()
                     && ++differences == needed) {
-                return new Judgment(Kind.NEW, hit);
+                return new Attribution(Kind.NEW, hit);
             }
         }
-        return new Judgment(Kind.UNDECIDED, hit);
+        return new Attribution(Kind.UNDECIDED, hit);
     }
 
     private void countOld(Episode episode, List<Occurrence> violations) {
@@ -172,7 +172,7 @@ public final class Classifier {
         Anomaly anomaly = hit.failure().anomaly();
         FailureGroup group = undecided.computeIfAbsent(anomaly, first -> new FailureGroup(hit));
         group.add(hit, hit.episode().violations().get(0).anomaly().equals(anomaly));
-        if (group.episodes() < EPISODES_WITHOUT_TRANSFER || reference.hasShown(anomaly)) {
+        if (group.episodes() < UNDECIDED_EPISODES_UNTIL_NEW || reference.hasShown(anomaly)) {
             return Optional.empty();
         }
         undecided.remove(anomaly);

@@ -35,7 +35,7 @@ public final class Reference implements AutoCloseable {
      *
      * @param violations its violations, with the step numbers of that episode
      */
-    record Outcome(Episode episode, Transfer transfer, List<Occurrence> violations) {
+    record Outcome(Episode episode, ReplayScript script, List<Occurrence> violations) {
         boolean has(Anomaly anomaly) {
             return violations.stream().anyMatch(violation -> violation.anomaly().equals(anomaly));
         }
@@ -47,7 +47,7 @@ public final class Reference implements AutoCloseable {
             boolean sameParks = hit.episode().parks().entrySet().stream()
                     .allMatch(park ->
                             park.getValue() > hit.step() || episode.parks().containsKey(park.getKey()));
-            return transfer.appliedThrough(hit.step())
+            return script.appliedThrough(hit.step())
                     && sameParks
                     && episode.result().verdict() != Verdict.UNKNOWN
                     && (!brokenRule
@@ -97,7 +97,7 @@ public final class Reference implements AutoCloseable {
             pool.open(Optional.of(pool.servers(defaults)));
             Episode first = play(
                             new ClusterShape(voters, 0, false, defaults),
-                            Transfer.exact(List.of(ScheduleStep.of(StepKind.HEAL)), 0))
+                            ReplayScript.exact(List.of(ScheduleStep.of(StepKind.HEAL)), 0))
                     .episode();
             if (first.history().operations().stream().noneMatch(operation -> operation.type() == Operation.Type.OK)) {
                 throw new IOException(
@@ -122,10 +122,10 @@ public final class Reference implements AutoCloseable {
     }
 
     Outcome replay(Episode episode) throws IOException {
-        return play(episode.shape(), Transfer.exact(episode.steps(), 0));
+        return play(episode.shape(), ReplayScript.exact(episode.steps(), 0));
     }
 
-    Outcome play(ClusterShape shape, Transfer steps) throws IOException {
+    Outcome play(ClusterShape shape, ReplayScript steps) throws IOException {
         try {
             Episode episode = pool.run(shape, steps, () -> true).orElseThrow();
             List<Occurrence> violations = steps.violationsOf(episode);

@@ -11,7 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /** Plays the steps of one build on another, or with other random numbers, and notes which of them apply. Single-use. */
-final class Transfer implements Stepper.Script {
+final class ReplayScript implements Stepper.Script {
     private final List<ScheduleStep> steps;
     private final int nodeSeed;
     private final boolean lenient;
@@ -21,23 +21,23 @@ final class Transfer implements Stepper.Script {
 
     private int firstSkipped = 1;
 
-    private Transfer(List<ScheduleStep> steps, int nodeSeed, boolean lenient) {
+    private ReplayScript(List<ScheduleStep> steps, int nodeSeed, boolean lenient) {
         this.steps = steps;
         this.nodeSeed = nodeSeed;
         this.lenient = lenient;
     }
 
     /** Plays these steps and no others. */
-    static Transfer exact(List<ScheduleStep> steps, int nodeSeed) {
-        return new Transfer(steps, nodeSeed, false);
+    static ReplayScript exact(List<ScheduleStep> steps, int nodeSeed) {
+        return new ReplayScript(steps, nodeSeed, false);
     }
 
     /**
      * Allows for a build that sends the same messages later. The sender of a missing message gets a tick, and so does
      * every node at the end, since a wrong state shows only in the next message.
      */
-    static Transfer lenient(List<ScheduleStep> steps, int nodeSeed) {
-        return new Transfer(steps, nodeSeed, true);
+    static ReplayScript lenient(List<ScheduleStep> steps, int nodeSeed) {
+        return new ReplayScript(steps, nodeSeed, true);
     }
 
     @Override
