@@ -223,7 +223,7 @@ public final class Exploration {
                     .ifPresent(file -> skipped.add("power failures for files that bypass the disk model, such as "
                             + CrashReport.printable(file)));
         } catch (IOException | IllegalArgumentException | OutOfMemoryError e) {
-            // A drawn setting that is rejected is no usage error, after which a campaign would skip lock-step.
+            // A rejected drawn setting makes the run unknown. After a usage error, a campaign would skip lock-step.
             problem = Optional.of(Heap.exhaustion(e).orElse(String.valueOf(e.getMessage())));
         }
         List<String> notes = new ArrayList<>(List.of(ScheduleReplay.TIME_NOTE));
@@ -330,7 +330,7 @@ public final class Exploration {
             shown = Optional.of(old.get(0).episode());
             shownOld = old.get(0).episode().violations();
         } else if (!options.acceptsOld() && !classifier.undecided().isEmpty()) {
-            // It fails the run whichever it is.
+            // Old failures are not accepted here, so an undecided one makes the run invalid too.
             FailureGroup group = classifier.undecided().get(0);
             originalSteps = group.example().episode().lines().size();
             if (confirm(group.example(), pool, run)) {
@@ -349,10 +349,10 @@ public final class Exploration {
         long start = System.nanoTime();
         List<Hit> examples = new ArrayList<>();
         List<ReferenceComparison.Finding> old = new ArrayList<>();
-        for (FailureGroup group : classifier.old()) {
+        List<FailureGroup> groups = classifier.old();
+        for (FailureGroup group : groups) {
             phase = "shrinking " + group.example().failure().anomaly();
-            Duration share = limit.minusNanos(System.nanoTime() - start)
-                    .dividedBy(classifier.old().size() - old.size());
+            Duration share = limit.minusNanos(System.nanoTime() - start).dividedBy(groups.size() - old.size());
             Hit shrunk = ScheduleShrinker.shrink(pool, group.example(), within(share));
             examples.add(shrunk);
             old.add(finding(run, "old-" + examples.size(), group, shrunk));

@@ -70,10 +70,7 @@ public final class InteractivePlayer {
         ClusterShape shape = recorded.withSettings(all);
         try (EpisodePool pool = new EpisodePool(system, binary, 1)) {
             LockStep.Servers servers = pool.servers(all);
-            StoreLimits.require(
-                    servers,
-                    shape.kind(),
-                    schedule.lines().stream().map(Line::step).toList());
+            StoreLimits.require(servers, shape.kind(), schedule.steps());
             pool.open(shape.disks() ? Optional.of(servers) : Optional.empty());
             Observer observer = new Observer(schedule.system(), servers);
             Episode episode = pool.runFresh(shape, cluster -> {

@@ -84,10 +84,7 @@ public final class ScheduleReplay {
         ClusterShape shape = recorded.withSettings(settings);
         try (EpisodePool pool = new EpisodePool(target.lockStep(), target.program(), 1)) {
             var servers = pool.servers(settings);
-            StoreLimits.require(
-                    servers,
-                    shape.kind(),
-                    schedule.lines().stream().map(Line::step).toList());
+            StoreLimits.require(servers, shape.kind(), schedule.steps());
             LockStepRun run = new LockStepRun(target, "replay", 0, pool, settings);
             Optional<Played> played = Optional.empty();
             Optional<String> problem = Optional.empty();

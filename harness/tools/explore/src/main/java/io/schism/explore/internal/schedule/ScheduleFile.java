@@ -56,6 +56,11 @@ public record ScheduleFile(String system, ClusterShape shape, List<Line> lines, 
         this(system, shape, lines, List.of());
     }
 
+    /** Returns the steps without their recordings. */
+    public List<ScheduleStep> steps() {
+        return lines.stream().map(Line::step).toList();
+    }
+
     /** Returns the text of the file, which starts with the given comments. */
     public String format(List<String> comments) {
         List<String> text = new ArrayList<>();

@@ -1,5 +1,6 @@
 package io.schism.explore.internal.search;
 
+import io.schism.checkers.store.StoreRequest;
 import io.schism.explore.internal.engine.Episode;
 import io.schism.explore.internal.engine.HeldMessages.Held;
 import io.schism.explore.internal.engine.Stepper;
@@ -110,10 +111,11 @@ record ShrinkTrial(ClusterShape shape, List<Item> items) implements Stepper.Scri
             if (step.kind() == StepKind.DELIVER) {
                 step = delivery(cluster, step, renumbered.getOrDefault(item.cause(), 0));
             }
-            if (step.request().isPresent()) {
+            Optional<StoreRequest> request = step.request();
+            if (request.isPresent()) {
                 // Without the removed writes, the revision that it names may not exist.
-                step = step.with(RequestText.format(
-                        cluster.store().orElseThrow().fit(step.request().get())));
+                step = step.with(
+                        RequestText.format(cluster.store().orElseThrow().fit(request.get())));
             }
             if (cluster.apply(step).isPresent()) {
                 renumbered.put(item.number(), cluster.length());
