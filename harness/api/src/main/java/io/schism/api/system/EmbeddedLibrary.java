@@ -1,6 +1,5 @@
 package io.schism.api.system;
 
-import io.schism.checkers.Guarantee;
 import io.schism.checkers.raft.Quorums;
 import java.time.Duration;
 import java.util.List;
