@@ -168,10 +168,7 @@ public final class BaselineFile {
     }
 
     private static void requireFault(Plugins plugins, String fault) {
-        FaultLabel label = FaultLabel.parse(fault);
-        var unused = label.variant().isEmpty()
-                ? plugins.faults().family(label.fault())
-                : plugins.faults().variant(label.fault(), label.variant());
+        var unused = MatrixFile.lookUp(plugins.faults(), FaultLabel.parse(fault));
     }
 
     /**

@@ -218,7 +218,8 @@ record MatrixFile(Optional<Path> path, String text, InputValue root, TestSpec ov
         return items.stream().map(InputValue::text).toList();
     }
 
-    private static Object lookUp(FaultCatalog catalog, FaultLabel label) {
+    /** Returns the family or the variant with a label, or throws an {@link IllegalArgumentException}. */
+    static Object lookUp(FaultCatalog catalog, FaultLabel label) {
         return label.variant().isEmpty()
                 ? catalog.family(label.fault())
                 : catalog.variant(label.fault(), label.variant());
