@@ -22,7 +22,7 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Checks that a stable leader answers every write that it has accepted. A timeout alone shows nothing, because the
+ * Checks that a stable leader responds to every write that it has accepted. A timeout alone shows nothing, because the
  * machine may be slow. It counts only if the leader kept its term, no fault affected it, and it acknowledged a write
  * that was sent at least a second later. Followers are exempt, because Raft may drop what they forward. Retains the
  * terms and the writes that were overtaken. Thread-safe.

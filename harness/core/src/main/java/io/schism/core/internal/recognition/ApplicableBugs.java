@@ -42,7 +42,7 @@ public record ApplicableBugs(List<KnownBug> list, KnownBugs system, Map<String, 
 
     private static ApplicableBugs of(DatabaseProvider provider, Map<String, String> settings, List<KnownBug> baseline) {
         Map<String, KnownBug> defined = new LinkedHashMap<>();
-        // A setting explains more than a bug.
+        // The first match wins, and documented behavior takes precedence over a bug.
         Stream<KnownBug> listed =
                 KnownBugs.listedBy(provider).stream().sorted(Comparator.comparing(bug -> !bug.documented()));
         Stream.concat(baseline.stream().filter(bug -> !bug.builtin()), listed)

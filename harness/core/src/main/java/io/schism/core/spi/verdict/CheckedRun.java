@@ -56,7 +56,7 @@ public record CheckedRun(
         ApplicableBugs bugs = ApplicableBugs.NONE;
         Classification classification;
         try {
-            // In lock-step, a reference build tells old failures from new ones.
+            // In lock-step, failures are compared with a reference build instead of the known bugs.
             if (system.isPresent()
                     && result().verdict() == Verdict.INVALID
                     && !record.info().inLockStep()) {
@@ -85,8 +85,7 @@ public record CheckedRun(
                         .filter(failure -> failure.checker().equals(part.checker()))
                         .flatMap(failure -> bugs.behind(failure).stream())
                         .filter(KnownBug::corrupts)
-                        .map(bug -> bug.id()
-                                + " corrupted data, after which a new bug cannot be told from its consequences")
+                        .map(bug -> bug.id() + " corrupted data, so the violations attributed to it may hide a new bug")
                         .distinct()
                         .toList()))
                 .toList();

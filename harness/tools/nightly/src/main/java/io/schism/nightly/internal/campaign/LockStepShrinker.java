@@ -47,7 +47,8 @@ public final class LockStepShrinker {
         RunInfo info = incident.info();
         DatabaseProvider system = plugins.system(incident.system());
         Optional<ScheduleSearch> search = ScheduleSearch.installed();
-        // Lock-step cannot start the servers of an image or a remote host. A resumed search has been here before.
+        // Lock-step cannot start the servers of an image or a remote host. If trials.jsonl exists, an earlier
+        // command has begun to shrink in real time, and this one resumes it.
         if (search.isEmpty()
                 || !(system instanceof LockStep)
                 || Files.exists(run.path().resolve("shrunk/trials.jsonl"))

@@ -203,7 +203,7 @@ final class ReferenceTrials {
         return complete && !similar && !run.failedFast() ? Replayer.Finding.PASSED : Replayer.Finding.INCONCLUSIVE;
     }
 
-    /** Some entries are too broad for a custom build. What they explain in a release is what the tested build shows. */
+    /** Returns whether a run has the same anomaly under the id of a known bug that matches only in a release. */
     private boolean hasItAsBugOfRelease(RunDirectory run, List<Failure> failures) {
         String anomaly = failure.anomaly().id();
         Stream<String> excused = run

@@ -25,7 +25,7 @@ public final class RunReplayer implements Replayer {
                 .filter(name -> name.startsWith(TestSpec.BUILTIN))
                 .flatMap(name -> BugCatalog.of(options.plugins()).find(name.substring(TestSpec.BUILTIN.length())));
         if (bug.isPresent()) {
-            // A reproducer that has remained a file is a schedule.
+            // Test files are inlined on loading, so a file name here is a schedule, for another Replayer.
             return bug.filter(found -> found.reproducerFile().isEmpty())
                     .map(found -> new KnownBugReplay(found, options));
         }

@@ -27,7 +27,7 @@ import java.util.stream.Stream;
  * @param occurrences the episodes or runs that had it, out of {@code total}
  * @param unit {@code episode} or {@code run}
  * @param harm the anomalies that clients or operators saw
- * @param evidence why it is not held against the tested build
+ * @param evidence why it does not count against the tested build
  * @param link its shortest schedule, or else a report, relative to the campaign's directory; may be empty
  * @param command the command that replays it; may be empty
  */
