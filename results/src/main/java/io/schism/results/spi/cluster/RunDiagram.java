@@ -48,6 +48,7 @@ public final class RunDiagram {
     private final @Nullable Cause cause;
     private final Roles roles;
     private final DetailWindow focus;
+    private final Optional<NodeEvent> suspectSnapshot;
 
     private RunDiagram(RunRecord run, long end) {
         this.run = run;
@@ -55,6 +56,7 @@ public final class RunDiagram {
         this.roles = Roles.of(run, end);
         this.focus = DetailWindow.of(run);
         this.cause = run.cause();
+        this.suspectSnapshot = suspectSnapshot(run, violation);
         this.diagram = new Diagram(
                 end,
                 Stream.concat(run.info().nodes().stream(), services(run))
@@ -62,21 +64,7 @@ public final class RunDiagram {
                                 node,
                                 focus.spans(roles.of(node)),
                                 gaps(end, fault -> fault.down().contains(node), fault -> label(fault, fault.name())),
-                                Stream.concat(
-                                                gaps(
-                                                        end,
-                                                        fault -> affectsOtherwise(fault, node),
-                                                        fault -> label(fault, describe(fault, node)))
-                                                        .stream(),
-                                                suspectSnapshot()
-                                                        .filter(event ->
-                                                                event.node().equals(node))
-                                                        .map(event -> new Gap(
-                                                                event.time(),
-                                                                Math.min(end, event.time() + MIN_MARGIN_NANOS),
-                                                                event.action()))
-                                                        .stream())
-                                        .toList()))
+                                disturbances(node, end)))
                         .toList(),
                 focus.faults().stream()
                         .filter(fault -> fault.begun() != null && !fault.cut().isEmpty())
@@ -248,7 +236,7 @@ public final class RunDiagram {
             return null;
         }
         long from = cause == null ? Long.MAX_VALUE : cause.from();
-        from = Math.min(from, suspectSnapshot().map(NodeEvent::time).orElse(from));
+        from = Math.min(from, suspectSnapshot.map(NodeEvent::time).orElse(from));
         long to = violation.offending().end();
         for (RecordedCall call : violation.calls()) {
             from = Math.min(from, call.start());
@@ -259,7 +247,7 @@ public final class RunDiagram {
     }
 
     /** Returns the last snapshot that a replica in the minority installed before the violation. */
-    private Optional<NodeEvent> suspectSnapshot() {
+    private static Optional<NodeEvent> suspectSnapshot(RunRecord run, @Nullable ViolationCalls violation) {
         long time = violation == null ? -1 : violation.offending().end();
         return MinorityReplicas.of(run)
                 .flatMap(minority -> run.events().stream()
@@ -267,6 +255,16 @@ public final class RunDiagram {
                                 && minority.nodes().contains(event.node())
                                 && event.time() <= time)
                         .max(Comparator.comparingLong(NodeEvent::time)));
+    }
+
+    /** Returns the faults that affected a running node, and the suspect snapshot if that node installed it. */
+    private List<Gap> disturbances(String node, long end) {
+        List<Gap> faults =
+                gaps(end, fault -> affectsOtherwise(fault, node), fault -> label(fault, describe(fault, node)));
+        Optional<Gap> snapshot = suspectSnapshot
+                .filter(event -> event.node().equals(node))
+                .map(event -> new Gap(event.time(), Math.min(end, event.time() + MIN_MARGIN_NANOS), event.action()));
+        return Stream.concat(faults.stream(), snapshot.stream()).toList();
     }
 
     private List<Gap> gaps(long end, Predicate<FaultPeriod> filter, Function<FaultPeriod, String> label) {
