@@ -71,21 +71,12 @@ record Health(String status, String summary, List<Problem> problems) {
                 .map(same -> problem(same.get(0).kind(), same, observed.span()))
                 .sorted(Comparator.comparing(Problem::tolerable))
                 .toList();
-        long serious = problems.stream()
-                .filter(problem -> !problem.tolerable && !problem.inconclusive)
-                .count();
+        List<Problem> serious =
+                problems.stream().filter(problem -> !problem.tolerable).toList();
         String data = " in " + Diagnosis.span(observed.span()) + " of data from "
                 + Formats.count(observed.membersCovering(Duration.ZERO), "member") + ".";
-        if (serious > 0) {
-            return new Health(
-                    "unhealthy",
-                    Formats.count(
-                                    problems.stream()
-                                            .filter(problem -> !problem.tolerable)
-                                            .count(),
-                                    "problem")
-                            + data,
-                    problems);
+        if (serious.stream().anyMatch(problem -> !problem.inconclusive)) {
+            return new Health("unhealthy", Formats.count(serious.size(), "problem") + data, problems);
         }
         if (problems.stream().anyMatch(Problem::inconclusive)) {
             return new Health("unknown", "Some events are unexplained" + data, problems);
