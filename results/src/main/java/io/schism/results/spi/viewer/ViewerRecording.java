@@ -73,7 +73,7 @@ public record ViewerRecording(
         /** A step of a schedule, as its file has it. */
         public static final String STEP = "step";
 
-        /** Returns what failed the run, or else a broken rule that is no known bug. */
+        /** Returns what failed the run, or else a broken rule that no known bug explains. */
         public static Optional<Note> ofViolation(RunRecord run) {
             CheckResult result = run.result();
             if (result != null && result.verdict() == Verdict.INVALID) {

@@ -100,7 +100,7 @@ final class LessonFile {
     /**
      * Returns the questions.
      *
-     * @param files has the tests and schedules that the lesson names
+     * @param files the source of the tests and schedules that the lesson names
      * @throws IllegalArgumentException if a part of the lesson is missing
      */
     List<Scene> scenes(LessonCatalog files) {

@@ -92,7 +92,7 @@ public record ClusterLogs(
     }
 
     /**
-     * The files that are no logs of the system.
+     * The files that are not logs of the system.
      *
      * @param skipped those of other programs
      * @param unreadable those that may be damaged or compressed logs of a member

@@ -168,7 +168,7 @@ record LogFindings(
         return found;
     }
 
-    /** Returns the end of a link that has trouble with more members. In doubt, that is the peer. */
+    /** Returns the end of a link that has this symptom with more members; in a tie, the peer. */
     private String blamed(Entry<Symptom> line) {
         if (peer(line).isEmpty()) {
             return line.member();
@@ -182,7 +182,7 @@ record LogFindings(
                 .flatMap(List::stream)
                 .distinct()
                 .count();
-        // Whoever refuses a connection can be reached.
+        // "Connection refused" means that the network works and the peer's process is down.
         return !isRefused(line) && partners.applyAsLong(line.member()) > partners.applyAsLong(peer(line))
                 ? line.member()
                 : peer(line);
@@ -192,7 +192,7 @@ record LogFindings(
         return line.event().detail().toLowerCase(Locale.ROOT).contains("connection refused");
     }
 
-    /** Tells from the blamed member's own log whether it was down, paused or isolated. */
+    /** Infers from the blamed member's own log whether it was down, paused or isolated. */
     private Kind causeOfLoss(Entry<Symptom> line) {
         String blamed = blamed(line);
         Instant time = line.time();
@@ -241,7 +241,7 @@ record LogFindings(
         return found;
     }
 
-    /** Returns a finding for each message, apart from its numbers. */
+    /** Returns one finding per message. Messages that differ only in numbers count as the same. */
     private static List<Finding> byMessage(Kind kind, Stream<Entry<Symptom>> lines) {
         return lines
                 .collect(Collectors.groupingBy(

@@ -55,7 +55,7 @@ final class LogSources {
     private static final int MAX_FOREIGN_LINES = 200;
     private static final List<String> HINTS = List.of("raft", "Raft", "group-", "pause", "\"caller", " | ");
 
-    /** Stands in for the level, which the journal does not print. */
+    /** Identifies warnings in the systemd journal, which does not print log levels. */
     private static final Pattern FAILURE = Pattern.compile("\\b(?:failed|error|cannot|could not|unable|rejected)\\b");
 
     /**
@@ -149,7 +149,11 @@ final class LogSources {
                 .toList();
     }
 
-    /** Implements {@link ClusterLogs#read}. */
+    /**
+     * Returns what the files show about each Raft group, sorted by the group's name.
+     *
+     * @throws IOException if a file cannot be read, no line is recognized, or the logs are from several clusters
+     */
     List<ClusterLogs> read(List<Path> files) throws IOException {
         for (Path file : files) {
             InputFiles.visit(file, this::readFile);
@@ -232,7 +236,7 @@ final class LogSources {
         if (sources.addAll(own)) {
             logDirectories.add(directory(file));
             own.get(0).unparsed.addAll(unparsed);
-            // The path counts for every line.
+            // A deployment that the path names outweighs any that the lines name.
             deployments.stream()
                     .filter(deployment -> deployment.isNamedIn(file))
                     .forEach(deployment ->
@@ -245,7 +249,7 @@ final class LogSources {
         }
     }
 
-    /** Most of a support bundle is of other programs. Such a file is only skimmed, until a system recognizes a line. */
+    /** Most files in a support bundle come from other programs. Such a file is only skimmed, until a system recognizes a line. */
     private boolean mayBeOwn(String line) {
         return foreignLines < MAX_FOREIGN_LINES
                 || HINTS.stream().anyMatch(line::contains)
