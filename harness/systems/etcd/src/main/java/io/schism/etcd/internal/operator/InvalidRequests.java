@@ -63,8 +63,6 @@ import java.util.stream.Stream;
  * The fault is skipped if the first target has no quorum. A request that times out must have no effect either.
  */
 public record InvalidRequests(List<Node> targets, Controls controls, EtcdOperator operator) implements Fault {
-    public static final String DUPLICATE_URL_UPDATE = "MemberUpdate with another member's peer URL";
-
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
     /** etcd never answers a membership change that it drops because it takes the previous one to be pending. */
