@@ -1,9 +1,9 @@
 #!/usr/bin/env bash
-# etcd: a transaction that only compares is answered from local state, and misses acknowledged writes.
+# etcd: a transaction that only compares is served from local state, and misses acknowledged writes.
 #
 # etcd 3.7.5. A transaction is served locally if all its steps are serializable ranges, which is also true if it has no
 # steps. A member that is behind and has no quorum says that a key does not exist although its put has returned. With a
-# range as a step, the same member does not answer.
+# range as a step, the same member does not respond.
 # Requires curl, Go 1.26 and access to its module proxy.
 set -euo pipefail
 version=3.7.5

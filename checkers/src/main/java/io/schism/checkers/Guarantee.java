@@ -68,7 +68,7 @@ public record Guarantee(String id, long checked, List<Excused> excused) {
         return checked > 0;
     }
 
-    /** Returns whether a rule {@linkplain #skipped excluded} it from the whole run, so that no longer run would test it. */
+    /** Returns whether a rule {@linkplain #skipped excluded} it from the whole run, however long that run was. */
     public boolean skippedThroughout() {
         return excused.size() == 1 && equals(skipped(id, excused.get(0).rule()));
     }

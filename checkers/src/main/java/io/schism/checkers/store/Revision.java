@@ -82,7 +82,7 @@ final class Revision {
     }
 
     /**
-     * Returns the delivered versions, first that of the most nodes, and then the most frequent. In a tie, the longer
+     * Returns the delivered versions, by descending number of nodes and then of deliveries. In a tie, the longer
      * list of events comes first, because a member is more likely to drop an event than to invent one.
      */
     List<Vote> ranking() {

@@ -131,13 +131,13 @@ final class ReadIndexRules {
                                 && reply.index() == response.index());
     }
 
-    /** Returns whether the leader got an answered request again while this one was pending. */
+    /** Returns whether the leader received a retry of a completed request while this one was pending. */
     private boolean followsRetry(RaftMessage response, Request request) {
         Traced retry = retries.get(response.from());
         return retry != null && retry.position() > request.sent().position();
     }
 
-    /** Returns whether a quorum had told the leader that it knows an index to be committed. */
+    /** Returns whether a quorum had reported a commit index of at least {@code index} to the leader. */
     private boolean reportedCommitted(RaftMessage response, long index) {
         Predicate<TermState> reported = term -> logs.quorum(
                 term,

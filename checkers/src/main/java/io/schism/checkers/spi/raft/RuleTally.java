@@ -43,7 +43,7 @@ final class RuleTally {
             return this;
         }
 
-        /** Adds what happened to a member between two messages that contradict each other. */
+        /** Adds the facts {@code restarted} and {@code powerLost} for the time between two messages of a member. */
         Proof between(MemberState member, Traced earlier, Traced later) {
             boolean restarted = MemberState.incarnationOf(later) > MemberState.incarnationOf(earlier);
             return fact("restarted", restarted).fact("powerLost", restarted && member.lostPowerAfter(earlier));

@@ -21,7 +21,7 @@ public record ReplicaStates(List<Reported> states) {
         return states.stream().map(Reported::node).distinct().sorted().toList();
     }
 
-    /** Returns the nodes with another state than more than half of the nodes have; empty if there is no such majority. */
+    /** Returns the nodes whose state differs from that of the majority; empty if no state has a majority. */
     public List<String> minority() {
         for (Reported candidate : states) {
             List<String> others = states.stream()

@@ -31,7 +31,7 @@
     - {at: 2.5T+1200ms, fault: reset@all, optional: true}
 
 # The leader's timers keep running while its fsync is blocked, until more than 2 s after it was replaced. A blocked
-# database would hold them up, so only the log is.
+# database would hold them up, so only the log is blocked.
 - scenario: stalled-leader
   coverage: [disk-fault, lease-across-leaders]
   plan:
@@ -63,7 +63,7 @@
     - {at: 0.7T, fault: packet:delay, hold: 1.9T, parameters: {target: all, delay: 0.03T..0.08T}, optional: true}
 
 # Any write that was acknowledged before its fsync is lost. Systems keep extra entries in memory for slow followers, but
-# after a restart the log begins at the last snapshot, so a follower that was cut off before needs that snapshot.
+# after a restart the log begins at the last snapshot, so a follower that was isolated before needs that snapshot.
 - scenario: power-failure
   coverage: [write-before-power-failure, write-without-quorum]
   repeat-for: 2s
@@ -241,7 +241,7 @@
     - {fault: leadership:transfer, parameters: {nodes: event},
        on: {event: role, role: follower, after: 10ms..0.3T, within: 3T+4s}}
 
-# A member is replaced in one step, after a transfer. The leader is then cut off from the old members, so that
+# A member is replaced in one step, after a transfer. The leader is then isolated from the old members, so that
 # it commits with the new one, and they campaign in the new configuration.
 - scenario: replaced-member
   coverage: membership-change
@@ -250,7 +250,7 @@
     - {fault: membership:replace, hold: 2T+200ms, parameters: {target: [follower, follower, leader]}}
     - {fault: partition@leader, hold: 2T, optional: true}
 
-# The leader is cut off from the old members as the new one catches up. With three nodes, those two are a majority of
+# The leader is isolated from the old members as the new one catches up. With three nodes, those two are a majority of
 # the new configuration, and the others one of the old.
 - scenario: split-configuration
   plan:

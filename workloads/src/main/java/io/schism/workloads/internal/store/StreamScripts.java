@@ -47,7 +47,7 @@ final class StreamScripts {
             }
         }
         if (progress && random.nextBoolean()) {
-            // A server answers only once all watches have caught up, which few of the requests above leave time for.
+            // A server responds only once all watches have caught up, which few of the requests above leave time for.
             steps.addAll(List.of(StreamStep.WAIT, StreamStep.PROGRESS, StreamStep.WAIT));
         }
         return steps;

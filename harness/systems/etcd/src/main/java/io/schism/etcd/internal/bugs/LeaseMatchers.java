@@ -22,7 +22,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** The evidence that tells the known lease bugs of etcd from regressions with the same anomaly. */
+/** The evidence that distinguishes the known lease bugs of etcd from regressions with the same anomaly. */
 final class LeaseMatchers {
     /** How long a leader may take to apply a committed entry while no fault holds it up, in nanoseconds. */
     private static final long APPLY_DELAY = TimeUnit.SECONDS.toNanos(2);
@@ -35,7 +35,7 @@ final class LeaseMatchers {
 
     private LeaseMatchers() {}
 
-    /** Tells a race with the check that fixed etcd-io/etcd#15247 from a regression that removes the check. */
+    /** Distinguishes a race with the check that fixed etcd-io/etcd#15247 from a regression that removes the check. */
     static boolean checkedLeadership(Violation violation) {
 
         return violation.run().events().stream().anyMatch(event -> event.kind() == NodeEvent.Kind.REVOCATION_SKIPPED);
@@ -119,7 +119,7 @@ final class LeaseMatchers {
 
     /**
      * Returns whether the lease lasted for the TTL that its client had asked for, and only a response with a longer one
-     * promised more, while the election timeouts differed.
+     * guaranteed more, while the election timeouts differed.
      */
     static boolean lastedRequestedTtl(Violation violation) {
         List<RecordedCall> renewals =

@@ -50,7 +50,7 @@ import java.util.stream.Stream;
 
 /**
  * Sends the kinds of log entries that no workload writes. Each call takes a lease or an alarm, a role with its user,
- * and a learner one step further through their lives. Most calls then repeat a request that changes nothing until the members
+ * and a learner one step further through their life cycles. Most calls then repeat a no-op request until the members
  * have taken a snapshot, so that a restart finds the change in a snapshot rather than in the log.
  */
 public final class AdminSequence implements AdminRequests.Sequence {

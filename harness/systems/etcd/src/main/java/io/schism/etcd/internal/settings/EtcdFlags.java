@@ -49,7 +49,7 @@ public final class EtcdFlags {
             "warning-unary-request-duration",
             "watch-progress-notify-interval");
 
-    /** Those of the flags and gates that the seed varies which 3.4 lacks. */
+    /** The flags and gates that the seed varies but etcd 3.4 lacks. */
     private static final Set<String> SINCE_3_5 =
             Set.of("bootstrap-defrag-threshold-megabytes", "TxnModeWriteWithSharedBuffer");
 

@@ -40,7 +40,7 @@ public enum EtcdIssue {
     LEASES_OF_KEYS("22209", 7, ""),
     /** Transactions and streams mishandle a negative revision, and streams a sort target without a sort order. */
     RANGE_OPTIONS("range-options", "", Feature.BOUNDARY_READS),
-    /** A transaction without steps is answered from the member's local state. */
+    /** A transaction without steps is served from the member's local state. */
     EMPTY_TRANSACTIONS("empty-txn", "", Feature.EMPTY_TRANSACTIONS),
     /** On a busy stream, a requested progress notification overtakes the confirmation and the backlog of a new watch. */
     EARLY_PROGRESS("early-progress", "", Feature.EARLY_PROGRESS);

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Tests what a known crash  does and does not explain. */
+/** Tests what a known crash does and does not explain. */
 class ServerCrashesTest {
     @ParameterizedTest
     @CsvSource({"nil map in toy.Read, true", "nil map in toy.Write, false", "bad index in toy.Read, false"})
