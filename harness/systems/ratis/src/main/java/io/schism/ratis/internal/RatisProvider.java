@@ -105,7 +105,7 @@ public final class RatisProvider
                 """;
     }
 
-    /** A snapshot has the version of a future release, so it derives from the bundled one. */
+    /** A {@code -SNAPSHOT} build is named after a future release, so the bundled release is taken as its base. */
     @Override
     public Optional<String> releaseOf(Optional<String> program) {
         String version = RatisBuild.select(program, line -> {}).version();

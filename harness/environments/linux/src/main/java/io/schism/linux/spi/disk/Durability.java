@@ -150,7 +150,7 @@ final class Durability {
         }
     }
 
-    /** Makes the first dirty pages durable, as a write-back does that a power failure interrupts. */
+    /** Makes the first dirty pages durable, like a write-back that is interrupted by a power failure. */
     synchronized void writeBackPages(int count) {
         int durableEnd = pages(durableSize);
         for (int page : blocks.stream()

@@ -175,8 +175,8 @@ public final class InProcessDisk implements AutoCloseable {
     }
 
     /**
-     * See {@link NodeDisks#loseUnsynced}. What was {@linkplain #bypassedBy written past this class} may have been synced,
-     * so it is kept, along with all directory changes.
+     * See {@link NodeDisks#loseUnsynced}. What was {@linkplain #bypassedBy written without this class} may have been
+     * synced, so it is kept, along with all directory changes.
      */
     public Loss loseUnsynced(double undoneShare) throws IOException {
         if (mapped.isPresent()) {

@@ -62,7 +62,7 @@ final class MetadataJournal {
         return byInode.computeIfAbsent(number, inode -> new Durability(size));
     }
 
-    /** Returns whether a regular file was created or resized past this journal, and makes it durable if so. */
+    /** Returns whether a regular file was created or resized without this journal, and makes it durable if so. */
     boolean adopt(Path file) throws IOException {
         Durability known = byInode.get(inode(file));
         boolean unseen = known == null || known.size() != Files.size(file);

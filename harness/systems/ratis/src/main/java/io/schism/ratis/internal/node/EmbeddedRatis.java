@@ -226,8 +226,8 @@ public final class EmbeddedRatis implements EmbeddedNode {
     }
 
     /**
-     * Makes it a crash that a member has closed itself after an error, which a restart would otherwise hide. A candidate
-     * may have been told to leave.
+     * Exits as a crash if this member has closed itself after an error, which a restart would otherwise hide. A
+     * candidate is exempt, because a vote response can request its shutdown.
      */
     private void exitIfClosed() {
         if (division.getInfo().getLifeCycleState() == LifeCycle.State.CLOSED

@@ -35,8 +35,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Carries one node's gRPC calls as lock-step messages, in place of Netty. Ratis' own gRPC services and log appender run
- * above it. A stream can lose and reorder its messages, as if each had been sent again on a new stream. That breaks a stream of snapshot chunks. Only one
- * thread of a node runs at a time.
+ * above it. A stream can lose and reorder its messages, as if each had been sent again on a new stream. A stream of
+ * snapshot chunks is reset in that case. Only one thread of a node runs at a time.
  */
 final class SteppedGrpc {
     private static final Status RESET = Status.UNAVAILABLE.withDescription("connection reset");

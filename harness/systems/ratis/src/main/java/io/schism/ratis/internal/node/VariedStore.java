@@ -31,9 +31,9 @@ import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The state machine in lock-step. It takes the liberties that the Javadoc of {@code StateMachine} allows and {@link
- * LibraryUsage} selects. Its choices depend only on the node and the entry, so they survive shrinking and are the same in
- * another build. Thread-safe.
+ * The state machine in lock-step. It delays and fails callbacks as {@link LibraryUsage} selects, within the contract of
+ * {@code StateMachine}. Its choices depend only on the node and the entry, so they survive shrinking and are the same
+ * in another build. Thread-safe.
  */
 final class VariedStore extends ReplicatedStore {
 
@@ -130,7 +130,10 @@ final class VariedStore extends ReplicatedStore {
         mayStall(-index);
     }
 
-    /** Blocks the thread that applies entries until its time is up or an event arrives. The first leader is spared. */
+    /**
+     * Blocks the thread that applies entries until its time is up or an event arrives. Never blocks at the first three
+     * entries, so that the cluster can form.
+     */
     private void mayStall(long number) {
         if (apply == LibraryUsage.Apply.SLOW
                 && Math.abs(number) > 2
@@ -141,7 +144,7 @@ final class VariedStore extends ReplicatedStore {
         }
     }
 
-    /** Lets a stalled thread go on while Ratis is in the middle of the change that it announces. */
+    /** Resumes the stalled thread and yields to it, so that it applies entries in the middle of a leader change. */
     private void overlap() {
         if (stall.complete(true)) {
             LockSupport.parkNanos(1);

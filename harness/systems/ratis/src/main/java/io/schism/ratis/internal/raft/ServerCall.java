@@ -94,7 +94,10 @@ public final class ServerCall {
                 });
     }
 
-    /** Only the response to the last chunk acknowledges a snapshot. A notification is a heartbeat until it has led to one. */
+    /**
+     * Only the response to the last chunk acknowledges a snapshot. A snapshot notification is decoded as a heartbeat,
+     * and its response as an acknowledgement once the follower has installed the snapshot.
+     */
     private RaftMessage installed(InstallSnapshotReplyProto reply) {
         InstallSnapshotResult result = reply.getResult();
         long term = Math.max(request.term(), reply.getTerm());

@@ -109,7 +109,7 @@ public record Episode(
         return Failure.in(result);
     }
 
-    /** Returns this episode's failure of the same anomaly as another's.  */
+    /** Returns this episode's failure of the same anomaly as another's. */
     public Optional<Failure> find(Failure other) {
         return evidenceOf(other).map(evidence -> other.shownBy(evidence).withCount(1));
     }

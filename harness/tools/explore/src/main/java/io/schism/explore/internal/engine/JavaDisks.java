@@ -85,7 +85,7 @@ final class JavaDisks implements Disks {
         return bypassedBy;
     }
 
-    /** The directories go with that of the episode. */
+    /** Keeps the data directories, which the workspace removes with the episode's directory. */
     @Override
     public void clear(List<Node> nodes) throws IOException {
         for (InProcessDisk disk : disks.values()) {

@@ -177,7 +177,7 @@ final class Settling {
         return reads.stream().anyMatch(Invocation::succeeded);
     }
 
-    /** Any delivery can make a node exit. */
+    /** Sends a read and delivers all messages. Returns empty if the node has exited, which any delivery can cause. */
     private Optional<Invocation> read(SteppedNode node, boolean local) throws IOException {
         if (!node.running()) {
             return Optional.empty();

@@ -60,7 +60,9 @@ final class SteppedCluster implements LockStep.Host, AutoCloseable {
     final List<Node> voters;
     final Set<LockStep.Guarantee> guarantees;
 
-    /** Shifts the clocks of all nodes by as many hours, because they seed the random numbers. */
+    /**
+     * The offset of all clocks in hours. It varies the random numbers of the nodes, which are seeded from their clocks.
+     */
     int nodeSeed;
 
     /** See {@link Stepper.Script#isReplayable}. */

@@ -275,9 +275,8 @@ public final class Stepper {
     }
 
     /**
-     * From now on, parks a thread of a Java node whenever the chooser for that node and step accepts its site.
-     * The schedule then gets the {@code park}
-     * step that has the same effect.
+     * From now on, parks a thread of a Java node whenever the chooser for that node and step accepts its site. The
+     * schedule then gets the {@code park} step that has the same effect.
      */
     public void parkWhere(Function<SteppedNode, Preemption.Chooser> choosers) {
         cluster.threads.choosers = choosers;

@@ -26,8 +26,8 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * The part of {@code settle} and {@code heal} that concerns the store. It runs while all messages are delivered. A node that serves no
- * reads is left to {@link FinalHeal}. Not thread-safe.
+ * The part of {@code settle} and {@code heal} that concerns the store. It runs while all messages are delivered. A node
+ * that serves no reads is left to {@link FinalHeal}. Not thread-safe.
  */
 final class StoreAudit {
     /** How many heartbeat intervals a response or an event may take. */

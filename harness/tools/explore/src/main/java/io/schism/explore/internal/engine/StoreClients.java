@@ -78,7 +78,7 @@ public final class StoreClients {
         private final Map<Node, Long> clocks = new HashMap<>();
         private int attempts;
 
-        /** Takes the outcome in place of the recording, for a request on the list. */
+        /** For a {@code write} or {@code read} of the list: the client that receives and records the outcome. */
         private @Nullable Consumer<Response> listClient;
 
         private Call(StoreRequest request) {
@@ -309,7 +309,7 @@ public final class StoreClients {
         }
     }
 
-    /** The checker misses only those leases in a list that have keys. */
+    /** Checks that a lease list has every live lease. The store checker detects a missing lease only if it has keys. */
     private void requireLiveLeases(Call listing, Node node, LeaseList list) {
         grants.forEach((lease, grant) -> {
             if (listing.knownLeases.contains(lease)

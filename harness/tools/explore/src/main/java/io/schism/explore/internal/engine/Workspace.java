@@ -74,7 +74,7 @@ public final class Workspace implements AutoCloseable {
                 : disksUnsupportedReason;
     }
 
-    /** Returns a file that a power failure had to keep, because its node wrote it past the disk model. Thread-safe. */
+    /** Returns a file that a power failure had to keep, because its node bypassed the disk model. Thread-safe. */
     public Optional<String> unmodeledFile() {
         return disks instanceof JavaDisks java ? java.bypassedBy() : Optional.empty();
     }

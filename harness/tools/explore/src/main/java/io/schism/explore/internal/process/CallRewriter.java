@@ -27,9 +27,8 @@ import org.objectweb.asm.Type;
 /**
  * Rewrites a class so that it runs in a {@link VirtualProcess}. It redirects the calls that a method {@link Replaces}
  * or that the node {@linkplain EmbeddedNode.Intercepts intercepts}, the monitors, the thread pools and the standard
- * output, counts the iterations of loops, guards catch blocks, and
- * marks the sites of {@link Preemption}. No branch changes, so the stack map frames stay
- * valid. Thread-safe.
+ * output, counts the iterations of loops, guards catch blocks, and marks the sites of {@link Preemption}. No branch
+ * changes, so the stack map frames stay valid. Thread-safe.
  */
 final class CallRewriter {
     private static final String THREAD = "java/lang/Thread";

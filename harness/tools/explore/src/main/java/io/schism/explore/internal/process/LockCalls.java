@@ -11,8 +11,8 @@ import java.util.concurrent.locks.ReentrantReadWriteLock.ReadLock;
 import java.util.concurrent.locks.ReentrantReadWriteLock.WriteLock;
 
 /**
- * The locks of a {@link VirtualProcess}. They stay real, but a strand passes the turn instead of blocking, and notes
- * which it holds. Public only because rewritten classes call it.
+ * The locks of a {@link VirtualProcess}. They are real locks, but a strand yields to the scheduler instead of blocking,
+ * and records the locks that it holds. Public only because rewritten classes call it.
  */
 public final class LockCalls {
     private LockCalls() {}

@@ -14,8 +14,8 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Parks the strands of one {@link VirtualProcess} at the sites that a {@link SiteMarker} has named, and keeps them parked
- * across steps. Used only by whoever has the turn.
+ * Parks the strands of one {@link VirtualProcess} at the sites that a {@link SiteMarker} has named, and keeps them
+ * parked across steps. Needs no locks, because the engine and the strands of a process never run at the same time.
  */
 public final class Preemption {
     /** A race needs a write, and reads are far more frequent, so the sites next to a write weigh more. */
@@ -23,15 +23,20 @@ public final class Preemption {
 
     static final double READ = 0.2;
 
-    /** Under a lock that other threads use too, most of them would only wait. */
+    /** Lowers the weight of a site under a shared lock, where parking mostly just blocks the other threads. */
     private static final double UNDER_LOCK = 0.5;
 
     private static final int MAX_CHOSEN = 2;
 
-    /** A high count would not survive shrinking. */
+    /**
+     * The highest {@code skip} of a chosen site. Shrinking changes the number of arrivals, which breaks high counts.
+     */
     private static final int MAX_CHOSEN_SKIP = 3;
 
-    /** These classes are not rewritten and call back under a real lock, which would block a strand that has the turn. */
+    /**
+     * These classes are not rewritten and call back under a real lock, so parking in their callbacks could block the
+     * whole process.
+     */
     private static final Pattern LOCKING = Pattern.compile(
             "java\\.(io\\.|nio\\.|lang\\.(ClassLoader|StringBuffer|Throwable)|util\\.(logging\\.|Hashtable|Vector"
                     + "|Collections\\$Synchronized|concurrent\\.(ConcurrentHashMap|CopyOnWrite|\\w*Blocking|DelayQueue)))");
