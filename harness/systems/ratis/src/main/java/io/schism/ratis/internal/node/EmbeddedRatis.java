@@ -3,7 +3,6 @@ package io.schism.ratis.internal.node;
 import io.schism.api.system.EmbeddedNode;
 import io.schism.api.system.EmbeddedServers;
 import io.schism.api.system.LockStep.Request;
-import io.schism.checkers.model.Call;
 import io.schism.ratis.internal.raft.RatisDecoder;
 import io.schism.ratis.internal.store.Reply;
 import io.schism.statemachine.KeyValueStateMachine;
