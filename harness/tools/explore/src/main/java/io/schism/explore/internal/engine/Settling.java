@@ -11,6 +11,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -189,14 +190,14 @@ final class Settling {
 
     /** Any system owes a response to a write that its current leader accepted. Other requests may have been dropped. */
     private List<Stall> unanswered(SteppedNode leader, List<SteppedNode> followers) {
-        boolean answersAll = cluster.guarantees.contains(LockStep.Guarantee.ANSWERS_EVERY_REQUEST);
+        boolean respondsToAll = cluster.guarantees.contains(LockStep.Guarantee.ANSWERS_EVERY_REQUEST);
+        Set<Node> members = new HashSet<>(Set.of(leader.name()));
+        followers.forEach(follower -> members.add(follower.name()));
         List<Stall> stalls = new ArrayList<>();
         for (Invocation call : awaited) {
-            boolean atLeader = call.node.equals(leader.name());
-            boolean owed = answersAll
-                    ? atLeader
-                            || followers.stream().anyMatch(node -> node.name().equals(call.node))
-                    : atLeader && call.ledTerm == term && call.request instanceof Request.Append;
+            boolean owed = respondsToAll
+                    ? members.contains(call.node)
+                    : call.node.equals(leader.name()) && call.ledTerm == term && call.request instanceof Request.Append;
             if (owed && call.response.isEmpty()) {
                 stalls.add(new Stall(
                         kindOf(call.request),
@@ -207,10 +208,7 @@ final class Settling {
         for (StoreClients.Attempt attempt :
                 cluster.store.map(StoreClients::unanswered).orElse(List.of())) {
             Node at = attempt.node();
-            if (answersAll
-                    && awaitedOfStore.contains(attempt)
-                    && (at.equals(leader.name())
-                            || followers.stream().anyMatch(node -> node.name().equals(at)))) {
+            if (respondsToAll && awaitedOfStore.contains(attempt) && members.contains(at)) {
                 StoreRequest request = attempt.call().request;
                 stalls.add(new Stall(
                         request.readOnly() ? StallKind.UNANSWERED_READ : StallKind.UNANSWERED_WRITE,
