@@ -99,6 +99,9 @@ final class NativeProperties {
     }
 
     private static Map<String, Class<?>> declaredIn(RatisBuild build) {
+        if (build.jars().isEmpty()) {
+            return BUNDLED;
+        }
         try {
             List<URL> classPath = new ArrayList<>();
             for (String entry : build.classPath().split(File.pathSeparator, -1)) {
@@ -106,7 +109,7 @@ final class NativeProperties {
             }
             try (URLClassLoader loader =
                     new URLClassLoader(classPath.toArray(URL[]::new), ClassLoader.getPlatformClassLoader())) {
-                return build.jars().isEmpty() ? BUNDLED : declaredIn(loader);
+                return declaredIn(loader);
             }
         } catch (IOException e) {
             throw new UncheckedIOException(e);
