@@ -13,6 +13,14 @@
 
   <dependencyManagement>
     <dependencies>
+      <!-- The oldest JUnit that Schism supports. JUnit 6 works too. -->
+      <dependency>
+        <groupId>org.junit</groupId>
+        <artifactId>junit-bom</artifactId>
+        <version>5.10.5</version>
+        <type>pom</type>
+        <scope>import</scope>
+      </dependency>
       <!-- jetcd needs Netty 4.2, but its gRPC brings 4.1. -->
       <dependency>
         <groupId>io.netty</groupId>
@@ -59,7 +67,6 @@
     <dependency>
       <groupId>org.junit.jupiter</groupId>
       <artifactId>junit-jupiter</artifactId>
-      <version>6.1.3</version>
       <scope>test</scope>
     </dependency>
   </dependencies>

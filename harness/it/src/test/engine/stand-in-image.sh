@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Builds a stand-in for the published image of etcd, kine, NATS, postgres or Redis from a local program, so that examples can be
+# Builds a stand-in for the published image of etcd, Java, kine, NATS, postgres or Redis from a local program, so that examples can be
 # tested without a registry. Prints the image's name. The etcd, kine and NATS images have no shell.
 #
 #   stand-in-image.sh PROGRAM
@@ -28,6 +28,12 @@ add() { # programs with their libraries
 add "$program"
 changes=(--change "ENV PATH=$(dirname "$program"):/bin")
 case $name in
+  java)
+    home=${program%/bin/java}
+    add "$home/lib/server/libjvm.so"
+    "$home/bin/jlink" --add-modules java.base --output "$root/jre"
+    changes=(--change 'ENV PATH=/jre/bin')
+    ;;
   kine) changes+=(--change 'ENTRYPOINT ["kine"]' --change 'USER 65534') ;;
   nats-server) changes+=(--change 'ENTRYPOINT ["nats-server"]') ;;
   redis-check-rdb) ln -s "$program" "$root/bin/redis-server" ;; # Debian's redis-server is a link to it

@@ -121,6 +121,9 @@ public final class Anomaly {
     /** Two clients held the same lock at once. */
     public static final Anomaly LOCK_HELD_TWICE = declare("lock-held-twice", OWN, LEASE_EXPIRED_EARLY);
 
+    /** The test's own code threw an exception. That says nothing about the system under test. */
+    public static final Anomaly FAILED_TEST = declare("failed-test", OWN);
+
     // Adya's phenomena, under Elle's names.
     static {
         for (String read : List.of("G1a", "G1b")) {

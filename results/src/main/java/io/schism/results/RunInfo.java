@@ -11,6 +11,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -48,6 +49,12 @@ public record RunInfo(
         @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean unpinnedClients) {
     /** The {@link #environment} of a run {@linkplain #inLockStep in lock-step}. */
     public static final String LOCK_STEP = "lock-step";
+
+    /** The {@link #workload} of a run whose only clients are the user's own. */
+    public static final String NO_WORKLOAD = "none";
+
+    /** The key of the {@link #testName} in the {@link #configuration}. */
+    public static final String TEST_NAME = "test-name";
 
     private static final String IMPLIED = "implied";
 
@@ -124,6 +131,16 @@ public record RunInfo(
     /** Returns whether the test lists its faults itself, so that only its file describes it completely. */
     public boolean hasInlinePlan() {
         return TestFile.NAME.equals(configuration.get(TestKey.PLAN.name()));
+    }
+
+    /** Returns the name that the user's code gave the test, such as {@code LockTest.survivesPause}. */
+    public Optional<String> testName() {
+        return Optional.ofNullable(configuration.get(TEST_NAME)).map(String::valueOf);
+    }
+
+    /** Returns what ran on the system: the workload or, without one, the named test. */
+    public String subject() {
+        return workload.equals(NO_WORKLOAD) ? testName().orElse(workload) : workload;
     }
 
     /** Returns a copy with the given end time. */

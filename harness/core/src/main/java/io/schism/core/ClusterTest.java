@@ -182,6 +182,12 @@ public final class ClusterTest {
         return this;
     }
 
+    /** Names the test in its report. Without a workload, this also names the directory of its runs. */
+    public ClusterTest name(String name) {
+        options.testName(name);
+        return this;
+    }
+
     /** Declares that a {@link Cluster} is already running, so the test neither starts nor stops it. */
     public ClusterTest running() {
         if (system instanceof ClusterProvider cluster) {

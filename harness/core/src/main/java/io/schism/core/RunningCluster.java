@@ -1,8 +1,10 @@
 package io.schism.core;
 
+import io.schism.api.cluster.ApplicationProcess;
 import io.schism.api.spi.admin.Readiness;
 import io.schism.api.system.Leadership;
 import io.schism.core.internal.request.AccompaniedRun;
+import io.schism.core.internal.request.ApplicationLog;
 import io.schism.core.spi.run.LiveCluster;
 import io.schism.core.spi.verdict.RunOutcome;
 import io.schism.nemesis.Polling;
@@ -18,6 +20,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 
 /**
  * A cluster that runs while your own code does, and injects faults on request. {@link ClusterTest#start} returns one,
@@ -33,7 +36,8 @@ import java.util.Set;
  * or the fault cannot be injected, it heals the fault and throws an {@link IllegalStateException}. It throws an {@link
  * IllegalArgumentException} if a node is unknown or the cluster does not support the fault. Faults may overlap.
  *
- * <p>Nodes are named {@code n1}, {@code n2}, and so on. Thread-safe.
+ * <p>Nodes are named {@code n1}, {@code n2}, and so on. To inject faults into your application, add an {@link
+ * #instance}. Thread-safe.
  */
 public final class RunningCluster implements AutoCloseable {
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
@@ -42,11 +46,14 @@ public final class RunningCluster implements AutoCloseable {
 
     private final AccompaniedRun run;
     private final LiveCluster cluster;
+    private final Set<Integer> active = ConcurrentHashMap.newKeySet();
+    private final Map<String, ApplicationInstance> instances = new HashMap<>();
+    private volatile boolean finished;
 
     /** A fault that lasts until it is closed, or until the run ends. */
     public interface InjectedFault extends AutoCloseable {
         /**
-         * Heals the fault, and restarts the nodes that it has killed; they may not be {@linkplain #awaitReady ready}
+         * Heals the fault, and restarts what it has killed; nodes may not be {@linkplain #awaitReady ready}
          * yet. Idempotent.
          *
          * @throws IllegalStateException if the fault had ended early, or cannot be healed
@@ -72,11 +79,7 @@ public final class RunningCluster implements AutoCloseable {
      * @throws IllegalStateException if the node's client port is not known
      */
     public String address(String node) {
-        InetSocketAddress address = cluster.environment().clientAddress(member(node));
-        if (address.isUnresolved()) {
-            throw new IllegalStateException(
-                    "the client port of " + node + " is not known; expose it, or ask your cluster for the address");
-        }
+        InetSocketAddress address = cluster.clientAddress(node);
         return address.getHostString() + ":" + address.getPort();
     }
 
@@ -130,7 +133,7 @@ public final class RunningCluster implements AutoCloseable {
 
     /** Partitions a node from all clients that use its {@link #address}. Their requests get no response. */
     public InjectedFault cutClients(String node) {
-        InetSocketAddress address = cluster.environment().clientAddress(member(node));
+        InetSocketAddress address = cluster.environment().clientAddress(cluster.member(node));
         // The fault is verified by the traffic that it blocks, and the caller's clients may be idle.
         return inject("partition", "client-node", List.of(node), Map.of(), () -> knock(address));
     }
@@ -180,17 +183,75 @@ public final class RunningCluster implements AutoCloseable {
         Map<String, String> all = new HashMap<>(parameters);
         all.put(
                 PlannedFault.NODES.name(),
-                Node.names(nodes.stream().map(this::member).toList()));
+                Node.names(nodes.stream().map(cluster::member).toList()));
         int id = cluster.inject(family, variant, all);
         run.awaitVerified(id, provoke, TIMEOUT);
-        return () -> run.heal(id);
+        active.add(id);
+        return () -> heal(id);
     }
 
-    private Node member(String name) {
-        if (!nodes().contains(name)) {
-            throw new IllegalArgumentException("node (" + name + ") is not in the cluster; use one of " + nodes());
+    private void heal(int fault) {
+        run.heal(fault);
+        active.remove(fault);
+    }
+
+    /**
+     * Adds an instance of your application that runs in this JVM, or anywhere else on this machine.
+     *
+     * @param name up to 31 lower-case letters, digits and dashes, starting with a letter
+     * @throws IllegalArgumentException if the name is malformed, is {@code test}, or belongs to a node or an instance
+     */
+    public synchronized ApplicationInstance instance(String name) {
+        if (finished) {
+            throw new IllegalStateException("the run has ended; start another cluster");
         }
-        return new Node(name);
+        if (cluster.environment().nodes().contains(new Node(name))
+                || instances.containsKey(name)
+                || name.equals(ApplicationLog.TEST)) {
+            throw new IllegalArgumentException("instance name (" + name + ") is taken; choose another");
+        }
+        ApplicationInstance instance = new ApplicationInstance(name, cluster, run.log());
+        instances.put(name, instance);
+        return instance;
+    }
+
+    /** Like {@link #instance(String)}, but starts a process, such as a container, which can also be paused and killed. */
+    public ApplicationInstance instance(String name, ApplicationProcess process) {
+        ApplicationInstance instance = instance(name);
+        instance.start(process);
+        return instance;
+    }
+
+    /** Adds an event of the test itself to the timeline and the merged log. */
+    public void event(String text) {
+        run.log().event(ApplicationLog.TEST, text);
+    }
+
+    /**
+     * Prepares the cluster for another test: removes the instances, heals the faults that were injected on request, and
+     * calls {@link #awaitReady}. The nodes keep their data.
+     */
+    public void reset() {
+        closeInstances();
+        active.forEach(this::heal);
+        awaitReady();
+    }
+
+    private synchronized void closeInstances() {
+        for (ApplicationInstance instance : instances.values()) {
+            // A test that has timed out is interrupted, and its containers must still be healed.
+            boolean interrupted = Thread.interrupted();
+            try {
+                instance.close();
+            } catch (RuntimeException e) {
+                run.cleanupFailed(e);
+            } finally {
+                if (interrupted) {
+                    Thread.currentThread().interrupt();
+                }
+            }
+        }
+        instances.clear();
     }
 
     /** Returns the run directory, which has the node logs and, once the run has ended, {@code report.html}. */
@@ -212,6 +273,8 @@ public final class RunningCluster implements AutoCloseable {
      * returns the outcome, whatever the verdict. Idempotent.
      */
     public ClusterTest.Outcome finish() {
+        finished = true;
+        closeInstances();
         RunOutcome outcome = run.finish();
         return new ClusterTest.Outcome(outcome.directory(), outcome.result(), outcome.record());
     }

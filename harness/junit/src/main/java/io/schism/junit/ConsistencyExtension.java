@@ -17,16 +17,18 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.extension.ExtensionConfigurationException;
 import org.junit.jupiter.api.extension.ExtensionContext;
 import org.junit.jupiter.api.extension.ExtensionContext.Namespace;
+import org.junit.jupiter.api.extension.ExtensionContext.Store;
 import org.junit.jupiter.api.extension.InvocationInterceptor;
 import org.junit.jupiter.api.extension.ParameterContext;
 import org.junit.jupiter.api.extension.ParameterResolver;
 import org.junit.jupiter.api.extension.ReflectiveInvocationContext;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.platform.commons.support.AnnotationSupport;
 import org.junit.platform.commons.support.HierarchyTraversalMode;
 import org.junit.platform.commons.support.ReflectionSupport;
 import org.opentest4j.TestAbortedException;
 
-/** Runs a {@link ConsistencyTest} or a {@link FaultTest}. */
+/** Runs a {@link ConsistencyTest} or a {@link FaultTest}. Uses only what both JUnit 5.10 and JUnit 6 offer. */
 final class ConsistencyExtension implements InvocationInterceptor, ParameterResolver {
     private static final Namespace NAMESPACE = Namespace.create(ConsistencyExtension.class);
 
@@ -38,9 +40,15 @@ final class ConsistencyExtension implements InvocationInterceptor, ParameterReso
 
     @Override
     public RunningCluster resolveParameter(ParameterContext parameter, ExtensionContext context) {
-        return context.getStore(NAMESPACE)
-                .computeIfAbsent(Started.class, key -> new Started(test(context).start()), Started.class)
-                .cluster();
+        Store store = context.getStore(NAMESPACE);
+        Started started = store.get(Started.class, Started.class);
+        if (started == null) {
+            ClusterTest test = test(context);
+            started = new Started(SharedRun.take(context).orElseGet(test::start));
+            store.put(Started.class, started);
+            started.cluster().event("started " + context.getRequiredTestMethod().getName());
+        }
+        return started.cluster();
     }
 
     @Override
@@ -56,6 +64,9 @@ final class ConsistencyExtension implements InvocationInterceptor, ParameterReso
         try {
             invocation.proceed();
         } catch (TestAbortedException skipped) {
+            if (isShared(context)) {
+                handOver(started.cluster(), context);
+            }
             throw skipped;
         } catch (Throwable failure) {
             // The original failure stays on top, because IDEs compare its expected and actual values.
@@ -63,7 +74,43 @@ final class ConsistencyExtension implements InvocationInterceptor, ParameterReso
                     new AssertionError(ClusterTest.explanation(started.cluster().fail(failure))));
             throw failure;
         }
-        requireValid(started.cluster().finish(), context);
+        started.cluster().event("passed");
+        if (isShared(context)) {
+            handOver(started.cluster(), context);
+        } else {
+            requireValid(started.cluster().finish(), context);
+        }
+    }
+
+    /** Leaves the run to the next test. If the cluster does not recover, ends the run, whose verdict then says why. */
+    private static void handOver(RunningCluster cluster, ExtensionContext context) {
+        context.getStore(NAMESPACE).remove(Started.class);
+        try {
+            cluster.reset();
+            SharedRun.keep(cluster, context);
+        } catch (RuntimeException notRecovered) {
+            cluster.close();
+        }
+    }
+
+    private static boolean isShared(ExtensionContext context) {
+        return AnnotationSupport.isAnnotated(clusterField(context.getRequiredTestClass()), SharedCluster.class);
+    }
+
+    private static void requireShareable(Field field, ExtensionContext context) {
+        if (!Modifier.isStatic(field.getModifiers())) {
+            throw new ExtensionConfigurationException(field.getName() + " is a @SharedCluster; make it static");
+        }
+        if (context.getExecutionMode() == ExecutionMode.CONCURRENT) {
+            throw new ExtensionConfigurationException(
+                    "the tests of a @SharedCluster must run one at a time; add @Execution(SAME_THREAD) to the class");
+        }
+        if (AnnotationSupport.findAnnotation(context.getRequiredTestMethod(), FaultTest.class)
+                .filter(test -> test.faults().length == 0 && test.set().length == 0 && test.seed() == 0)
+                .isEmpty()) {
+            throw new ExtensionConfigurationException(
+                    "a test of a @SharedCluster must be a @FaultTest without faults, set or seed; move it to another class");
+        }
     }
 
     private static void requireValid(ClusterTest.Outcome outcome, ExtensionContext context) {
@@ -81,7 +128,7 @@ final class ConsistencyExtension implements InvocationInterceptor, ParameterReso
                 .or(() -> AnnotationSupport.findAnnotation(context.getRequiredTestClass(), ConsistencyTest.class));
     }
 
-    /** Returns the test that the annotation configures, and starts its cluster if that is shared. */
+    /** Returns the test that the annotation configures, and starts its cluster if that is static. */
     private static ClusterTest test(ExtensionContext context) {
         Field clusterField = clusterField(context.getRequiredTestClass());
         Object system = ReflectionSupport.tryToReadFieldValue(clusterField, context.getRequiredTestInstance())
@@ -99,8 +146,14 @@ final class ConsistencyExtension implements InvocationInterceptor, ParameterReso
                 .map(own -> test(system, own.faults(), own.timeLimit(), own.set(), own.seed())
                         .workload("none"))
                 .orElseGet(() -> test(consistencyTest(context).orElseThrow(), system));
+        String className = context.getRequiredTestClass().getSimpleName();
+        if (isShared(context)) {
+            requireShareable(clusterField, context);
+            return test.name(className);
+        }
+        test.name(className + "." + context.getRequiredTestMethod().getName());
         if (system instanceof Cluster cluster && Modifier.isStatic(clusterField.getModifiers())) {
-            startShared(cluster, context.getParent().orElse(context));
+            startStatic(cluster, context.getParent().orElse(context));
             test.running();
         }
         return test;
@@ -159,15 +212,25 @@ final class ConsistencyExtension implements InvocationInterceptor, ParameterReso
         return fields.get(0);
     }
 
-    /** Starts the shared cluster on the first test of the class. JUnit stops it after the last test. */
-    private static void startShared(Cluster cluster, ExtensionContext classContext) {
-        classContext
-                .getStore(NAMESPACE)
-                .computeIfAbsent(classContext.getRequiredTestClass(), key -> new SharedCluster(cluster));
+    /** Starts a static cluster on the first test of the class. JUnit stops it after the last test. */
+    private static void startStatic(Cluster cluster, ExtensionContext classContext) {
+        Store store = classContext.getStore(NAMESPACE);
+        synchronized (cluster) {
+            if (store.get(classContext.getRequiredTestClass()) == null) {
+                store.put(classContext.getRequiredTestClass(), new StaticCluster(cluster));
+            }
+        }
+    }
+
+    /** A value that JUnit closes with its store. Before 5.13, it ignores {@link AutoCloseable}. */
+    @SuppressWarnings("deprecation")
+    private interface Resource extends AutoCloseable, Store.CloseableResource {
+        @Override
+        void close() throws Exception;
     }
 
     /** The run of one test. JUnit closes it, in case the method was skipped or never called. */
-    private record Started(RunningCluster cluster) implements AutoCloseable {
+    private record Started(RunningCluster cluster) implements Resource {
         @Override
         public void close() {
             var unused = cluster.finish();
@@ -175,8 +238,8 @@ final class ConsistencyExtension implements InvocationInterceptor, ParameterReso
     }
 
     /** Starts a cluster on construction and stops it on close. */
-    private record SharedCluster(Cluster cluster) implements AutoCloseable {
-        private SharedCluster {
+    private record StaticCluster(Cluster cluster) implements Resource {
+        private StaticCluster {
             try {
                 cluster.start();
             } catch (Exception e) {

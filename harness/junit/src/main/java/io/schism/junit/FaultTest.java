@@ -26,6 +26,9 @@ import org.junit.jupiter.api.extension.ExtendWith;
  *
  * <p>The test also fails if a node crashes or the cluster does not recover. A failure names the report, which shows the
  * faults and the nodes' logs.
+ *
+ * @see SharedCluster
+ * @see io.schism.core.ApplicationInstance
  */
 @Documented
 @Retention(RetentionPolicy.RUNTIME)

@@ -20,7 +20,11 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.Timeout;
 import org.junit.platform.launcher.LauncherDiscoveryRequest;
 import org.junit.platform.launcher.core.LauncherDiscoveryRequestBuilder;
@@ -81,9 +85,85 @@ class ConsistencyExtensionIT {
         Throwable failure = execute(FailingCode.class).getFailures().get(0).getException();
 
         assertThat(failure).hasMessage("my application is down");
-        assertThat(failure.getSuppressed()[0]).hasMessageContainingAll("INVALID", "Failed test", "/report.html");
+        assertThat(failure.getSuppressed()[0])
+                .hasMessageContainingAll("INVALID  FailingCode.fails on", "Failed test", "a: lost <b>", "/report.html");
         assertThat(Files.readString(FailingCode.directory.resolve("report.html")))
-                .contains("my application is down", "kill n1");
+                .contains("my application is down", "kill n1", "<h1>FailingCode.fails failed</h1>", "lost \\u003cb")
+                .doesNotContain("violated a guarantee", "lost <b>");
+        assertThat(FailingCode.directory.getParent()).hasFileName("FailingCode.fails");
+    }
+
+    @Test
+    void blamesClusterWhenItHasFailedToo() throws IOException {
+        Throwable failure = execute(BothFail.class).getFailures().get(0).getException();
+
+        assertThat(failure).hasMessage("my application is confused");
+        assertThat(Files.readString(BothFail.directory.resolve("report.html")))
+                .contains("The system violated a guarantee", " in Memory</h1>");
+    }
+
+    @Test
+    void sharesRunUntilTestFails() {
+        TestExecutionSummary summary = execute(OneRun.class);
+
+        assertThat(summary.getFailures())
+                .extracting(failure -> failure.getException().getMessage())
+                .satisfiesExactly(
+                        first -> assertThat(first).isEqualTo("seeded"),
+                        second -> assertThat(second).contains("without faults, set or seed"));
+        assertThat(summary.getTestsSucceededCount()).isEqualTo(2);
+        assertThat(OneRun.CLUSTER.started()).hasValue(2);
+    }
+
+    @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+    static class OneRun {
+        @SharedCluster
+        static final Mortal CLUSTER = new Mortal();
+
+        @Order(1)
+        @FaultTest
+        void leavesFaultActive(RunningCluster running) {
+            assertThatThrownBy(running.instance("a")::pause).hasMessageContaining("no process of its own");
+            assertThatThrownBy(() -> running.instance("a")).hasMessageContaining("is taken");
+            var unused = running.kill("n1");
+        }
+
+        @Order(2)
+        @FaultTest
+        void findsClusterHealedAndFails(RunningCluster running) {
+            assertThat(CLUSTER.alive).isTrue();
+            assertThat(CLUSTER.started()).hasValue(1);
+            assertThatThrownBy(running.instance("a")::isolate).hasMessageContaining("never connected");
+            throw new AssertionError("seeded");
+        }
+
+        @Order(3)
+        @FaultTest
+        void getsNewCluster(RunningCluster running) {
+            assertThat(CLUSTER.stopped()).hasValue(1);
+        }
+
+        @Order(4)
+        @FaultTest(faults = "kill")
+        void isRefused(RunningCluster running) {}
+
+        @AfterAll
+        static void runHasEnded() {
+            assertThat(CLUSTER.stopped()).hasValue(2);
+        }
+    }
+
+    static class BothFail {
+        static volatile Path directory = Path.of("");
+        final Cluster cluster = new Memory(true);
+
+        @ConsistencyTest(timeLimit = "2s", seed = 7)
+        void fails(RunningCluster running) {
+            directory = running.directory();
+            var unused =
+                    Polling.until(left -> !left, running::hasTimeLeft, Duration.ofMillis(10), Duration.ofMinutes(1));
+            throw new AssertionError("my application is confused");
+        }
     }
 
     static class OwnCode {
@@ -121,6 +201,7 @@ class ConsistencyExtensionIT {
         void fails(RunningCluster running) {
             directory = running.directory();
             var unused = running.kill("n1");
+            running.instance("a").event("lost <b>");
             throw new AssertionError("my application is down");
         }
     }

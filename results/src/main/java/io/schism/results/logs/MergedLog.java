@@ -26,6 +26,9 @@ public final class MergedLog {
     /** Matches the names of log files, including rotated ones. */
     public static final Pattern FILE_NAME = Pattern.compile(".*\\.(log|out|err)(\\.\\d+)?");
 
+    /** The directory of a run that has a directory of logs for each instance of the user's application. */
+    public static final String APPLICATION = "application";
+
     /** A log without lines. */
     public static final MergedLog EMPTY = new MergedLog(List.of(), Map.of(), List.of(), LogFormat.TEXT);
 
@@ -57,7 +60,7 @@ public final class MergedLog {
     }
 
     /**
-     * Reads the logs in {@code nodes/NODE/} of a run directory. A file that cannot be read is named in {@link #extent}.
+     * Reads the logs of a run's nodes and application. A file that cannot be read is named in {@link #extent}.
      *
      * @param origin the wall-clock time at which the run's clock was zero
      * @param maxBytes the size that the entries may take in a page
@@ -66,7 +69,8 @@ public final class MergedLog {
         List<String> problems = new ArrayList<>();
         List<Source> sources = new ArrayList<>();
         Map<String, String> nodeByMemberId = new HashMap<>();
-        List<Path> files = files(run, problems);
+        List<Path> files = new ArrayList<>(files(run.resolve("nodes"), problems));
+        files.addAll(files(run.resolve(APPLICATION), problems));
         // Each file has its own share, so that a noisy node cannot displace the others. Small files go first, and pass
         // on what they do not need.
         long remaining = maxBytes;
@@ -91,9 +95,9 @@ public final class MergedLog {
         return new MergedLog(sources, nodeByMemberId, problems, format);
     }
 
-    /** Returns the log files of all nodes. */
-    static List<Path> files(Path run, List<String> problems) {
-        return list(run.resolve("nodes"), problems).stream()
+    /** Returns the log files in the subdirectories of a directory. */
+    static List<Path> files(Path parent, List<String> problems) {
+        return list(parent, problems).stream()
                 .flatMap(node -> list(node, problems).stream())
                 .filter(file ->
                         FILE_NAME.matcher(String.valueOf(file.getFileName())).matches()

@@ -35,7 +35,7 @@ public final class NodeEvents {
      * @param origin the wall-clock time at which the run's clock was zero
      */
     public static List<NodeEvent> read(Path run, Instant origin, LogFormat format) {
-        return MergedLog.files(run, new ArrayList<>()).stream()
+        return MergedLog.files(run.resolve("nodes"), new ArrayList<>()).stream()
                 .flatMap(file -> new NodeEvents(run.relativize(file), origin, format).readFrom(run).stream())
                 .sorted(Comparator.comparingLong(NodeEvent::time))
                 .toList();

@@ -1,5 +1,6 @@
 package io.schism.results.spi.cluster;
 
+import io.schism.checkers.Anomaly;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Evidence;
 import io.schism.checkers.history.FaultPeriod;
@@ -16,6 +17,7 @@ import io.schism.results.RunRecord;
 import io.schism.results.Traffic;
 import io.schism.results.Traffic.Message;
 import io.schism.results.internal.text.OperationText;
+import io.schism.results.spi.ApplicationEvents;
 import io.schism.results.spi.cluster.Diagram.Call;
 import io.schism.results.spi.cluster.Diagram.Gap;
 import io.schism.results.spi.cluster.Diagram.Part;
@@ -134,6 +136,9 @@ public final class RunDiagram {
 
     /** Returns the {@link #facts} about any failure of the run, after the {@link #cause} if it is the one that is drawn. */
     public List<String> eventsBefore(Failure failure) {
+        if (failure.anomaly().equals(Anomaly.FAILED_TEST)) {
+            return ApplicationEvents.of(run).describeUntil(failure.time());
+        }
         CheckResult result = Objects.requireNonNull(run.result());
         Optional<Evidence> evidence = failure.evidenceIn(result);
         if (evidence.isEmpty()) {

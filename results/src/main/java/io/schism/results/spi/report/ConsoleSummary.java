@@ -103,8 +103,8 @@ public final class ConsoleSummary {
     private void title(RunInfo info, String status) {
         layout.add(
                 Priority.ESSENTIAL,
-                List.of(styled(colour(status), status.toUpperCase(Locale.ROOT)) + "  " + info.workload() + " on "
-                        + info.system() + ", " + info.environment() + ", seed " + info.seed()));
+                List.of(styled(colour(status), status.toUpperCase(Locale.ROOT)) + "  " + printable(info.subject())
+                        + " on " + info.system() + ", " + info.environment() + ", seed " + info.seed()));
         blankLine();
     }
 

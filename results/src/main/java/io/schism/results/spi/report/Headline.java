@@ -5,6 +5,7 @@ import io.schism.checkers.Verdict;
 import io.schism.checkers.linear.Linearizable;
 import io.schism.checkers.spi.Formats;
 import io.schism.results.Assessment;
+import io.schism.results.spi.ApplicationEvents;
 import io.schism.results.spi.metrics.OperationMetrics;
 import io.schism.results.spi.metrics.RunMetrics;
 import io.schism.results.spi.page.Page;
@@ -42,7 +43,10 @@ record Headline(String verdict, String glyph, String meaning, String reason, Lis
         }
         Assessment assessment = Assessment.of(result);
         String meaning = meaning(result.verdict());
-        if (result.verdict() == Verdict.INVALID) {
+        if (ApplicationEvents.onlyTestFailed(result)) {
+            meaning = "The test's own code failed. No checker found a violation in the cluster, and none checks the"
+                    + " application's requests.";
+        } else if (result.verdict() == Verdict.INVALID) {
             meaning = assessment.safety().verdict() == Verdict.INVALID
                     ? meaning + extent(checkers(result)) + "."
                     : "The run exceeded a limit. No checker found a violation.";

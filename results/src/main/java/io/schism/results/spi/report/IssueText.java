@@ -123,7 +123,10 @@ final class IssueText {
         List<String> steps = new ArrayList<>();
         steps.add("Start " + Formats.count(info.nodes().size(), "node") + " of " + info.software()
                 + (info.settings().isEmpty() ? "" : " with " + info.describeSettings()) + ".");
-        steps.add("Run the " + info.workload() + " workload with " + Formats.count(info.concurrency(), "client") + ".");
+        steps.add(info.testName()
+                .map(name -> "Run the test " + name + ".")
+                .orElse("Run the " + info.workload() + " workload with " + Formats.count(info.concurrency(), "client")
+                        + "."));
         boolean invalid = run.result() != null && run.result().verdict() == Verdict.INVALID;
         long until = invalid ? RunDiagram.violationTime(run).orElse(Long.MAX_VALUE) : Long.MAX_VALUE;
         List<FaultPeriod> faults = run.faults().stream()

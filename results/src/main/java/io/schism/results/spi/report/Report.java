@@ -6,6 +6,7 @@ import io.schism.checkers.availability.AvailabilityMetrics;
 import io.schism.checkers.history.FaultPeriod;
 import io.schism.checkers.history.History;
 import io.schism.checkers.spi.Formats;
+import io.schism.checkers.spi.Records;
 import io.schism.nemesis.spi.crash.CrashPointEntry;
 import io.schism.nemesis.spi.crash.CrashPointTable;
 import io.schism.results.BugLabel;
@@ -16,6 +17,7 @@ import io.schism.results.internal.timeline.Timeline;
 import io.schism.results.logs.LogFormat;
 import io.schism.results.logs.MergedLog;
 import io.schism.results.logs.MergedLog.Moment;
+import io.schism.results.spi.ApplicationEvents;
 import io.schism.results.spi.cluster.DetailWindow;
 import io.schism.results.spi.cluster.RunDiagram;
 import io.schism.results.spi.metrics.Aggregates;
@@ -164,14 +166,14 @@ public final class Report {
                 maxSections);
         RunDiagram cluster = RunDiagram.of(run, end(run));
         boolean lockStep = info.inLockStep();
-        Headline headline = lockStep
+        Headline headline = lockStep || info.workload().equals(RunInfo.NO_WORKLOAD)
                 ? Headline.of(run.result())
                 : Headline.of(run.result()).withWeaknessWarning(metrics, availability.longestGapMs());
         // What is stored does not apply if the history was checked again with another result.
         boolean invalid = headline.verdict().equals(Verdict.INVALID.id());
         Optional<BugLabel> bug = stored.bug().filter(unused -> invalid);
         Optional<Failure.Card> card = stored.card().filter(unused -> invalid);
-        String heading = heading(info, headline, evidence);
+        String heading = heading(run, headline, evidence);
         LeaseIds leaseIds = LeaseIds.of(run, logs.format());
         Model model = new Model(
                 headline,
@@ -201,6 +203,7 @@ public final class Report {
                         .map(fault -> Tables.Fault.of(fault, availability, serving))
                         .toList(),
                 focus.describeOmitted(),
+                !ApplicationEvents.of(run).faults().isEmpty(),
                 points,
                 run.isExcerpt(),
                 Tables.Metrics.of(metrics.operations()),
@@ -227,6 +230,7 @@ public final class Report {
                         evidence.violationTimes(),
                         RunDiagram.violationTime(run).orElse(-1)),
                 recording,
+                ApplicationEvents.of(run).events().stream().map(Records::toJson).toList(),
                 charts.empty()
                         ? null
                         : charts.json(
@@ -289,12 +293,13 @@ public final class Report {
 
     /** Returns the time of the run's last event, in nanoseconds since its start. */
     static long end(RunRecord run) {
-        long end = run.faults().stream()
-                .map(FaultPeriod::healed)
+        long end = Stream.concat(
+                        run.faults().stream().map(FaultPeriod::healed),
+                        ApplicationEvents.of(run).events().stream().map(ApplicationEvents.Event::end))
                 .filter(Objects::nonNull)
                 .reduce(run.activity().end(), Math::max);
-        // In lock-step, the steps go on after the last request, if there is one at all.
-        return run.info().inLockStep() && run.result() != null
+        // Steps and the test's own code go on after the last request, if there is one at all.
+        return run.result() != null && (run.info().inLockStep() || ApplicationEvents.onlyTestFailed(run.result()))
                 ? Math.max(end, run.result().firstViolationTime().orElse(0))
                 : end;
     }
@@ -305,14 +310,21 @@ public final class Report {
     }
 
     /** Names the anomaly and the system, or else the workload and the system. */
-    private static String heading(RunInfo info, Headline headline, EvidenceSections evidence) {
+    private static String heading(RunRecord run, Headline headline, EvidenceSections evidence) {
+        RunInfo info = run.info();
+        if (ApplicationEvents.onlyTestFailed(run.result())) {
+            return info.testName().orElse("The test") + " failed";
+        }
         return headline.verdict().equals(Verdict.INVALID.id()) && evidence.any()
                 ? evidence.sections().get(0).title() + " in " + info.software()
-                : info.workload() + " on " + info.software();
+                : info.subject() + " on " + info.software();
     }
 
     private static String subheading(RunInfo info) {
-        return (info.inLockStep() ? "Command " : "Workload ") + info.workload() + ", "
+        String label = info.testName()
+                .map(name -> "Test " + name + " on " + info.software() + ", workload ")
+                .orElse("Workload ");
+        return (info.inLockStep() ? "Command " : label) + info.workload() + ", "
                 + Formats.count(info.nodes().size(), "node")
                 + (info.settings().isEmpty() ? "" : " with " + info.describeSettings())
                 + ", environment " + info.environment() + ", seed " + info.seed() + ", "
@@ -344,6 +356,7 @@ public final class Report {
             ResourceSection resources,
             List<Tables.Fault> faults,
             String omittedFaults,
+            boolean applicationFaults,
             CrashPointTable crashPoints,
             boolean excerpt,
             List<Tables.Metrics> metrics,
@@ -405,6 +418,7 @@ public final class Report {
             Map<String, Timeline> timelines,
             Axis axis,
             ViewerRecording recording,
+            List<Map<String, @Nullable Object>> application,
             ChartData.@Nullable Charts charts,
             Map<String, ResourceSection.Plot> resources,
             MergedLog.@Nullable Data logs,

@@ -11,6 +11,7 @@ import io.schism.checkers.stats.UnexpectedErrors;
 import io.schism.nemesis.Coverage;
 import io.schism.results.RunInfo;
 import io.schism.results.RunRecord;
+import io.schism.results.spi.ApplicationEvents;
 import io.schism.results.spi.CoverageSummary;
 import io.schism.results.spi.metrics.Aggregates;
 import io.schism.results.spi.metrics.OperationMetrics;
@@ -56,6 +57,10 @@ final class RunDescription {
         List<String> sentences = new ArrayList<>();
         sentences.add(load(run.info(), metrics));
         sentences.add(faults(run.faults()));
+        int inApplication = ApplicationEvents.of(run).faults().size();
+        if (inApplication > 0) {
+            sentences.add("Faults in the application: " + Formats.count(inApplication) + " verified.");
+        }
         outage(run, metrics).ifPresent(sentences::add);
         Aggregates.of(run)
                 .unexpected()

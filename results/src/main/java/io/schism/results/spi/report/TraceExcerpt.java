@@ -6,6 +6,7 @@ import io.schism.checkers.spi.raft.RaftChecker;
 import io.schism.checkers.spi.raft.RaftTraceReader;
 import io.schism.results.RoleChange;
 import io.schism.results.RunRecord;
+import io.schism.results.spi.ApplicationEvents;
 import io.schism.results.spi.viewer.ViewerRecorder;
 import io.schism.results.spi.viewer.ViewerRecording;
 import io.schism.results.spi.viewer.ViewerRecording.Note;
@@ -60,6 +61,10 @@ final class TraceExcerpt implements Consumer<RaftEvent> {
         long located = excerpt.locator == null ? excerpt.focus : 0;
         violation.ifPresent(note -> notes.add(new Note(located, Note.VIOLATION, "", note.text(), note.details())));
         run.events().forEach(event -> notes.add(new Note(event.time(), Note.LOGGED, event.node(), event.action(), "")));
+        ApplicationEvents.of(run).events().stream()
+                .filter(event -> !event.isFault())
+                .forEach(event ->
+                        notes.add(new Note(event.timeNanos(), Note.LOGGED, event.instance(), event.text(), "")));
         ViewerRecording.Trace trace = excerpt.recorder.trace();
         return ViewerRecording.of(
                 run,

@@ -50,7 +50,7 @@ public final class RunStore {
      * @throws RunStoreException when the directory cannot be created
      */
     public RunDirectory create(RunInfo info) {
-        String workload = RunDirectory.fileName(info.workload());
+        String workload = RunDirectory.fileName(info.subject());
         if (workload.equals(LATEST)) {
             throw new RunStoreException("a workload cannot be called \"latest\": that is the link to the newest run");
         }

@@ -70,7 +70,7 @@ function clusterTimeline(data) {
 
   /** The compact page data, decoded into objects once. */
   function decode() {
-    const nodes = data.nodes.map((node, i) => ({
+    const nodes = [...data.nodes, ...(data.instances ?? [])].map((node, i) => ({
       name: node.name,
       roles: node.roles.map(([since, from, to, role, term]) => ({ since, from, to, role, term })),
       gaps: node.gaps.map(([from, to, label]) => ({ from, to, label })),
@@ -91,7 +91,7 @@ function clusterTimeline(data) {
           label,
           part,
         })),
-      counts: data.counts[i],
+      counts: data.counts[i] ?? [[], [], []],
     }));
     // What concerns every node is drawn once, above them.
     const same = (a, b) => a.from === b.from && a.label === b.label;

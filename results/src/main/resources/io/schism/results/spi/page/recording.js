@@ -145,8 +145,19 @@ function notableStops({ lockStep }, events) {
   return d3.range(events.length).filter(index => notable(events[index], index));
 }
 
+/** Returns a row of the timeline for each instance of the user's application, with its faults. */
+const instancesOf = application =>
+  d3
+    .groups(application, event => event.instance)
+    .map(([name, events]) => ({
+      name,
+      roles: [],
+      gaps: events.filter(event => event.healedNanos).map(fault => [fault.timeNanos, fault.healedNanos, fault.text]),
+      faults: [],
+    }));
+
 /** Returns a timeline with what the nodes logged, and with the roles in the trace if it knows them better. */
-function annotatedTimeline({ timeline, trace, notes, faults, lockStep, clientsOnly }, events, calls) {
+function annotatedTimeline({ timeline, trace, notes, faults, lockStep, clientsOnly, application }, events, calls) {
   const rolesOf = name =>
     events
       .filter(({ member, state }) => member === name && state?.term)
@@ -160,6 +171,7 @@ function annotatedTimeline({ timeline, trace, notes, faults, lockStep, clientsOn
   return {
     ...timeline,
     clientsOnly,
+    instances: instancesOf(application ?? []),
     nodes: timeline.nodes.map(node => ({
       ...node,
       roles:
@@ -180,7 +192,7 @@ function annotatedTimeline({ timeline, trace, notes, faults, lockStep, clientsOn
 
 /**
  * Decodes a recording once. A page may add `entryNames`, the election `timers` after each step, a time `until` which to
- * show it, and `clientsOnly` if its nodes are clients.
+ * show it, the events of the user's `application`, and `clientsOnly` if its nodes are clients.
  */
 function decodeRecording(recording) {
   const calls = callsOf(recording),

@@ -208,7 +208,7 @@ function viewer(element, { onSelect, onPacket, onMove = () => {}, onEnd, adjust 
       drawTimeline = clusterTimeline({ ...timeline, counts: timeline.counts.map(node => node.map(padded)) });
       $('history').classList.toggle(
         'short-names',
-        timeline.nodes.every(node => node.name.length <= 3),
+        [...timeline.nodes, ...(timeline.instances ?? [])].every(node => node.name.length <= 3),
       );
       page.axis.reset(Math.max(timeline.end, timeline.view?.[1] ?? 0), timeline.view);
       if (!bound) {

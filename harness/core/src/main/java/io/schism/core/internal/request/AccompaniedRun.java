@@ -15,6 +15,7 @@ import io.schism.nemesis.Polling;
 import io.schism.nemesis.event.FaultEvent;
 import io.schism.nemesis.event.Problem;
 import io.schism.nemesis.spi.thread.DaemonThread;
+import io.schism.results.spi.ApplicationEvents;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -26,11 +27,12 @@ import java.util.stream.Stream;
 
 /** A run in the background that lasts while the user's own code runs, and injects that code's faults. Thread-safe. */
 public final class AccompaniedRun {
-    private static final String RESULT = "test";
+    private static final String RESULT = ApplicationEvents.RESULT;
     private static final Duration POLL_INTERVAL = Duration.ofMillis(10);
 
     private final TestRun run;
     private final CompletableFuture<LiveCluster> started = new CompletableFuture<>();
+    private final CompletableFuture<ApplicationLog> log = started.thenApply(ApplicationLog::new);
     private final CompletableFuture<Boolean> released = new CompletableFuture<>();
     private final CompletableFuture<RunOutcome> ended = new CompletableFuture<>();
     private final Map<Integer, List<FaultEvent>> faults = new ConcurrentHashMap<>();
@@ -53,12 +55,12 @@ public final class AccompaniedRun {
             @Override
             public CheckResult await() {
                 boolean scheduled = !configuration.faults().equals("none");
-                while (!failed() && (!released.isDone() || (scheduled && hasTimeLeft()))) {
+                while (!released.isDone() || (!failed() && scheduled && hasTimeLeft())) {
                     if (!Polling.sleep(POLL_INTERVAL)) {
                         return CheckResult.unknown(RESULT, "the run was interrupted before the test had ended");
                     }
                 }
-                return result;
+                return result.withDetails(log().events());
             }
         });
         run.events()
@@ -81,6 +83,11 @@ public final class AccompaniedRun {
             }
         });
         return join(started);
+    }
+
+    /** Returns the log of the user's application. Call this after {@link #start}. */
+    public ApplicationLog log() {
+        return log.join();
     }
 
     public boolean hasTimeLeft() {
@@ -148,13 +155,23 @@ public final class AccompaniedRun {
 
     /** Makes the run invalid, and ends it early. */
     public void fail(Throwable failure) {
+        log().event(ApplicationLog.TEST, "failed");
         long time = run.events().nanos();
         String message = "Failed test: " + failure.toString().strip().replaceAll("\\s+", " ") + Formats.at(time);
 
         Evidence evidence =
-                new Evidence(Anomaly.of("failed-test"), message, message, List.of(), Map.of(), null).withTime(time);
+                new Evidence(Anomaly.FAILED_TEST, message, message, List.of(), Map.of(), null).withTime(time);
         result = CheckResult.invalid(RESULT, message, Map.of(), List.of(evidence))
                 .withDetails(new CheckResult.FirstViolation(time));
+    }
+
+    /** Records that the application could not be healed or removed, which prevents a valid verdict. */
+    public void cleanupFailed(RuntimeException failure) {
+        String message = "cannot clean up the application: " + failure.getMessage();
+        run.events().note(message);
+        if (result.verdict() == Verdict.VALID) {
+            result = CheckResult.unknown(RESULT, message);
+        }
     }
 
     /** Lets the run end, and waits for its outcome. Idempotent. */

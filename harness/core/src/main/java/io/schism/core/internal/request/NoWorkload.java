@@ -2,6 +2,7 @@ package io.schism.core.internal.request;
 
 import io.schism.checkers.Checker;
 import io.schism.checkers.catalog.CheckerOptions;
+import io.schism.results.RunInfo;
 import io.schism.workloads.SessionWorkload;
 import io.schism.workloads.WorkloadOptions;
 import io.schism.workloads.client.Client;
@@ -13,7 +14,7 @@ import java.util.List;
 /** The workload of a run whose only clients are the user's own. It sends nothing, and so checks nothing. */
 public final class NoWorkload implements SessionWorkload {
     /** The name that selects this workload. */
-    public static final String NAME = "none";
+    public static final String NAME = RunInfo.NO_WORKLOAD;
 
     @Override
     public String name() {

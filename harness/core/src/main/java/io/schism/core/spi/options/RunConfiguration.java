@@ -56,13 +56,14 @@ public final class RunConfiguration {
     private final Set<Target> targets;
     private final ProtocolMode protocol;
     private final List<String> commandLine;
+    private final Optional<String> testName;
 
     /**
      * Applies the defaults and validates the result.
      *
      * @throws IllegalArgumentException if a value is not allowed; the message names the option
      */
-    RunConfiguration(Plugins plugins, RunDefaults selection, List<String> commandLine) {
+    RunConfiguration(Plugins plugins, RunDefaults selection, List<String> commandLine, Optional<String> testName) {
         this.plugins = plugins;
         this.selection = selection;
         this.impliedSettings = Collections.unmodifiableMap(selection.impliedSettings());
@@ -72,6 +73,7 @@ public final class RunConfiguration {
                 effective.get(TestKey.TARGETS).stream().map(Target::parse).collect(Collectors.toUnmodifiableSet());
         this.protocol = ProtocolMode.parse(effective.get(TestKey.PROTOCOL));
         this.commandLine = List.copyOf(commandLine);
+        this.testName = testName;
         validate();
     }
 
@@ -364,5 +366,9 @@ public final class RunConfiguration {
         Optional<ContainerImages> images =
                 environmentProvider() instanceof ContainerImages engine ? Optional.of(engine) : Optional.empty();
         return new SystemOptions(settings(), program(), workload(), images, image(), changesVersions, progress);
+    }
+
+    Optional<String> testName() {
+        return testName;
     }
 }

@@ -34,6 +34,7 @@ public final class RunOptions {
     private @Nullable SessionWorkload customWorkload;
     private @Nullable OwnEnvironment suppliedContainers;
     private List<String> commandLine = List.of();
+    private Optional<String> testName = Optional.empty();
 
     /**
      * Builds the configuration.
@@ -63,7 +64,7 @@ public final class RunOptions {
                 .with(TestKey.WORKLOAD, workload.name())
                 .withDefault(TestKey.SEED, 0L);
         return new RunConfiguration(
-                registry, new RunDefaults(requested, system, workload, environment, containers), commandLine);
+                registry, new RunDefaults(requested, system, workload, environment, containers), commandLine, testName);
     }
 
     private Optional<Compose> readCompose(EnvironmentProvider environment, DatabaseProvider system) {
@@ -265,6 +266,12 @@ public final class RunOptions {
     /** Sets the command that reproduces the run. */
     public RunOptions commandLine(List<String> commandArguments) {
         this.commandLine = commandArguments;
+        return this;
+    }
+
+    /** Sets the {@linkplain io.schism.results.RunInfo#testName name of the test}. */
+    public RunOptions testName(String name) {
+        this.testName = Optional.of(name);
         return this;
     }
 }

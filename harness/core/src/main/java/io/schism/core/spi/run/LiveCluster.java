@@ -9,11 +9,13 @@ import io.schism.core.internal.cause.Causes;
 import io.schism.core.spi.protocol.MessageGate;
 import io.schism.core.spi.recording.InterimVerdict;
 import io.schism.core.spi.recording.RunRecording;
+import io.schism.nemesis.control.Node;
 import io.schism.nemesis.spi.run.Nemesis;
 import io.schism.results.RoleChange;
 import io.schism.results.RunInfo;
 import io.schism.results.RunRecord;
 import io.schism.results.spi.store.RunDirectory;
+import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -38,6 +40,26 @@ public final class LiveCluster {
     /** Returns the environment, for observing the nodes. Faults must go through {@link #inject} to be recorded. */
     public Environment environment() {
         return deployment.environment();
+    }
+
+    /** Returns the node with a name, or throws an {@link IllegalArgumentException}. */
+    public Node member(String name) {
+        List<Node> nodes = environment().nodes();
+        return nodes.stream()
+                .filter(node -> node.name().equals(name))
+                .findFirst()
+                .orElseThrow(() ->
+                        new IllegalArgumentException("node (" + name + ") is not in the cluster; use one of " + nodes));
+    }
+
+    /** Returns where clients reach a node, or throws an {@link IllegalStateException} if that is not known. */
+    public InetSocketAddress clientAddress(String node) {
+        InetSocketAddress address = environment().clientAddress(member(node));
+        if (address.isUnresolved()) {
+            throw new IllegalStateException(
+                    "the client port of " + node + " is not known; expose it, or ask your cluster for the address");
+        }
+        return address;
     }
 
     /** Returns the messages that faults hold, to inspect them or to settle them one by one. */

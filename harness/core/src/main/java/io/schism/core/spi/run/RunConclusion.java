@@ -46,6 +46,7 @@ final class RunConclusion {
     private final LogFormat logFormat;
     private final List<String> notes = new ArrayList<>();
     private RunInfo info;
+    private volatile List<CheckResult> testResult = List.of();
     private final ReplicaCheck replicas;
 
     /**
@@ -75,7 +76,8 @@ final class RunConclusion {
                         .map(checking::checkFromStart)
                         .toList(),
                 () -> List.of(recording.coverage.finish()),
-                recording.incidents));
+                recording.incidents,
+                () -> testResult)); // last, because a failure of the system may explain that of the test
     }
 
     /** Stores an interactive run, whose workload has just ended, as the run that replays it. */
@@ -88,6 +90,11 @@ final class RunConclusion {
                 .withPlan(new FaultPlan.Reference(directory.faultsFile().toString()));
         info = RunFacts.asReplay(info, changes);
         directory.writeTest(run.configuration().test().overriddenBy(changes));
+    }
+
+    /** Adds the result of the user's own code. */
+    void addTestResult(CheckResult result) {
+        testResult = List.of(result);
     }
 
     /** Makes {@link #check} compare the replicas, whose final states have been recorded. */

@@ -155,7 +155,7 @@ public final class TestRun {
                                     events(), recording.coverage, recording.nodes, clients, recovery::awaitAdvance));
             companion.ifPresent(code -> code.started(cluster().orElseThrow()));
             load.runMainPhase(clients, this::endsEarly);
-            companion.map(Companion::await).ifPresent(run.problems()::add);
+            companion.map(Companion::await).ifPresent(conclusion::addTestResult);
             if (run.planning().interactive()) {
                 conclusion.storeAsReplay();
             }

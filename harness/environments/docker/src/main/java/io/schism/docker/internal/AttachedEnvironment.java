@@ -295,6 +295,7 @@ public final class AttachedEnvironment extends ContainerEnvironment {
         }
         sidecars.put(node, sidecar(node).withContainer(id));
         watchdog.guard(id, nodes().contains(node), config);
+        var unused = DockerCleanup.borrow(client, run, id);
         RestartPolicy policy = config.getRestartPolicy();
         if (policy != null && !Set.of("", "no").contains(policy.getName())) {
             suspendedPolicies.put(id, policy);

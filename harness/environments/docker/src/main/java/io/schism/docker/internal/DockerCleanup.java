@@ -12,6 +12,7 @@ import io.schism.nemesis.spi.thread.DaemonThread;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -21,6 +22,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Removes the containers, networks and volumes of runs. Finds them by label, so it also works after the harness has
@@ -36,6 +38,9 @@ public final class DockerCleanup {
      * they started in the same second with the same seed.
      */
     private static final String OWNER_LABEL = "io.schism.harness";
+
+    /** The label of a volume that stands for a container of the user's, which cannot be labeled once it exists. */
+    private static final String BORROWED_LABEL = "io.schism.borrowed";
 
     private static final String OWNER = UUID.randomUUID().toString();
 
@@ -141,8 +146,30 @@ public final class DockerCleanup {
         ListVolumesResponse volumes =
                 client.listVolumesCmd().withFilter("label", labels).exec();
         for (var volume : Optional.ofNullable(volumes.getVolumes()).orElse(List.of())) {
-            ignoreIfMissing(() -> client.removeVolumeCmd(volume.getName()).exec());
+            removeVolume(volume.getName(), volume.getLabels().get(BORROWED_LABEL));
             removed.add("volume " + volume.getName());
+        }
+    }
+
+    /** Makes the cleanup of a run thaw a container that is not the run's. Returns the empty volume that records this. */
+    static String borrow(DockerClient client, String run, String container) {
+        Map<String, String> labels = new HashMap<>(labels(run));
+        labels.put(BORROWED_LABEL, container);
+        return client.createVolumeCmd().withLabels(labels).exec().getName();
+    }
+
+    /** Removes a volume, but first thaws the container that it {@linkplain #borrow stands for}, if any. */
+    void removeVolume(String volume, @Nullable String borrowed) {
+        if (borrowed != null) {
+            ignoreIfMissing(() -> thaw(borrowed));
+        }
+        ignoreIfMissing(() -> client.removeVolumeCmd(volume).exec());
+    }
+
+    private void thaw(String container) {
+        if (Boolean.TRUE.equals(
+                client.inspectContainerCmd(container).exec().getState().getPaused())) {
+            new Freezer(client).thaw(container);
         }
     }
 

@@ -1,5 +1,6 @@
 package io.schism.docker.internal.sidecar;
 
+import com.github.dockerjava.api.DockerClient;
 import com.github.dockerjava.api.async.ResultCallback;
 import com.github.dockerjava.api.model.Frame;
 import com.github.dockerjava.api.model.StreamType;
@@ -19,8 +20,10 @@ import java.util.Arrays;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
 
 /**
  * Forwards ports on this machine's loopback interface to containers, through the Docker API and a {@link Tunnel} that
@@ -48,18 +51,23 @@ public final class PortForwarder implements AutoCloseable {
      * @param onExit called when the tunnel ends for any reason
      */
     public PortForwarder(Sidecar clients, String command, Runnable onExit) {
-        String exec = clients.client()
-                .execCreateCmd(clients.sidecarId())
+        this(clients.client(), clients.sidecarId(), command, Set.of(), onExit);
+    }
+
+    /** Starts a far end in any helper container, which then offers some of this machine's loopback ports as its own. */
+    public PortForwarder(DockerClient client, String helper, String command, Set<Integer> offered, Runnable onExit) {
+        String ports = offered.stream().map(port -> " " + port).collect(Collectors.joining());
+        String exec = client.execCreateCmd(helper)
                 .withAttachStdin(true)
                 .withAttachStdout(true)
                 .withAttachStderr(true)
-                .withCmd("bash", "-c", command)
+                .withCmd("bash", "-c", command + ports)
                 .exec()
                 .getId();
-        connection = clients.client().execStartCmd(exec).withStdIn(requests).exec(new Responses());
+        connection = client.execStartCmd(exec).withStdIn(requests).exec(new Responses());
         var unused = DaemonThread.start("schism-tunnel", () -> {
             try {
-                tunnel.run(false);
+                tunnel.run(address -> offered.stream().anyMatch(port -> address.equals("127.0.0.1:" + port)));
             } finally {
                 started.complete(false);
                 onExit.run();

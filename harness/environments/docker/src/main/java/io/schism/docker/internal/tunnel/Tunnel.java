@@ -7,7 +7,9 @@ import java.io.FileOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
+import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -20,6 +22,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Predicate;
 
 /**
  * One end of a tunnel that carries many TCP connections over one pair of streams, like {@code kubectl port-forward}.
@@ -63,11 +66,25 @@ public final class Tunnel {
         this.out = out;
     }
 
-    /** Runs the far end on standard input and output. */
-    public static void main(String[] arguments) {
+    /** Runs the far end on standard input and output. It forwards the given ports to the other end's loopback interface. */
+    public static void main(String[] ports) throws IOException {
         Tunnel tunnel = new Tunnel(System.in, new FileOutputStream(FileDescriptor.out));
+        for (String port : ports) {
+            ServerSocket listener = new ServerSocket(Integer.parseInt(port));
+            tunnel.threads.execute(() -> tunnel.forwardAll(listener));
+        }
         tunnel.send(0, Kind.CREDIT, EMPTY); // shows that this end has started
-        tunnel.run(true);
+        tunnel.run(address -> ports.length == 0); // only one end can number the connections
+    }
+
+    private void forwardAll(ServerSocket listener) {
+        try (listener) {
+            while (true) {
+                forward(listener.accept(), "127.0.0.1", listener.getLocalPort());
+            }
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 
     /** Connects a socket to an address on the other end's network. Resets the socket if that fails. */
@@ -88,9 +105,9 @@ public final class Tunnel {
     /**
      * Serves the other end until its stream ends, and then resets all connections.
      *
-     * @param mayConnect whether the other end may open connections on this end's network
+     * @param mayConnect whether the other end may connect to a {@code host:port} on this end's network
      */
-    public void run(boolean mayConnect) {
+    public void run(Predicate<String> mayConnect) {
         try {
             while (true) {
                 int id = in.readInt();
@@ -100,7 +117,7 @@ public final class Tunnel {
                 Connection connection = connections.get(id);
                 if (connection != null) {
                     connection.receive(new Segment(kind, payload));
-                } else if (kind == Kind.OPEN && mayConnect) {
+                } else if (kind == Kind.OPEN && mayConnect.test(new String(payload, StandardCharsets.UTF_8))) {
                     open(id, new String(payload, StandardCharsets.UTF_8));
                 }
             }

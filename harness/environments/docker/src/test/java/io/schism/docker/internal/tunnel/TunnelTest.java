@@ -32,8 +32,8 @@ class TunnelTest {
         Ends link = socketPair();
         tunnel = new Tunnel(link.client.getInputStream(), link.client.getOutputStream());
         Tunnel far = new Tunnel(link.server.getInputStream(), link.server.getOutputStream());
-        threads.execute(() -> tunnel.run(false));
-        threads.execute(() -> far.run(true));
+        threads.execute(() -> tunnel.run(address -> false));
+        threads.execute(() -> far.run(address -> true));
     }
 
     @AfterEach

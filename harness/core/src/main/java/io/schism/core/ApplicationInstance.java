@@ -1,0 +1,200 @@
+package io.schism.core;
+
+import io.schism.api.cluster.ApplicationProcess;
+import io.schism.checkers.spi.Formats;
+import io.schism.core.RunningCluster.InjectedFault;
+import io.schism.core.internal.request.ApplicationLog;
+import io.schism.core.internal.request.InstanceLinks;
+import io.schism.core.spi.run.LiveCluster;
+import io.schism.nemesis.ActiveFault;
+import io.schism.nemesis.Verification;
+import io.schism.results.spi.ApplicationEvents;
+import java.net.InetSocketAddress;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One instance of your own application, as a fault target and as a row on the report's timeline. {@link
+ * RunningCluster#instance} creates one.
+ *
+ * <pre>{@code
+ * ApplicationInstance a = cluster.instance("a");
+ * myElection.join(a.addresses(), () -> a.event("elected"));
+ * a.awaitEvent("elected");
+ * try (var partition = a.isolate()) {
+ *     b.awaitEvent("elected");
+ * }
+ * }</pre>
+ *
+ * <p>A method that injects a fault throws an {@link IllegalStateException} if the same fault is active, or if it cannot
+ * verify the effect. These faults excuse nothing that the nodes do. Thread-safe.
+ */
+public final class ApplicationInstance {
+    private static final Duration TIMEOUT = Duration.ofSeconds(30);
+
+    /** The number of events that can wait for {@link #awaitEvent}. Older ones are dropped. */
+    private static final int MAX_UNREAD = 10_000;
+
+    private final String name;
+    private final LiveCluster cluster;
+    private final ApplicationLog log;
+    private final InstanceLinks links = new InstanceLinks();
+    private final BlockingQueue<String> unread = new LinkedBlockingQueue<>(MAX_UNREAD);
+    private final Map<String, InjectedFault> active = new HashMap<>();
+    private @Nullable ApplicationProcess process;
+    private volatile boolean closed;
+
+    ApplicationInstance(String name, LiveCluster cluster, ApplicationLog log) {
+        this.name = name;
+        this.cluster = cluster;
+        this.log = log;
+    }
+
+    synchronized void start(ApplicationProcess own) {
+        process = own;
+        List<InetSocketAddress> addresses = cluster.environment().nodes().stream()
+                .map(cluster.environment()::clientAddress)
+                .filter(address -> !address.isUnresolved())
+                .map(links::to)
+                .toList();
+        own.start(new ApplicationProcess.Context(
+                cluster.directory().path(), addresses, line -> log.output(name, line), this::event));
+    }
+
+    /** Like {@link RunningCluster#address}, but for this instance alone, so that {@link #isolate} applies to it too. */
+    public String address(String node) {
+        InetSocketAddress address = links.to(cluster.clientAddress(node));
+        return address.getHostString() + ":" + address.getPort();
+    }
+
+    /** Returns the {@link #address} of each node. */
+    public List<String> addresses() {
+        return cluster.environment().nodes().stream()
+                .map(node -> address(node.name()))
+                .toList();
+    }
+
+    /** Adds an event, such as {@code acquired the lock}, to the timeline and the merged log. Ignored after the test. */
+    public void event(String text) {
+        if (!closed) {
+            log.event(name, text);
+            while (!unread.offer(text)) {
+                unread.poll();
+            }
+        }
+    }
+
+    /** Calls {@link #awaitEvent(String, Duration)} with a timeout of 30 s. */
+    public String awaitEvent(String regex) throws InterruptedException {
+        return awaitEvent(regex, TIMEOUT);
+    }
+
+    /**
+     * Returns the next event that contains a match of a regular expression. It may have happened before this call. Later
+     * calls see only the events after it.
+     *
+     * @throws AssertionError if there is none in time
+     */
+    public String awaitEvent(String regex, Duration timeout) throws InterruptedException {
+        Pattern pattern = Pattern.compile(regex);
+        long deadline = System.nanoTime() + timeout.toNanos();
+        while (true) {
+            String event = unread.poll(deadline - System.nanoTime(), TimeUnit.NANOSECONDS);
+            if (event == null) {
+                throw new AssertionError(name + " had no event that matches \"" + regex + "\" within "
+                        + Formats.duration(timeout.toNanos()));
+            }
+            if (pattern.matcher(event).find()) {
+                return event;
+            }
+        }
+    }
+
+    /**
+     * Partitions this instance from all nodes. What either side sends meanwhile arrives after the heal. The instance must
+     * have connected through its {@link #addresses}, and must not discover others.
+     */
+    public InjectedFault isolate() {
+        return inject("partition", links::cut);
+    }
+
+    /** Suspends the process, as a long garbage collection would. Its connections stay open. */
+    public InjectedFault pause() {
+        return inject("pause", () -> process().pause());
+    }
+
+    /** Kills the process with SIGKILL. Healing starts it again, without waiting until it is ready. */
+    public InjectedFault kill() {
+        return inject("kill", () -> process().kill());
+    }
+
+    private ApplicationProcess process() {
+        if (process == null) {
+            throw new IllegalStateException(
+                    name + " has no process of its own; create it with an ApplicationContainer, or use isolate");
+        }
+        return process;
+    }
+
+    private synchronized InjectedFault inject(String family, Supplier<ActiveFault> injection) {
+        if (closed) {
+            throw new IllegalStateException("the test of " + name + " has ended; create a new instance");
+        }
+        if (active.containsKey(family)) {
+            throw new IllegalStateException("a " + family + " of " + name + " is active; close that first");
+        }
+        ActiveFault fault = injection.get();
+        long begun = cluster.nanos();
+        try {
+            Verification verification = fault.verify();
+            if (!verification.verified()) {
+                throw new IllegalStateException(
+                        "the " + family + " of " + name + " was not verified: " + verification.message());
+            }
+            log.output(name, "schism: " + family + " injected; " + verification.message());
+        } catch (RuntimeException e) {
+            try (fault) {
+                throw e;
+            }
+        }
+        InjectedFault injected = new InjectedFault() {
+            @Override
+            public void close() {
+                synchronized (ApplicationInstance.this) {
+                    if (active.containsValue(this)) {
+                        heal(family, fault, begun);
+                    }
+                }
+            }
+        };
+        active.put(family, injected);
+        return injected;
+    }
+
+    private void heal(String family, ActiveFault fault, long begun) {
+        long healed = cluster.nanos(); // taken first, so that it precedes what the instance does next
+        fault.close();
+        active.remove(family);
+        log.add(new ApplicationEvents.Event(name, family, begun, Optional.of(healed)));
+        log.output(name, "schism: " + family + " healed");
+    }
+
+    /** Heals the faults and releases the process. */
+    synchronized void close() {
+        try (links;
+                ApplicationProcess own = process) {
+            List.copyOf(active.values()).forEach(InjectedFault::close);
+        } finally {
+            closed = true;
+        }
+    }
+}

@@ -1,0 +1,98 @@
+package io.schism.docker;
+
+import io.schism.api.cluster.ApplicationProcess;
+import io.schism.docker.internal.InstanceContainer;
+import io.schism.nemesis.ActiveFault;
+import java.net.InetSocketAddress;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+import org.testcontainers.containers.GenericContainer;
+
+/**
+ * An instance of your application in a Testcontainers container, which a test can pause and kill. Its output appears in
+ * the report's merged log. The image needs no changes, and the nodes need not be containers.
+ *
+ * <pre>{@code
+ * ApplicationInstance a = cluster.instance("a", ApplicationContainer.of(addresses ->
+ *         new GenericContainer<>("my-worker").withEnv("ETCD", String.join(",", addresses))));
+ * }</pre>
+ *
+ * <p>Each object serves one instance. Not thread-safe.
+ */
+public final class ApplicationContainer implements ApplicationProcess {
+    private final Function<List<String>, GenericContainer<?>> definition;
+    private final boolean running;
+    private Predicate<String> isEvent = line -> false;
+    private @Nullable InstanceContainer container;
+
+    private ApplicationContainer(Function<List<String>, GenericContainer<?>> definition, boolean running) {
+        this.definition = definition;
+        this.running = running;
+    }
+
+    /**
+     * Returns a container that Schism starts, and removes after the test.
+     *
+     * @param definition receives the {@code host:port} at which the container reaches each node, and returns a new
+     *     container that has not been started
+     */
+    public static ApplicationContainer of(Function<List<String>, GenericContainer<?>> definition) {
+        return new ApplicationContainer(definition, false);
+    }
+
+    /**
+     * Returns a container that is running already, and is left running. It cannot be isolated, because it has its own way
+     * to the nodes.
+     */
+    public static ApplicationContainer running(GenericContainer<?> container) {
+        return new ApplicationContainer(addresses -> container, true);
+    }
+
+    /** Makes an event of each line of output that contains a match of a regular expression. By default, none is. */
+    public ApplicationContainer withEvents(String regex) {
+        isEvent = Pattern.compile(regex).asPredicate();
+        return this;
+    }
+
+    @Override
+    public void start(Context context) {
+        if (container != null) {
+            throw new IllegalStateException("this ApplicationContainer is in use; create one for each instance");
+        }
+        List<Integer> ports =
+                context.addresses().stream().map(InetSocketAddress::getPort).toList();
+        container = new InstanceContainer(
+                definition.apply(ports.stream()
+                        .map(port -> InstanceContainer.GATEWAY + ":" + port)
+                        .toList()),
+                context.directory(),
+                line -> (isEvent.test(line) ? context.events() : context.output()).accept(line));
+        if (running) {
+            container.borrow();
+        } else {
+            container.start(Set.copyOf(ports));
+        }
+    }
+
+    @Override
+    public ActiveFault pause() {
+        return Objects.requireNonNull(container).pause();
+    }
+
+    @Override
+    public ActiveFault kill() {
+        return Objects.requireNonNull(container).kill();
+    }
+
+    @Override
+    public void close() {
+        try (InstanceContainer used = container) {
+            container = null;
+        }
+    }
+}
