@@ -30,11 +30,22 @@ public sealed interface RaftEvent {
      * A message has left its sender, and binds it even if it is lost.
      *
      * @param incarnation which start of the member created the message, counted from 1; 0 for the latest
+     * @param original the message as its sender wrote it, which reports show and no rule reads; may be empty
      */
-    record Sent(long time, RaftMessage message, long incarnation) implements RaftEvent {}
+    record Sent(long time, RaftMessage message, long incarnation, String original) implements RaftEvent {
+        /** Creates an event without the original text. */
+        public Sent(long time, RaftMessage message, long incarnation) {
+            this(time, message, incarnation, "");
+        }
+    }
 
     /** A message is about to reach its receiver. {@code sentTime} is the time of its {@link Sent} event, or later. */
-    record Delivered(long time, RaftMessage message, long sentTime) implements RaftEvent {}
+    record Delivered(long time, RaftMessage message, long sentTime, String original) implements RaftEvent {
+        /** Creates an event without the {@linkplain Sent#original original text}. */
+        public Delivered(long time, RaftMessage message, long sentTime) {
+            this(time, message, sentTime, "");
+        }
+    }
 
     /**
      * A member wrote to a file. The rules about syncs apply to a member from its first write on.

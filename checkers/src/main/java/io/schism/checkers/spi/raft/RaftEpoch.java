@@ -76,7 +76,9 @@ final class RaftEpoch {
                     sender,
                     sent.incarnation() > 0
                             ? traced
-                            : new Traced(traced.position(), new Sent(sent.time(), sent.message(), sender.incarnation)));
+                            : new Traced(
+                                    traced.position(),
+                                    new Sent(sent.time(), sent.message(), sender.incarnation, sent.original())));
         } else if (event instanceof Delivered delivered) {
             deliver(traced, delivered);
         } else if (event instanceof Written write) {

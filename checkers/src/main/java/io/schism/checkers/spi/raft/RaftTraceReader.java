@@ -75,10 +75,10 @@ public final class RaftTraceReader {
         String event = line.text("event");
         return switch (event) {
             case "bootstrapped" -> new Bootstrapped(time, line.number("epoch"), line.names("voters"), quorums(line));
-            case "sent" -> new Sent(time, message(line), line.number("incarnation"));
+            case "sent" -> new Sent(time, message(line), line.number("incarnation"), original(line));
             case "delivered" ->
                 new Delivered(
-                        time, message(line), line.take("sentTime", Long.class).orElse(time));
+                        time, message(line), line.take("sentTime", Long.class).orElse(time), original(line));
             case "written" ->
                 new Written(
                         time,
@@ -104,6 +104,10 @@ public final class RaftTraceReader {
             case "gap" -> new Gap(time, line.text("reason"));
             default -> throw new IllegalArgumentException("unknown event " + event);
         };
+    }
+
+    private static String original(Fields line) {
+        return line.take("original", String.class).orElse("");
     }
 
     private static Quorums quorums(Fields line) {

@@ -36,10 +36,10 @@ public final class RaftTraceWriter implements AutoCloseable {
     public void write(RaftEvent event) throws IOException {
         json.writeStartObject();
         if (event instanceof Sent sent) {
-            message("sent", sent.message());
+            message("sent", sent.message(), sent.original());
             number("incarnation", sent.incarnation());
         } else if (event instanceof Delivered delivered) {
-            message("delivered", delivered.message());
+            message("delivered", delivered.message(), delivered.original());
             if (delivered.sentTime() != delivered.time()) {
                 json.writeNumberField("sentTime", delivered.sentTime());
             }
@@ -94,7 +94,7 @@ public final class RaftTraceWriter implements AutoCloseable {
         json.writeEndArray();
     }
 
-    private void message(String event, RaftMessage message) throws IOException {
+    private void message(String event, RaftMessage message, String original) throws IOException {
         json.writeStringField("event", event);
         json.writeStringField("type", message.type().id());
         json.writeStringField("from", message.from());
@@ -108,6 +108,9 @@ public final class RaftTraceWriter implements AutoCloseable {
             json.writeBooleanField("rejected", true);
         }
         entries(message.entries());
+        if (!original.isEmpty()) {
+            json.writeStringField("original", original);
+        }
     }
 
     private void written(Written write) throws IOException {

@@ -14,6 +14,7 @@ import io.schism.checkers.raft.RaftMessage.LogEntry;
 import io.schism.checkers.spi.Formats;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -27,13 +28,18 @@ public final class SequenceDiagram {
 
     private SequenceDiagram() {}
 
-    /** A message, or an event at one member if {@code from} equals {@code to}. The time is in nanoseconds. */
-    public record Step(long time, String from, String to, String label) {
-        static Step of(RaftEvent event) {
+    /**
+     * A message, or an event at one member if {@code from} equals {@code to}. The time is in nanoseconds.
+     *
+     * @param original the message as its sender wrote it, if the trace has that
+     */
+    public record Step(long time, String from, String to, String label, Optional<String> original) {
+        /** Returns the step for a message, a write, a sync, a configuration, a start or a power failure. */
+        public static Step of(RaftEvent event) {
             if (event instanceof Sent sent) {
-                return message(event, "sent ", sent.message());
+                return message(event, "sent ", sent.message(), sent.original());
             } else if (event instanceof Delivered delivered) {
-                return message(event, "delivered ", delivered.message());
+                return message(event, "delivered ", delivered.message(), delivered.original());
             } else if (event instanceof Written write) {
                 return local(event, write.member(), "write " + content(write));
             } else if (event instanceof Synced sync) {
@@ -48,11 +54,16 @@ public final class SequenceDiagram {
         }
 
         private static Step local(RaftEvent event, String member, String label) {
-            return new Step(event.time(), member, member, label);
+            return new Step(event.time(), member, member, label, Optional.empty());
         }
 
-        private static Step message(RaftEvent event, String verb, RaftMessage message) {
-            return new Step(event.time(), message.from(), message.to(), verb + SequenceDiagram.label(message));
+        private static Step message(RaftEvent event, String verb, RaftMessage message, String original) {
+            return new Step(
+                    event.time(),
+                    message.from(),
+                    message.to(),
+                    verb + SequenceDiagram.label(message),
+                    Optional.of(original).filter(text -> !text.isEmpty()));
         }
 
         private static String content(Written write) {
@@ -89,7 +100,8 @@ public final class SequenceDiagram {
 
         /** Returns the step as one line of text. */
         public String describe() {
-            return timestamp() + "  " + (from.equals(to) ? from : from + " -> " + to) + "  " + label;
+            return timestamp() + "  " + (from.equals(to) ? from : from + " -> " + to) + "  " + label
+                    + original.map(text -> "  " + text).orElse("");
         }
     }
 
@@ -106,7 +118,7 @@ public final class SequenceDiagram {
     }
 
     /** Returns a standalone SVG image that highlights the last step. */
-    static String svg(List<Step> steps) {
+    public static String svg(List<Step> steps) {
         List<String> members = steps.stream()
                 .flatMap(step -> Stream.of(step.from(), step.to()))
                 .distinct()

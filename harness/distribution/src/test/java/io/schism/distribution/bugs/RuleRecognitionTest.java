@@ -96,7 +96,7 @@ final class RuleRecognitionTest extends RecognitionFixture {
                 Optional.empty(),
                 count,
                 "n3 broke the rule",
-                List.of(new Step(nanos(20), "n3", "n2", "message")),
+                List.of(new Step(nanos(20), "n3", "n2", "message", Optional.empty())),
                 List.of(occurrences));
     }
 

@@ -75,12 +75,12 @@ public final class ViewerRecorder implements Consumer<RaftEvent> {
             if (inFlight.size() > MAX_IN_FLIGHT) {
                 inFlight.remove(inFlight.keySet().iterator().next());
             }
-            add(sent.time(), "sent", message.from(), Message.of(count + 1, message));
+            add(sent.time(), "sent", message.from(), Message.of(count + 1, message, sent.original()));
         } else if (event instanceof Delivered delivered) {
             RaftMessage message = delivered.message();
             model(message.to()).delivered(message);
             long id = Objects.requireNonNullElse(inFlight.remove(Flight.of(delivered.sentTime(), message)), count + 1);
-            add(delivered.time(), "delivered", message.to(), Message.of(id, message));
+            add(delivered.time(), "delivered", message.to(), Message.of(id, message, delivered.original()));
         } else if (event instanceof Written write) {
             model(write.member()).written(write);
             add(write.time(), "written", write.member(), null);

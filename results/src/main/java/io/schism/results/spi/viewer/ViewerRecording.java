@@ -149,6 +149,7 @@ public record ViewerRecording(
      * A {@link RaftMessage} without its payload. An append without entries counts as a heartbeat.
      *
      * @param id the number of the step that sent it
+     * @param original the message as its sender wrote it, or null
      */
     @JsonInclude(JsonInclude.Include.NON_DEFAULT)
     public record Message(
@@ -161,9 +162,14 @@ public record ViewerRecording(
             long logTerm,
             long commit,
             boolean rejected,
-            int entries) {
+            int entries,
+            @Nullable String original) {
         /** Returns a message without its payload. */
         public static Message of(long id, RaftMessage message) {
+            return of(id, message, "");
+        }
+
+        static Message of(long id, RaftMessage message, String original) {
             boolean empty =
                     message.type() == MessageType.APPEND && message.entries().isEmpty();
             return new Message(
@@ -176,7 +182,8 @@ public record ViewerRecording(
                     message.logTerm(),
                     message.commit(),
                     message.rejected(),
-                    message.entries().size());
+                    message.entries().size(),
+                    original.isEmpty() ? null : original);
         }
     }
 

@@ -12,8 +12,11 @@ function nameOfMessage(message) {
   return hasText(key) ? t(key) : message.type;
 }
 
+/** Returns a message as its sender wrote it, if the trace has that, and otherwise its main fields. */
+const fieldsOfMessage = message => message.original ?? decodedFields(message);
+
 /** Returns the fields of a message that matter for its type. Fields that are 0 are missing from the data. */
-function fieldsOfMessage({ type, term = 0, index = 0, logTerm = 0, commit = 0, entries = 0, rejected = false }) {
+function decodedFields({ type, term = 0, index = 0, logTerm = 0, commit = 0, entries = 0, rejected = false }) {
   const fields = {
     'pre-vote': [t('field.last', index, logTerm)],
     vote: [t('field.last', index, logTerm)],

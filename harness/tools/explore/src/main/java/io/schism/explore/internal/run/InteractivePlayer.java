@@ -177,7 +177,8 @@ public final class InteractivePlayer {
                     fields.logTerm(),
                     fields.commit(),
                     fields.rejected(),
-                    fields.entries());
+                    fields.entries(),
+                    fields.original());
         }
 
         State state(Episode episode) {
