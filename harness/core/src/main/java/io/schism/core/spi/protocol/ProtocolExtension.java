@@ -4,6 +4,7 @@ import io.schism.api.environment.Environment;
 import io.schism.api.event.EventChecker;
 import io.schism.api.event.RunEvent;
 import io.schism.api.event.RunExtension;
+import io.schism.api.spi.tap.RaftEventSource;
 import io.schism.api.spi.tap.Tappable;
 import io.schism.api.system.Database;
 import io.schism.api.system.RaftProtocol;
@@ -127,6 +128,9 @@ public final class ProtocolExtension implements RunExtension {
         } else if (environment != null) {
             SuppliedTrace trace = new SuppliedTrace(run.directory());
             environment.tap(trace);
+            if (run.system() instanceof RaftEventSource source) {
+                source.observeRaft(observer);
+            }
             onDetach = () -> {
                 if (trace.exists()) {
                     report = trace.check().excusing(knownBug);

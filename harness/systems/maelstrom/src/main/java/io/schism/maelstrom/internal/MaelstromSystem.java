@@ -6,6 +6,7 @@ import io.schism.api.environment.LaunchSpec;
 import io.schism.api.environment.NodeConfig;
 import io.schism.api.event.RunEvent.HistoryStarted;
 import io.schism.api.event.RunExtension;
+import io.schism.api.spi.tap.RaftEventSource;
 import io.schism.api.system.ClientContext;
 import io.schism.api.system.CompositeSession;
 import io.schism.api.system.Database;
@@ -16,6 +17,7 @@ import io.schism.api.system.Settings;
 import io.schism.api.system.SystemOptions;
 import io.schism.checkers.Checker;
 import io.schism.checkers.history.Operation;
+import io.schism.checkers.raft.RaftEvent;
 import io.schism.checkers.spi.raft.RaftTraceReader;
 import io.schism.maelstrom.internal.bus.Envelope;
 import io.schism.maelstrom.internal.bus.ErrorCodes;
@@ -53,7 +55,8 @@ import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 
 /** A cluster of user-supplied Maelstrom nodes, connected by a simulated network. */
-final class MaelstromSystem implements Database, Leadership, Lifecycle, FaultControls, RunExtension, RaftNetwork {
+final class MaelstromSystem
+        implements Database, Leadership, Lifecycle, FaultControls, RunExtension, RaftNetwork, RaftEventSource {
     private final Settings settings;
     private final SystemOptions options;
     private final MessageBus bus;
@@ -62,7 +65,8 @@ final class MaelstromSystem implements Database, Leadership, Lifecycle, FaultCon
     /** Number of messages that each node had sent at the previous call to {@link #leader}. */
     private Map<Node, Long> previousSentCounts = Map.of();
 
-    private RaftTap.Driver driver = new RaftTap.Driver(() -> 0, Optional.empty());
+    private RaftTap.Driver driver = new RaftTap.Driver(() -> 0, Optional.empty(), event -> {});
+    private volatile Consumer<RaftEvent> observer = event -> {};
     private Optional<RaftTap> raft = Optional.empty();
 
     MaelstromSystem(Settings settings, SystemOptions options) {
@@ -218,7 +222,18 @@ final class MaelstromSystem implements Database, Leadership, Lifecycle, FaultCon
         return isReady(context.node());
     }
 
-    private boolean isReady(Node node) {
+    @Override
+    public List<String> notes() {
+        return raft.map(RaftTap::notes).orElse(List.of());
+    }
+
+    @Override
+    public void observeRaft(Consumer<RaftEvent> events) {
+        observer = events;
+    }
+
+    @Override
+    public boolean isReady(Node node) {
         NodeStreams streams = running.get(node);
         return streams != null && streams.ready();
     }
@@ -248,7 +263,7 @@ final class MaelstromSystem implements Database, Leadership, Lifecycle, FaultCon
 
     @Override
     public void steer(LongSupplier clock, Router router) {
-        driver = new RaftTap.Driver(clock, Optional.of(router));
+        driver = new RaftTap.Driver(clock, Optional.of(router), router::observe);
         bus.historyBegins(clock.getAsLong());
     }
 
@@ -269,7 +284,7 @@ final class MaelstromSystem implements Database, Leadership, Lifecycle, FaultCon
 
     @Override
     public void attach(Run run) {
-        driver = new RaftTap.Driver(run.events()::nanos, Optional.empty());
+        driver = new RaftTap.Driver(run.events()::nanos, Optional.empty(), event -> observer.accept(event));
         run.events()
                 .subscribeDirect(
                         HistoryStarted.class,

@@ -16,6 +16,7 @@ final class LogNumbering {
     private long commitBase = Long.MIN_VALUE;
     private boolean lastSettled;
     private boolean prevSettled;
+    private boolean baseGuessed;
 
     /** Starts from the first vote request of a cluster. */
     LogNumbering(long term, long lastLogIndex, long lastLogTerm) {
@@ -34,6 +35,21 @@ final class LogNumbering {
         lengths.merge(member, index, Math::max);
     }
 
+    /** Notes that null stands for the index of no entry, which leaves open whether the first has 0 or 1. */
+    void sawNullIndex() {
+        baseGuessed |= !prevSettled;
+    }
+
+    /** Returns what must be added to an index of the paper to get the node's. */
+    long offset() {
+        return prevBase;
+    }
+
+    /** Returns whether a {@code prevLogIndex} is lower than that of an append from the start of the log. */
+    boolean precedesLog(long index) {
+        return prevSettled && index < prevBase;
+    }
+
     long last(String candidate, long index, long logTerm) {
         if (!lastSettled && !isEmpty(logTerm)) {
             lastSettled = true;
@@ -46,7 +62,7 @@ final class LogNumbering {
     }
 
     /** Learns from an append, and returns the index that precedes its entries. */
-    long prev(long index, long logTerm, boolean hasEntries, long commit) {
+    long prev(String follower, long index, long logTerm, boolean hasEntries, long commit) {
         if (!prevSettled) {
             boolean emptyLog = isEmpty(logTerm) && !hasEntries;
             commitBase = Math.max(commitBase, emptyLog ? commit : Math.min(commit, 0));
@@ -55,6 +71,14 @@ final class LogNumbering {
             } else if (isEmpty(logTerm) && Math.abs(index) <= 1) {
                 prevBase = index;
                 prevSettled = true;
+            }
+        }
+        if (baseGuessed && index >= 0 && !isEmpty(logTerm)) {
+            baseGuessed = false;
+            // The first index refers to an entry that the follower has acknowledged.
+            if (index > 0 && index >= lengths.getOrDefault(follower, 0L) && lengths.containsValue(index)) {
+                prevBase = 0;
+                lastBase = 0;
             }
         }
         return match(index);

@@ -3,8 +3,11 @@ package io.schism.maelstrom.spi.raft;
 import io.schism.checkers.raft.RaftMessage;
 import io.schism.checkers.raft.RaftMessage.MessageType;
 import java.util.ArrayList;
+import java.util.EnumSet;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Predicate;
 
 /**
@@ -13,18 +16,38 @@ import java.util.function.Predicate;
  */
 final class OpenRequests {
     private static final int LIMIT = 4096;
+    private static final int TAKEN_LIMIT = 256;
 
     private final List<Request> open = new ArrayList<>();
-    private boolean respondsToHeartbeats;
+
+    /** The latest requests that were taken without an id, and so perhaps by the wrong response. */
+    private final List<Request> taken = new ArrayList<>();
+
+    /** The open requests that have been refused if the node ignores those of earlier terms. */
+    private final Set<Request> perhapsRefused = new HashSet<>();
+
+    private final Habits habits;
+    private long received;
+
+    /** What the responses of a cluster have shown about its program. */
+    static final class Habits {
+        private boolean respondsToHeartbeats;
+        private boolean inexactMatchIndex;
+        private final Set<MessageType> refusedWhenStale = EnumSet.noneOf(MessageType.class);
+    }
+
+    OpenRequests(Habits habits) {
+        this.habits = habits;
+    }
 
     /** A request without its entries. {@code id} is its {@code msg_id}, and {@code end} the index of its last entry. */
-    record Request(String id, MessageType type, long term, long end, boolean hasEntries) {}
+    record Request(long number, String id, MessageType type, long term, long end, boolean hasEntries) {}
 
     void add(String id, RaftMessage request) {
         int entries = request.entries().size();
-        open.add(new Request(id, request.type(), request.term(), request.index() + entries, entries > 0));
+        open.add(new Request(received++, id, request.type(), request.term(), request.index() + entries, entries > 0));
         if (open.size() > LIMIT) {
-            open.remove(0);
+            take(open.get(0));
         }
     }
 
@@ -42,29 +65,62 @@ final class OpenRequests {
     }
 
     /**
-     * Removes the request of an acceptance that names none, and those before it. That is the oldest one that fits,
-     * since a node handles its input in order.
+     * Removes the request of an acceptance that names none. If its index does not identify one, that is the oldest one
+     * that fits, since most nodes handle their input in order.
      *
      * @param match the index that the response acknowledges, if it says
      */
     Optional<Request> takeAccepted(Predicate<MessageType> kind, long term, Optional<Long> match) {
-        List<Request> inTerm = prefer(ofKind(kind), request -> request.term() == term);
-        List<Request> fitting = prefer(inTerm, request -> match.equals(Optional.of(request.end())));
+        Predicate<Request> matches = request -> match.equals(Optional.of(request.end()));
+        List<Request> inTerm =
+                prefer(prefer(ofKind(kind), request -> request.term() >= term), request -> request.term() == term);
+        if (match.isPresent()
+                && kind.test(MessageType.APPEND)
+                && inTerm.stream().noneMatch(matches)) {
+            // The responses of a node with several threads overtake each other.
+            Optional<Request> overtaken = taken.stream()
+                    .filter(matches.and(request -> request.type() == MessageType.APPEND && request.term() == term))
+                    .findFirst();
+            habits.inexactMatchIndex |= overtaken.isEmpty() && match.get() > 0;
+            if (overtaken.isPresent() && !habits.inexactMatchIndex) {
+                return overtaken;
+            }
+        }
+        List<Request> fitting = prefer(prefer(inTerm, matches), request -> !perhapsRefused.contains(request));
         if (fitting.isEmpty()) {
             return Optional.empty();
         }
-        respondsToHeartbeats |=
+        habits.respondsToHeartbeats |=
                 fitting.stream().allMatch(request -> request.type() == MessageType.APPEND && !request.hasEntries());
-        Request found = (respondsToHeartbeats ? fitting : prefer(fitting, Request::hasEntries)).get(0);
-        open.subList(0, open.indexOf(found) + 1).removeIf(request -> kind.test(request.type()));
+        Request found = (habits.respondsToHeartbeats ? fitting : prefer(fitting, Request::hasEntries)).get(0);
+        those(open, request -> kind.test(request.type()) && request.number() <= found.number())
+                .forEach(this::take);
         return Optional.of(found);
     }
 
-    /** Removes the oldest request, for a refusal that names none. Its term and index need not be the request's. */
-    Optional<Request> takeRefused(Predicate<MessageType> kind) {
-        Optional<Request> oldest = ofKind(kind).stream().findFirst();
-        oldest.ifPresent(open::remove);
-        return oldest;
+    /** Removes the request of a refusal that names none: the oldest one of an earlier term, or else the oldest. */
+    Optional<Request> takeRefused(Predicate<MessageType> kind, long term) {
+        Optional<Request> found = prefer(
+                        prefer(ofKind(kind), request -> request.term() < term),
+                        request -> !perhapsRefused.contains(request))
+                .stream()
+                .findFirst();
+        found.ifPresent(this::take);
+        found.filter(request -> request.term() < term && !habits.refusedWhenStale.contains(request.type()))
+                .ifPresent(stale -> ofKind(kind).stream()
+                        .filter(request -> request.term() >= term && !perhapsRefused.contains(request))
+                        .findFirst()
+                        .ifPresentOrElse(perhapsRefused::add, () -> habits.refusedWhenStale.add(stale.type())));
+        return found;
+    }
+
+    private void take(Request request) {
+        open.remove(request);
+        perhapsRefused.remove(request);
+        taken.add(request);
+        if (taken.size() > TAKEN_LIMIT) {
+            taken.remove(0);
+        }
     }
 
     private List<Request> ofKind(Predicate<MessageType> kind) {

@@ -1,15 +1,20 @@
 package io.schism.maelstrom.spi.raft;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.schism.api.spi.process.CrashReport;
 import io.schism.maelstrom.internal.bus.ProtocolViolations;
 import io.schism.maelstrom.spi.raft.RaftVocabulary.MappingKey;
 import java.util.ArrayDeque;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Queue;
+import java.util.Set;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -27,9 +32,12 @@ final class PeerBody {
     private static final Pattern ADDRESSING =
             Pattern.compile("(?!.*(log|commit)).*id|inreplyto|src|dest|from|to|sender|candidate|leader|time(stamp)?");
 
+    private static final int MAX_SHOWN_ELEMENTS = 3;
+
     private final JsonNode json;
     private final RaftVocabulary vocabulary;
     private final Map<String, JsonNode> fields = new LinkedHashMap<>();
+    private final Set<String> nulls = new HashSet<>();
     private final String type;
 
     /** The exchange that a message belongs to. */
@@ -45,7 +53,9 @@ final class PeerBody {
         Queue<JsonNode> objects = new ArrayDeque<>(List.of(json));
         while (!objects.isEmpty()) {
             for (Map.Entry<String, JsonNode> field : objects.remove().properties()) {
-                if (!field.getValue().isNull()) {
+                if (field.getValue().isNull()) {
+                    nulls.add(RaftVocabulary.normalize(field.getKey()));
+                } else {
                     fields.putIfAbsent(RaftVocabulary.normalize(field.getKey()), field.getValue());
                 }
                 if (field.getValue().isObject()) {
@@ -76,6 +86,16 @@ final class PeerBody {
 
     Optional<Long> number(MappingKey key) {
         return find(vocabulary.names(key), JsonNode::isNumber).map(JsonNode::asLong);
+    }
+
+    /** Returns whether a field is present, but null. */
+    boolean isNull(MappingKey key) {
+        return number(key).isEmpty() && vocabulary.names(key).stream().anyMatch(nulls::contains);
+    }
+
+    /** Returns a log index. One that is left out is 0, and null precedes the index 0. */
+    long index(MappingKey key) {
+        return number(key).orElse(isNull(key) ? -1L : 0L);
     }
 
     /** Returns the entries of an append, of which there may be a single one without a list. */
@@ -207,6 +227,22 @@ final class PeerBody {
                 .filter(name -> !ADDRESSING.matcher(name).matches())
                 .anyMatch(name -> Stream.concat(Stream.of(keys), Stream.of(MappingKey.IGNORE))
                         .noneMatch(key -> vocabulary.names(key).contains(name)));
+    }
+
+    /** Returns the JSON for reports. Long lists are shortened, so that the fields after them remain. */
+    String abbreviated() {
+        return CrashReport.printable(abbreviate(json).toString());
+    }
+
+    private static JsonNode abbreviate(JsonNode value) {
+        if (value instanceof ObjectNode object) {
+            ObjectNode copy = object.objectNode();
+            object.properties().forEach(field -> copy.set(field.getKey(), abbreviate(field.getValue())));
+            return copy;
+        }
+        return value instanceof ArrayNode list && list.size() > MAX_SHOWN_ELEMENTS
+                ? list.arrayNode().add(list.get(0)).add("… " + (list.size() - 1) + " more")
+                : value;
     }
 
     @Override

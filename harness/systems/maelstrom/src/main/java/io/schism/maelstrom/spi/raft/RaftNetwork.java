@@ -3,6 +3,8 @@ package io.schism.maelstrom.spi.raft;
 import io.schism.checkers.history.Operation;
 import io.schism.checkers.raft.RaftEvent;
 import io.schism.checkers.raft.RaftMessage;
+import io.schism.nemesis.control.Node;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.LongSupplier;
@@ -26,6 +28,12 @@ public interface RaftNetwork {
      */
     CompletableFuture<Operation> request(Operation invocation);
 
+    /** Returns whether a node is running and has responded to {@code init}. */
+    boolean isReady(Node node);
+
+    /** Returns a sentence for each way in which the indexes of the trace differ from those that the nodes sent. */
+    List<String> notes();
+
     /** Sees the Raft trace and routes the messages. Its methods are called one at a time, and must not block. */
     interface Router {
         /** Receives the next event. A {@link RaftEvent.Gap} says which message was not understood, and is the last. */
@@ -36,7 +44,7 @@ public interface RaftNetwork {
     }
 
     /**
-     * A message from one node to another. Run one of its actions, once, on any thread.
+     * A message from one node to another. Its actions run on any thread, and each delivery makes a copy.
      *
      * @param raft its meaning; empty if it is no Raft message, like a forwarded request
      */

@@ -32,7 +32,7 @@ import org.jspecify.annotations.Nullable;
  * not look like Raft, or if the nodes write one themselves. Thread-safe.
  */
 public final class RaftTap implements MessageBus.Tap, AutoCloseable {
-    /** Limits the trace to about 100 MB, counting events and their entries. */
+    /** Limits the trace to about 300 MB, counting events and their entries. */
     private static final long MAX_RECORDS = 1_000_000;
 
     private static final ObjectMapper JSON = new ObjectMapper();
@@ -42,6 +42,7 @@ public final class RaftTap implements MessageBus.Tap, AutoCloseable {
     private final Path file;
     private final LongSupplier clock;
     private final Optional<Router> router;
+    private final Consumer<RaftEvent> observer;
     private final boolean keepsData;
     private final Consumer<String> warnings;
     private final Set<String> started = new HashSet<>();
@@ -55,15 +56,16 @@ public final class RaftTap implements MessageBus.Tap, AutoCloseable {
     private boolean ended;
     private long records;
 
-    private record Translation(RaftMessage message, String id, long time) {}
+    private record Translation(RaftMessage message, String id, long time, String original) {}
 
     /**
      * How a cluster's trace is recorded.
      *
      * @param clock the time of the events, in nanoseconds
      * @param router decides the fate of each message; without one, all are passed on
+     * @param observer receives each event, and must not block
      */
-    public record Driver(LongSupplier clock, Optional<Router> router) {}
+    public record Driver(LongSupplier clock, Optional<Router> router, Consumer<RaftEvent> observer) {}
 
     /** Creates a tap. {@code keepsData} says whether the files of a node survive its restart. */
     public RaftTap(
@@ -79,6 +81,7 @@ public final class RaftTap implements MessageBus.Tap, AutoCloseable {
         this.file = file;
         this.clock = driver.clock();
         this.router = driver.router();
+        this.observer = driver.observer();
         this.warnings = warnings;
         prologue.add(new RaftEvent.Bootstrapped(0, 0, nodes, Quorums.majorities(Quorums.Changes.ON_APPEND)));
     }
@@ -103,9 +106,10 @@ public final class RaftTap implements MessageBus.Tap, AutoCloseable {
             Optional<RaftMessage> raft = translator.sent(message.origin(), message.dest(), body);
             raft.ifPresent(translated -> {
                 begin();
-                inFlight.put(message, new Translation(translated, body.text("msgid"), time));
+                String original = body.abbreviated();
+                inFlight.put(message, new Translation(translated, body.text("msgid"), time, original));
                 records += translated.entries().size();
-                emit(new RaftEvent.Sent(time, translated, 0));
+                emit(new RaftEvent.Sent(time, translated, 0, original));
             });
             return raft;
         } catch (NotUnderstoodException e) {
@@ -126,7 +130,8 @@ public final class RaftTap implements MessageBus.Tap, AutoCloseable {
         if (translation != null && !ended) {
             translator.delivered(translation.message(), translation.id());
             records += translation.message().entries().size();
-            emit(new RaftEvent.Delivered(clock.getAsLong(), translation.message(), translation.time()));
+            emit(new RaftEvent.Delivered(
+                    clock.getAsLong(), translation.message(), translation.time(), translation.original()));
         }
     }
 
@@ -137,6 +142,11 @@ public final class RaftTap implements MessageBus.Tap, AutoCloseable {
             emit(new RaftEvent.DataLost(clock.getAsLong(), node));
         }
         emit(new RaftEvent.Started(clock.getAsLong(), node));
+    }
+
+    /** Returns a sentence for each way in which the indexes of the trace differ from those that were sent. */
+    public synchronized List<String> notes() {
+        return translator.notes();
     }
 
     private void begin() {
@@ -175,7 +185,7 @@ public final class RaftTap implements MessageBus.Tap, AutoCloseable {
     }
 
     private void publish(RaftEvent event) {
-        router.ifPresent(steering -> steering.observe(event));
+        observer.accept(event);
         try {
             if (writer != null) {
                 writer.write(event);

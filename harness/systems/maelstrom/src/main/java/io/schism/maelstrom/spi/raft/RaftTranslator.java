@@ -37,7 +37,9 @@ final class RaftTranslator {
     /** For each exchange, a message that may have been an acceptance. */
     private final Map<Rpc, NotUnderstoodException> doubts = new EnumMap<>(Rpc.class);
 
+    private final OpenRequests.Habits habits = new OpenRequests.Habits();
     private @Nullable LogNumbering numbering;
+    private Optional<String> outOfRange = Optional.empty();
 
     private record Route(String from, String to) {}
 
@@ -85,7 +87,7 @@ final class RaftTranslator {
             Predicate<MessageType> kind = type -> rpcOf(type) == rpc.get() && fits(type, body);
             return (body.accepts(rpc.get()).orElse(false)
                             ? requests.takeAccepted(kind, term, match(body))
-                            : requests.takeRefused(kind))
+                            : requests.takeRefused(kind, term))
                     .map(request -> response(from, to, body, request));
         }
         return Optional.of(rpc.get() == Rpc.VOTE ? vote(from, to, body) : append(from, to, body));
@@ -105,8 +107,19 @@ final class RaftTranslator {
         open.keySet().removeIf(route -> route.to().equals(node));
     }
 
+    /** Returns a sentence for each way in which the translated indexes differ from those that were sent. */
+    List<String> notes() {
+        List<String> notes = new ArrayList<>();
+        outOfRange.ifPresent(notes::add);
+        if (numbering != null && numbering.offset() != 0) {
+            notes.add("Entries are numbered as in the paper: entry 1 has the index " + (1 + numbering.offset())
+                    + " in your messages.");
+        }
+        return notes;
+    }
+
     private OpenRequests requests(String from, String to) {
-        return open.computeIfAbsent(new Route(from, to), route -> new OpenRequests());
+        return open.computeIfAbsent(new Route(from, to), route -> new OpenRequests(habits));
     }
 
     private static Rpc rpcOf(MessageType request) {
@@ -126,7 +139,7 @@ final class RaftTranslator {
     private RaftMessage vote(String from, String to, PeerBody body) {
         require(from, body, MappingKey.TERM, MappingKey.LAST_LOG_INDEX, MappingKey.LAST_LOG_TERM);
         long term = body.number(MappingKey.TERM).orElse(0L);
-        long last = body.number(MappingKey.LAST_LOG_INDEX).orElse(0L);
+        long last = body.index(MappingKey.LAST_LOG_INDEX);
         long lastTerm = body.number(MappingKey.LAST_LOG_TERM).orElse(0L);
         if (numbering == null) {
             if (Math.abs(last) > 1) {
@@ -170,12 +183,18 @@ final class RaftTranslator {
         int placeholders = all.size() - sent.size();
         long prevTerm =
                 placeholders > 0 ? 0 : body.number(MappingKey.PREV_LOG_TERM).orElse(0L);
-        long leaderCommit = body.number(MappingKey.LEADER_COMMIT).orElse(0L);
-        long prev = indexes.prev(
-                body.number(MappingKey.PREV_LOG_INDEX).orElse(0L) + placeholders,
-                prevTerm,
-                !sent.isEmpty(),
-                leaderCommit);
+        long leaderCommit = body.index(MappingKey.LEADER_COMMIT);
+        long prevIndex = body.index(MappingKey.PREV_LOG_INDEX) + placeholders;
+        if (body.isNull(MappingKey.PREV_LOG_INDEX)) {
+            indexes.sawNullIndex();
+        } else if (indexes.precedesLog(prevIndex)
+                && !(sent.isEmpty() && indexes.isEmpty(prevTerm))
+                && outOfRange.isEmpty()) {
+            outOfRange =
+                    Optional.of("%s sent prevLogIndex %s, which is before the start of its log and was read as %s: %s"
+                            .formatted(from, prevIndex - placeholders, indexes.offset(), body.abbreviated()));
+        }
+        long prev = indexes.prev(to, prevIndex, prevTerm, !sent.isEmpty(), leaderCommit);
         List<LogEntry> entries = new ArrayList<>();
         for (PeerBody entry : sent) {
             // An entry whose term is not recognized gets term 0 and no digest, which no rule compares.
@@ -250,7 +269,9 @@ final class RaftTranslator {
         List<MappingKey> missing = new ArrayList<>();
         for (MappingKey key : keys) {
             boolean list = key == MappingKey.ENTRIES;
-            if (list ? body.entries().isPresent() : body.number(key).isPresent()) {
+            boolean present =
+                    list ? body.entries().isPresent() : body.number(key).isPresent();
+            if (present || (key != MappingKey.TERM && body.isNull(key))) {
                 seen.add(key);
             } else if (key == MappingKey.TERM || (!seen.contains(key) && mayHaveAnotherName(key, body, keys))) {
                 missing.add(key);

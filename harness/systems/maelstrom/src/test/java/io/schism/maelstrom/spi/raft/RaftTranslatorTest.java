@@ -78,8 +78,23 @@ class RaftTranslatorTest {
                 > {type:'append_entries', term:1, prev_log_index:1, prev_log_term:1, leader_commit:1, success:false}
                 < {type:'request_vote', term:2, last_log_index:1, last_log_term:1, prev_log_index:0, success:false}
                 """;
+        String nulls = """
+                > {type:'request_vote', term:1, lastLogIndex:%1$s, lastLogTerm:null}
+                < {type:'request_vote_res', term:1, voteGranted:true}
+                > {type:'append_entries', round:7, term:1, prevLogIndex:%1$s, prevLogTerm:null, entries:[{term:1}], leaderCommit:%1$s}
+                < {type:'append_entries_res', term:1, success:true}
+                > {type:'append_entries', round:8, term:1, prevLogIndex:%2$s, prevLogTerm:1, entries:[], leaderCommit:%2$s}
+                < {type:'request_vote', term:2, lastLogIndex:%2$s, lastLogTerm:1}
+                """;
         return Stream.of(
-                tutorial, fromZeroWithZeroForEmpty, nestedWithoutZeroesAndWithTheOldTerm, lengths, oneStructForAll);
+                nulls.formatted(0, 1),
+                nulls.formatted("null", 0),
+                nulls.formatted("null", 1),
+                tutorial,
+                fromZeroWithZeroForEmpty,
+                nestedWithoutZeroesAndWithTheOldTerm,
+                lengths,
+                oneStructForAll);
     }
 
     @ParameterizedTest
@@ -106,6 +121,41 @@ class RaftTranslatorTest {
                         < {type:'append_entries_res', term:2, success:false}
                         < {type:'append_entries_res', term:2, success:true}
                         """)).endsWith("append-response 2 at 0/0 rejected", "append-response 2 at 2/0");
+    }
+
+    @Test
+    void allowsForANodeThatIgnoresAppendsOfEarlierTerms() throws IOException {
+        assertThat(translate(ELECTION + """
+                        > {type:'append_entries', term:1, prev_log_index:0, prev_log_term:0, entries:[{term:1}]}
+                        > {type:'append_entries', term:2, prev_log_index:1, prev_log_term:1, entries:[{term:2}]}
+                        < {type:'append_entries_res', term:2, success:false}
+                        > {type:'append_entries', term:2, prev_log_index:0, prev_log_term:0, entries:[{term:1}]}
+                        < {type:'append_entries_res', term:2, success:true}
+                        """)).endsWith("append-response 2 at 1/0");
+    }
+
+    @Test
+    void pairsResponsesThatOvertakeEachOtherByTheirIndex() throws IOException {
+        assertThat(translate(ELECTION + """
+                        > {type:'append_entries', term:1, prev_log_index:0, prev_log_term:0, entries:[{term:1}]}
+                        > {type:'append_entries', term:1, prev_log_index:2, prev_log_term:1, entries:[{term:1}]}
+                        < {type:'append_entries_res', term:1, success:false}
+                        < {type:'append_entries_res', term:1, success:true, match_index:1}
+                        """)).endsWith("append-response 1 at 1/0");
+    }
+
+    @Test
+    void saysWhichIndexesItHasChanged() throws IOException {
+        RaftTranslator translator = new RaftTranslator(RaftVocabulary.COMMON);
+        for (String body : List.of(
+                "{type:'request_vote', term:1, last_log_index:1, last_log_term:0}",
+                "{type:'append_entries', term:1, prev_log_index:1, prev_log_term:0, entries:[{term:1}]}",
+                "{type:'append_entries', term:1, entries:[1,2,3,4], prev_log_index:-2, prev_log_term:1}")) {
+            var unused = translator.sent("n0", "n1", new PeerBody(JSON.readTree(body), RaftVocabulary.COMMON));
+        }
+
+        assertThat(String.join("\n", translator.notes()))
+                .contains("n0 sent prevLogIndex -2", "3 more\"],\"prev_log_index\":-2", "entry 1 has the index 2");
     }
 
     @Test
