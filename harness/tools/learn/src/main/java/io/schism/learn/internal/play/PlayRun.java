@@ -1,6 +1,5 @@
 package io.schism.learn.internal.play;
 
-import io.schism.api.system.SystemWorkloads;
 import io.schism.core.spi.options.RunConfiguration;
 import io.schism.core.spi.options.RunOptions;
 import io.schism.core.spi.run.LiveCluster;
@@ -59,7 +58,7 @@ public final class PlayRun {
     private PlayRun(PlayOptions options, Load load, Consumer<String> progressLog) {
         this.options = options;
         this.requests = new UserRequests(options.nodes(), load);
-        this.workload = new PlayWorkload(SystemWorkloads.named(options.system(), PlayWorkload.NAME), requests);
+        this.workload = new PlayWorkload(PlayWorkload.registerOf(options.system()), requests);
         int seed = new SecureRandom().nextInt(SEED_BOUND);
         RunOptions run = RunConfiguration.builder()
                 .plugins(options.plugins())
@@ -73,17 +72,17 @@ public final class PlayRun {
                 .timeLimit(options.timeLimit())
                 .seed(seed)
                 .runs(options.runs())
-                .commandLine(replayCommand(options, seed));
+                .commandLine(replayCommand(options, workload.name(), seed));
         options.binary().ifPresent(run::program);
         this.test = TestRun.interactive(run.build(), progressLog);
     }
 
-    private static List<String> replayCommand(PlayOptions options, int seed) {
+    private static List<String> replayCommand(PlayOptions options, String workload, int seed) {
         List<String> command = new ArrayList<>(options.launcher());
         command.addAll(List.of("test", "--system", options.system().name(), "--nodes", "" + options.nodes()));
         options.binary().ifPresent(binary -> command.addAll(List.of("--binary", binary)));
         options.settings().forEach((name, value) -> command.addAll(List.of("--set", name + "=" + value)));
-        command.addAll(List.of("--workload", PlayWorkload.NAME, "--concurrency", CONCURRENCY));
+        command.addAll(List.of("--workload", workload, "--concurrency", CONCURRENCY));
         command.addAll(List.of("--rate", "" + REPLAY_RATE, "--seed", "" + seed));
         return command;
     }

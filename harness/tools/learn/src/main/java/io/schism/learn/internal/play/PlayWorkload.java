@@ -1,7 +1,10 @@
 package io.schism.learn.internal.play;
 
+import io.schism.api.system.DatabaseProvider;
+import io.schism.api.system.SystemWorkloads;
 import io.schism.checkers.Checker;
 import io.schism.checkers.catalog.CheckerOptions;
+import io.schism.workloads.DerivedWorkload;
 import io.schism.workloads.FinalPhase;
 import io.schism.workloads.SessionWorkload;
 import io.schism.workloads.WorkloadOptions;
@@ -18,7 +21,7 @@ import java.util.List;
  * the same name, client and checkers, so {@code check} and {@code shrink} treat the run like any other.
  */
 final class PlayWorkload implements SessionWorkload {
-    static final String NAME = "register";
+    private static final String NAME = "register";
     static final String READ = "read";
     static final String WRITE = "write";
 
@@ -37,6 +40,23 @@ final class PlayWorkload implements SessionWorkload {
         this.requests = requests;
     }
 
+    /**
+     * Returns a system's {@code register} workload, which may have another name there.
+     *
+     * @throws IllegalArgumentException if it has none
+     */
+    static SessionWorkload registerOf(DatabaseProvider system) {
+        List<SessionWorkload> all = SystemWorkloads.of(system).workloads();
+        return all.stream()
+                .filter(workload -> workload.name().equals(NAME))
+                .findFirst()
+                .or(() -> all.stream()
+                        .filter(workload -> workload instanceof DerivedWorkload derived
+                                && derived.original().name().equals(NAME))
+                        .findFirst())
+                .orElseGet(() -> SystemWorkloads.named(system, NAME));
+    }
+
     /** Returns whether writes of other clients can be recognized, so that the page may invite them. */
     boolean toleratesOtherClients() {
         return requiredCapabilities().equals(List.of(KeyValue.class));
@@ -44,7 +64,7 @@ final class PlayWorkload implements SessionWorkload {
 
     @Override
     public String name() {
-        return NAME;
+        return register.name();
     }
 
     @Override
