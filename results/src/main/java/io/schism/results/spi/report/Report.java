@@ -231,7 +231,8 @@ public final class Report {
                         RunDiagram.violationTime(run).orElse(-1)),
                 recording,
                 ApplicationEvents.of(run).events().stream().map(Records::toJson).toList(),
-                charts.empty()
+                // Without a workload, the merged log still needs the faults.
+                charts.empty() && !info.workload().equals(RunInfo.NO_WORKLOAD)
                         ? null
                         : charts.json(
                                 Stream.concat(focus.faults().stream(), focus.stalls().stream())

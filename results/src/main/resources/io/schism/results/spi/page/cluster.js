@@ -72,6 +72,7 @@ function clusterTimeline(data) {
   function decode() {
     const nodes = [...data.nodes, ...(data.instances ?? [])].map((node, i) => ({
       name: node.name,
+      isInstance: i >= data.nodes.length,
       roles: node.roles.map(([since, from, to, role, term]) => ({ since, from, to, role, term })),
       gaps: node.gaps.map(([from, to, label]) => ({ from, to, label })),
       faults: [...node.gaps, ...node.faults]
@@ -133,6 +134,11 @@ function clusterTimeline(data) {
       // A client has no role, so its name is level with its calls.
       node.line = data.clientsOnly ? node.mark : node.call + CALLS + 1;
       top = node.bottom = Math.max(node.call + CALLS, node.line + ROLE) + GAP;
+      if (node.isInstance) {
+        // An instance of the application has only events and faults.
+        node.line = node.strip;
+        top = node.bottom = Math.max(node.mark, node.line + STRIP) + GAP;
+      }
     }
     return top;
   }

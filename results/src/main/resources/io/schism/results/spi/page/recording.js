@@ -152,8 +152,8 @@ const instancesOf = application =>
     .map(([name, events]) => ({
       name,
       roles: [],
-      gaps: events.filter(event => event.healedNanos).map(fault => [fault.timeNanos, fault.healedNanos, fault.text]),
-      faults: [],
+      gaps: [],
+      faults: events.filter(event => event.healedNanos).map(fault => [fault.timeNanos, fault.healedNanos, fault.text]),
     }));
 
 /** Returns a timeline with what the nodes logged, and with the roles in the trace if it knows them better. */

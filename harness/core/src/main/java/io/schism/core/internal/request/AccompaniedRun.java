@@ -16,6 +16,8 @@ import io.schism.nemesis.event.FaultEvent;
 import io.schism.nemesis.event.Problem;
 import io.schism.nemesis.spi.thread.DaemonThread;
 import io.schism.results.spi.ApplicationEvents;
+import java.io.PrintWriter;
+import java.io.StringWriter;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -159,8 +161,10 @@ public final class AccompaniedRun {
         long time = run.events().nanos();
         String message = "Failed test: " + failure.toString().strip().replaceAll("\\s+", " ") + Formats.at(time);
 
+        StringWriter trace = new StringWriter();
+        failure.printStackTrace(new PrintWriter(trace));
         Evidence evidence =
-                new Evidence(Anomaly.FAILED_TEST, message, message, List.of(), Map.of(), null).withTime(time);
+                new Evidence(Anomaly.FAILED_TEST, message, trace.toString(), List.of(), Map.of(), null).withTime(time);
         result = CheckResult.invalid(RESULT, message, Map.of(), List.of(evidence))
                 .withDetails(new CheckResult.FirstViolation(time));
     }
