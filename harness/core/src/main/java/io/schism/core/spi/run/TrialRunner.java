@@ -4,8 +4,10 @@ import io.schism.checkers.Verdict;
 import io.schism.core.spi.run.Replayer.Finding;
 import io.schism.core.spi.run.Replayer.Recording;
 import io.schism.core.spi.run.Replayer.Trial;
-import io.schism.results.spi.store.AtomicFile;
 import io.schism.results.spi.store.JsonLines;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -122,8 +124,14 @@ public final class TrialRunner {
         return stopped;
     }
 
-    /** Empties the log, so that the next command starts afresh. */
+    /** Deletes the log, so that the next command starts afresh. */
     public void forget() {
-        log.ifPresent(file -> AtomicFile.write(file, ""));
+        log.ifPresent(file -> {
+            try {
+                Files.deleteIfExists(file);
+            } catch (IOException e) {
+                throw new UncheckedIOException("cannot delete " + file, e);
+            }
+        });
     }
 }
