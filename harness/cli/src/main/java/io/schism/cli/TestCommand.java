@@ -73,7 +73,7 @@ final class TestCommand extends Subcommand {
             names = "--baseline",
             paramLabel = "FILE",
             description = "Failures that neither fail the run nor trigger --fail-fast, as for nightly; repeatable. "
-                    + "builtin:known-bugs has the known bugs of released systems.")
+                    + Baseline.KNOWN_BUGS + " has the known bugs of released systems.")
     private List<String> baselines = List.of();
 
     @Spec

@@ -161,8 +161,8 @@ public final class CheckCommand extends Subcommand {
     @Option(
             names = "--baseline",
             paramLabel = "FILE",
-            description = "Failures that do not fail a run directory, as for test; repeatable. "
-                    + "builtin:known-bugs has the known bugs of released systems.")
+            description = "Failures that do not fail a run directory, as for test; repeatable. " + Baseline.KNOWN_BUGS
+                    + " has the known bugs of released systems.")
     private List<String> baselines = List.of();
 
     @Option(names = "--json", description = "Print one JSON object per file.")

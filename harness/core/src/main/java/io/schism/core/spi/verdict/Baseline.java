@@ -6,6 +6,7 @@ import io.schism.nemesis.plan.FaultLabel;
 import io.schism.results.Failure;
 import io.schism.results.ReferenceComparison;
 import io.schism.results.spec.KnownBug;
+import io.schism.results.spec.TestSpec;
 import java.time.LocalDate;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -22,6 +23,9 @@ import java.util.stream.Stream;
  * @param entries the accepted failures; of several entries with one id, the first counts
  */
 public record Baseline(List<KnownBug> entries) {
+    /** The value of {@code --baseline} that selects the known bugs of released systems. */
+    public static final String KNOWN_BUGS = TestSpec.BUILTIN + "known-bugs";
+
     public static final Baseline EMPTY = new Baseline(List.of());
 
     public Baseline {

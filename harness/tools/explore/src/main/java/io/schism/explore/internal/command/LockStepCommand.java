@@ -83,7 +83,7 @@ abstract class LockStepCommand extends Subcommand {
 
     /** Returns whether the user accepts the bugs of the release, which only a reference can identify in lock-step. */
     final boolean acceptsKnownBugs() {
-        return baselines.contains("builtin:known-bugs");
+        return baselines.contains(Baseline.KNOWN_BUGS);
     }
 
     /** Returns the command that replays a schedule on the same build. */

@@ -11,6 +11,7 @@ import io.schism.results.Cause;
 import io.schism.results.spec.BugMatch;
 import io.schism.results.spec.KnownBug;
 import io.schism.results.spec.TestFile;
+import io.schism.results.spec.TestSpec;
 import io.schism.results.spi.store.AtomicFile;
 import io.schism.results.spi.store.Json;
 import io.schism.results.spi.store.JsonLines;
@@ -32,9 +33,6 @@ public final class BaselineFile {
     /** The file that is used if it exists and no other is named. */
     public static final String DEFAULT_NAME = "schism-baseline.yaml";
 
-    /** The name of the baseline that ships with Schism. */
-    public static final String KNOWN_BUGS = "builtin:known-bugs";
-
     /** The regular expression for the id of a failure that is not a known bug. */
     public static final String FINGERPRINT = "[0-9a-f]{8}";
 
@@ -55,24 +53,25 @@ public final class BaselineFile {
     /**
      * Combines baselines. An earlier one overrides a later one, and files override the shipped baseline.
      *
-     * @param sources file names, or {@value #KNOWN_BUGS}
+     * @param sources file names, or {@value Baseline#KNOWN_BUGS}
      * @throws IllegalArgumentException if a file is unreadable or invalid; the message names the line or the entry
      */
     public static Baseline load(Plugins plugins, List<String> sources) {
         BugCatalog catalog = BugCatalog.of(plugins);
         Baseline baseline = Baseline.EMPTY;
         for (String source : sources) {
-            if (source.startsWith("builtin:") && !source.equals(KNOWN_BUGS)) {
-                throw new IllegalArgumentException("--baseline (" + source + ") is not built in; use " + KNOWN_BUGS);
+            if (source.startsWith(TestSpec.BUILTIN) && !source.equals(Baseline.KNOWN_BUGS)) {
+                throw new IllegalArgumentException(
+                        "--baseline (" + source + ") is not built in; use " + Baseline.KNOWN_BUGS);
             }
-            if (!source.equals(KNOWN_BUGS)) {
+            if (!source.equals(Baseline.KNOWN_BUGS)) {
                 Path path = Path.of(source);
                 baseline = baseline.plus(read(path).stream()
                         .map(entry -> resolve(plugins, catalog, path, entry))
                         .toList());
             }
         }
-        return sources.contains(KNOWN_BUGS) ? baseline.plus(catalog.baseline()) : baseline;
+        return sources.contains(Baseline.KNOWN_BUGS) ? baseline.plus(catalog.baseline()) : baseline;
     }
 
     /**

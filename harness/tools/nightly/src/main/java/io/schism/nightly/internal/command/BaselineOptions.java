@@ -19,7 +19,7 @@ public final class BaselineOptions implements BaselineReader {
     @Option(
             names = "--baseline",
             paramLabel = "FILE",
-            description = "Failures that do not fail the campaign; repeatable. " + BaselineFile.KNOWN_BUGS
+            description = "Failures that do not fail the campaign; repeatable. " + Baseline.KNOWN_BUGS
                     + " has the known bugs of released systems. Without a file, ./" + BaselineFile.DEFAULT_NAME
                     + " is used if it exists.")
     private List<String> sources = List.of();
@@ -31,8 +31,7 @@ public final class BaselineOptions implements BaselineReader {
 
     private static List<String> withDefault(List<String> named) {
         List<String> all = new ArrayList<>(named);
-        if (all.stream().allMatch(BaselineFile.KNOWN_BUGS::equals)
-                && Files.exists(Path.of(BaselineFile.DEFAULT_NAME))) {
+        if (all.stream().allMatch(Baseline.KNOWN_BUGS::equals) && Files.exists(Path.of(BaselineFile.DEFAULT_NAME))) {
             all.add(0, BaselineFile.DEFAULT_NAME);
         }
         return all;

@@ -1,6 +1,7 @@
 package io.schism.nightly.internal.command;
 
 import io.schism.cli.spi.console.UsageException;
+import io.schism.core.spi.verdict.Baseline;
 import io.schism.nightly.internal.campaign.BaselineFile;
 import io.schism.nightly.internal.campaign.Regressions;
 import io.schism.nightly.internal.kubernetes.JobOptions;
@@ -177,7 +178,7 @@ final class KubernetesOptions {
             }
         }
         for (String source : baselines) {
-            if (source.equals(BaselineFile.KNOWN_BUGS)) {
+            if (source.equals(Baseline.KNOWN_BUGS)) {
                 add(command, baseline, List.of(source));
             } else {
                 Path file = Path.of(source);

@@ -34,7 +34,7 @@ class BaselineFileTest {
         KnownBug own = KnownBug.parse(
                         "- {id: own, reason: 'a \"quote\"', system: etcd, versions: [3.10], match: [{anomaly: '*', after: {fault: kill, within: 1s}}]}")
                 .get(0);
-        Baseline shipped = BaselineFile.load(plugins, List.of(BaselineFile.KNOWN_BUGS));
+        Baseline shipped = BaselineFile.load(plugins, List.of(Baseline.KNOWN_BUGS));
         Baseline all = shipped.plus(List.of(own));
 
         List<String> options = BaselineFile.export(all, campaign);
