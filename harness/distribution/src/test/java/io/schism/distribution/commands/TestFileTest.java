@@ -151,6 +151,7 @@ class TestFileTest {
             faults: [kill, pase]                   | line 2: fault (pase) is not known
             plan: [{fault: kil@one, hold: 1s}]     | line 2: fault (kil) is not known
             expect: stale-raed                     | line 2: expect (stale-raed) is not a known guarantee or anomaly; did you mean stale-read?
+            expect: {bug: etcd-lease-after-pause}  | line 2: bug (etcd-lease-after-pause) is not a known bug; did you mean etcd-leases-after-pause?
             nodes: three                           | line 2: nodes (three) is not a valid number
             nodes: [3]                             | line 2: nodes must be a single value
             nodes:                                 | line 2: nodes has no value

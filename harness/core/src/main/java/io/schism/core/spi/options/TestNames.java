@@ -1,5 +1,6 @@
 package io.schism.core.spi.options;
 
+import io.schism.api.bugs.KnownBugs;
 import io.schism.api.system.DatabaseProvider;
 import io.schism.api.system.SystemWorkloads;
 import io.schism.checkers.Anomaly;
@@ -13,6 +14,7 @@ import io.schism.nemesis.spi.crash.CrashPointSweep;
 import io.schism.nemesis.spi.run.Scenarios;
 import io.schism.results.spec.Expectation;
 import io.schism.results.spec.FaultPlan;
+import io.schism.results.spec.KnownBug;
 import io.schism.results.spec.TestFile;
 import io.schism.results.spec.TestKey;
 import io.schism.results.spec.TestSpec;
@@ -64,7 +66,26 @@ public final class TestNames {
         });
         used.find(TestKey.EXPECT.name())
                 .ifPresent(expect -> expect.check(() -> requireKnown(test.get(TestKey.EXPECT))));
+        used.find(TestKey.EXPECT.name())
+                .ifPresent(expect -> expect.check(() -> requireKnownBug(test.get(TestKey.EXPECT), plugins)));
         return written;
+    }
+
+    /** A recording may name an entry of its user's baseline, or one that has since been removed. */
+    private static void requireKnownBug(Expectation expected, Plugins plugins) {
+        if (expected.bug().isEmpty() || !expected.violation().isEmpty()) {
+            return;
+        }
+        List<String> known = plugins.systems().stream()
+                .flatMap(system -> KnownBugs.listedBy(system).stream())
+                .map(KnownBug::id)
+                .toList();
+        if (!known.contains(expected.bug())) {
+            throw new IllegalArgumentException("bug (" + expected.bug() + ") is not a known bug; "
+                    + Spelling.nearest(expected.bug(), known)
+                            .map(id -> "did you mean " + id + "? See schism replay --list")
+                            .orElse("remove it"));
+        }
     }
 
     /** A checker can name any anomaly, so one that is not declared must come with its checker, or from a recording. */
