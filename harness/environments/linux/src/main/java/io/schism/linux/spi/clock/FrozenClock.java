@@ -43,8 +43,7 @@ public final class FrozenClock implements AutoCloseable {
             memory.seek(range.start());
             memory.readFully(mapped);
             parameters = range.start() + patch(mapped, pinDraws);
-            memory.seek(range.start());
-            memory.write(mapped);
+            var unused = LocalProcess.write(memory, range.start(), mapped);
             set(nanos);
         } catch (IOException | IllegalArgumentException e) {
             memory.close();
@@ -74,11 +73,10 @@ public final class FrozenClock implements AutoCloseable {
         return image.end() + stub.parametersOffset();
     }
 
-    /** Sets both clocks. Timers that the kernel has armed are not affected. */
+    /** Sets both clocks, unless the process has exited. Timers that the kernel has armed are not affected. */
     public void set(long nanos) throws IOException {
         LinearSkew constant = new LinearSkew(nanos, 0, STANDSTILL);
-        memory.seek(parameters);
-        memory.write(new ClockParameters(constant, constant).encode());
+        var unused = LocalProcess.write(memory, parameters, new ClockParameters(constant, constant).encode());
     }
 
     @Override

@@ -3,6 +3,7 @@ package io.schism.linux.spi.clock;
 import io.schism.api.spi.process.Subprocess;
 import java.io.IOException;
 import java.io.RandomAccessFile;
+import java.nio.ByteBuffer;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
@@ -63,8 +64,9 @@ final class LocalProcess implements TargetProcess {
     @Override
     public void write(long address, byte[] bytes) throws IOException {
         try (RandomAccessFile memory = new RandomAccessFile(proc.resolve("mem").toFile(), "rw")) {
-            memory.seek(address);
-            memory.write(bytes);
+            if (!write(memory, address, bytes)) {
+                throw new IOException("the process has exited");
+            }
         }
     }
 
@@ -151,5 +153,27 @@ final class LocalProcess implements TargetProcess {
     @Override
     public String toString() {
         return "process " + pid;
+    }
+
+    /**
+     * Writes to {@code /proc/PID/mem}, and returns false if the process has exited. The kernel then accepts 0 bytes without an
+     * error, which {@link RandomAccessFile#write} would retry forever.
+     */
+    static boolean write(RandomAccessFile memory, long address, byte[] bytes) throws IOException {
+        ByteBuffer buffer = ByteBuffer.wrap(bytes);
+        // A pending interrupt would close the channel, and keep a fault from being healed.
+        boolean interrupted = Thread.interrupted();
+        try {
+            while (buffer.hasRemaining()) {
+                if (memory.getChannel().write(buffer, address + buffer.position()) == 0) {
+                    return false;
+                }
+            }
+            return true;
+        } finally {
+            if (interrupted) {
+                Thread.currentThread().interrupt();
+            }
+        }
     }
 }

@@ -10,6 +10,7 @@ import java.net.UnixDomainSocketAddress;
 import java.nio.ByteBuffer;
 import java.nio.channels.ServerSocketChannel;
 import java.nio.channels.SocketChannel;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -52,6 +53,29 @@ class SteppedProcessIT {
                             .isOne();
                 }
             }
+        }
+    }
+
+    @Test
+    void reportsAnExitThatPrecedesAChangeOfItsClock(@TempDir Path directory) throws IOException {
+        SteppedProcess.unsupportedReason().ifPresent(Assumptions::abort);
+        LaunchSpec sleeper = new LaunchSpec(List.of("sleep", "600"), Map.of());
+        try (SteppedProcess process = SteppedProcess.start(sleeper, directory, directory.resolve("log"), CLOCK_NANOS)) {
+            process.awaitIdle(() -> 0);
+            ProcessHandle child = ProcessHandle.current()
+                    .descendants()
+                    .filter(each -> each.info().commandLine().orElse("").endsWith("/sleep 600"))
+                    .findFirst()
+                    .orElseThrow();
+            process.signalKill();
+            while (!Files.readString(Path.of("/proc/" + child.pid() + "/stat")).contains(") Z")) {
+                Thread.onSpinWait();
+            }
+
+            process.advanceTo(CLOCK_NANOS + 1);
+            process.awaitIdle(() -> 0);
+
+            assertThat(process.exitStatus()).hasValue(128 + 9);
         }
     }
 
