@@ -146,8 +146,10 @@ public final class StoreHistory {
     List<CheckResult> results() {
         CheckResult responses = CombinedChecker.checkSafely(
                 checker(), history(), Budget.ofDefaults().withThreads(1));
-        // An empty store is at revision 0 or 1.
+        // An empty store is at revision 0 or 1. A checker that has crashed or run out of memory stays unknown.
         if (responses.verdict() == Verdict.UNKNOWN
+                && responses.details().containsKey("revisions")
+                && !responses.details().containsKey("budgetExhausted")
                 && exchanges.stream()
                         .allMatch(each -> each.request() instanceof Changes
                                 || (!each.response().changed()
