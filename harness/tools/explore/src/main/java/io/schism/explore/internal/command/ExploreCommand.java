@@ -282,8 +282,8 @@ public final class ExploreCommand extends LockStepCommand {
                 .ifPresent(gap -> missed.add("the rules in " + Formats.count(totals.partlyChecked(), "episode") + " ("
                         + gap.replaceFirst("^after [^,]*, ", "") + ")"));
         if (totals.unsettled() > 0) {
-            missed.add("progress in " + Formats.count(totals.unsettled()) + " of "
-                    + Formats.count(totals.steps(StepKind.SETTLE), "settle step") + ", for lack of a stable leader");
+            missed.add(Formats.count(totals.unsettled(), "check")
+                    + " of progress or lease expiry, for lack of a stable leader");
         }
         if (totals.shutdowns() > 0) {
             missed.add(

@@ -38,7 +38,7 @@ import java.util.stream.Collectors;
  * @param counts the number of steps of each kind, including those within {@code heal}
  * @param elections the number of elections that produced a leader, after the first
  * @param shutdowns how often an added node shut itself down although its removal was not requested, which is no crash
- * @param unsettled how many {@code settle} steps reached no verdict, because no leader was stable for long enough
+ * @param unsettled how many checks of progress or lease expiry reached no verdict, for lack of a stable leader
  * @param milestones the events that tell its story
  * @param checker has checked the history
  * @param output what each node logged

@@ -85,7 +85,9 @@ final class Settling {
             stalls = stallsUnder(leader.get(), rounds);
             if (stalls.isEmpty()) {
                 if (leader.get().running()) {
-                    effects.check(leader.get().name(), cluster.members(leader.get()), cluster.log.now());
+                    long now = cluster.log.now();
+                    cluster.recordConfiguration(leader.get().name());
+                    effects.check(leader.get().name(), cluster.members(leader.get()), now);
                 }
                 return;
             }

@@ -118,6 +118,8 @@ final class StoreAudit {
             }
             round();
         }
+        // A new leader restarts every TTL.
+        cluster.log.unsettled += stepper.ended() ? 0 : 1;
     }
 
     /** Requires the watches of a node to reach a revision that it has returned, and to report their progress on request. */

@@ -100,7 +100,7 @@ public final class SearchTotals {
         return shutdowns;
     }
 
-    /** Returns the number of {@code settle} steps that {@linkplain Episode#unsettled reached no verdict}. */
+    /** Returns the number of checks that {@linkplain Episode#unsettled reached no verdict}. */
     public synchronized long unsettled() {
         return unsettled;
     }
