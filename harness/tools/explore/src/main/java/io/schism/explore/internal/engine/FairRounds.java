@@ -1,9 +1,11 @@
 package io.schism.explore.internal.engine;
 
+import io.schism.api.spi.process.CrashReport;
 import io.schism.checkers.SystemFailure;
 import io.schism.checkers.raft.RaftEvent;
 import io.schism.checkers.raft.RaftMessage;
 import io.schism.checkers.spi.Formats;
+import io.schism.explore.internal.process.ControlledProcess;
 import io.schism.explore.internal.schedule.ScheduleStep;
 import io.schism.explore.internal.schedule.StepKind;
 import io.schism.nemesis.control.Node;
@@ -142,6 +144,7 @@ final class FairRounds {
     void reportStall(StallKind kind, List<Node> nodes, String clause) throws IOException {
         List<LoggedError> errors = new ArrayList<>();
         List<String> log = new ArrayList<>();
+        String cause = "";
         for (Node node : nodes) {
             List<LoggedError> logged = exceptionsOf(node);
             // The report supplies the heading of the first node.
@@ -150,6 +153,11 @@ final class FairRounds {
             }
             logged.forEach(error -> log.add((error.duringHeal() ? "during" : "before") + " the heal: " + error.text()));
             errors.addAll(logged);
+            Optional<CrashReport> fatal = fatalErrorOf(node);
+            if (fatal.isPresent() && cause.isEmpty()) {
+                cause = "; " + node + " had logged " + fatal.get().message();
+                log.addAll(fatal.get().lines());
+            }
         }
         log.addAll(cluster.threads.contention());
         cluster.failures.add(new Incident.Failed(
@@ -158,7 +166,7 @@ final class FairRounds {
                 (count() < MAX_ROUNDS ? StallKind.MESSAGE_LOOP : kind).signature(),
                 nodes.stream().map(Node::name).toList(),
                 clause + " in " + Formats.count(count(), "heartbeat interval")
-                        + ", although every message was delivered",
+                        + ", although every message was delivered" + cause,
                 Incident.NodeFacts.NONE.withErrors(errors),
                 log));
     }
@@ -171,5 +179,17 @@ final class FairRounds {
         String all = cluster.output(node.get(), node.get().logOffset);
         String during = cluster.output(node.get(), Math.max(node.get().logOffset, logOffsets.getOrDefault(name, 0L)));
         return StallLog.exceptions(all.substring(0, Math.max(0, all.length() - during.length())), during);
+    }
+
+    /** A program can block while it cleans up after a fatal error, instead of exiting. */
+    private Optional<CrashReport> fatalErrorOf(Node name) throws IOException {
+        Optional<SteppedNode> node =
+                cluster.find(name).filter(found -> found.process instanceof ControlledProcess.Native);
+        return node.isEmpty()
+                ? Optional.empty()
+                : CrashReport.in(cluster.output(node.get(), node.get().logOffset)
+                                .lines()
+                                .toList())
+                        .filter(report -> report.severity() == CrashReport.Severity.FATAL);
     }
 }
