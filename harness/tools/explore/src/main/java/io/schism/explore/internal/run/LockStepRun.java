@@ -25,6 +25,7 @@ import io.schism.results.ReferenceComparison;
 import io.schism.results.RunInfo;
 import io.schism.results.RunRecord;
 import io.schism.results.spec.TestKey;
+import io.schism.results.spi.store.AtomicFile;
 import io.schism.results.spi.store.Json;
 import io.schism.results.spi.store.RunDirectory;
 import io.schism.results.spi.store.RunStore;
@@ -109,8 +110,8 @@ final class LockStepRun {
     }
 
     /** Stores the comparison with the reference. */
-    void store(ReferenceComparison comparison) throws IOException {
-        Files.writeString(directory.path().resolve(ReferenceComparison.FILE), Json.indented(comparison));
+    void store(ReferenceComparison comparison) {
+        AtomicFile.write(directory.path().resolve(ReferenceComparison.FILE), Json.indented(comparison));
     }
 
     /** Returns the result of an episode, with each anomaly declared old whose violations are all among the given ones. */
