@@ -94,6 +94,7 @@ public class ToyStore extends StateMachineCluster implements EmbeddedLibrary {
         private String flaw = "";
         private FileChannel log;
         private long index;
+        private int reads;
 
         @Override
         public void start(Context context) throws IOException {
@@ -141,6 +142,9 @@ public class ToyStore extends StateMachineCluster implements EmbeddedLibrary {
 
         @Override
         public synchronized CompletableFuture<byte[]> read(byte[] query) {
+            if (flaw.contains("hesitant") && reads++ == 0) {
+                return CompletableFuture.failedFuture(new IllegalStateException("try again"));
+            }
             boolean stale = flaw.contains("stale") && index == 3;
             return CompletableFuture.completedFuture((stale ? new KeyValueStateMachine() : store).read(query));
         }

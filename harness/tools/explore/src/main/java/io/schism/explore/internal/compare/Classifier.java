@@ -26,7 +26,8 @@ import java.util.function.Supplier;
  * <p>A violation is old if the reference has the same anomaly in the same step. The converse does not hold, because a
  * harmless change can move a timeout or a message, after which the steps mean something else. An unmatched violation is
  * therefore shrunk, and is new only if the reference takes every remaining step without it, also with other random
- * numbers. Chromium's commit queue and syzkaller's patch fuzzing likewise retry a failure without the change.
+ * numbers and in its {@link Variants}. Chromium's commit queue and syzkaller's patch fuzzing likewise retry a failure
+ * without the change.
  */
 public final class Classifier {
     /** With how many seeds of the nodes' random numbers a shrunk schedule is played. */
@@ -84,9 +85,9 @@ public final class Classifier {
                 continue;
             }
             Attribution attribution = examine(Hit.of(episode, violation), outcome);
-            if (attribution.kind() == Kind.NEW) {
+            if (attribution.kind() == Kind.NEW && !isAmbiguous(attribution.shrunk())) {
                 return Optional.of(attribution.shrunk());
-            } else if (attribution.kind() == Kind.UNDECIDED) {
+            } else if (attribution.kind() != Kind.OLD) {
                 doubtful = Optional.of(attribution.shrunk());
             }
         }
@@ -142,6 +143,12 @@ public final class Classifier {
                 passed.add(seed);
             }
         }
+        for (List<ScheduleStep> variant : Variants.of(hit)) {
+            if (reference.play(shape, ReplayScript.lenient(variant, 0)).has(anomaly)) {
+                return new Attribution(Kind.OLD, hit);
+            }
+        }
+
         // If the reference has the anomaly elsewhere, one lucky seed of the tested build proves nothing.
         int needed = reference.hasShown(anomaly) ? NODE_SEEDS / 2 : 1;
         int differences = 0;
@@ -154,6 +161,21 @@ public final class Classifier {
             }
         }
         return new Attribution(Kind.UNDECIDED, hit);
+    }
+
+    /**
+     * Returns whether the reference, which has the anomaly elsewhere, may have passed only because it took other steps
+     * within {@code settle} or {@code heal}. A crash or a stall is comparable nonetheless, since both go on until the cluster
+     * has recovered.
+     */
+    private boolean isAmbiguous(Hit hit) throws IOException {
+        return reference.hasShown(hit.failure().anomaly())
+                && hit.failure().systemFailure().isEmpty()
+                && !reference
+                        .replay(hit.episode())
+                        .episode()
+                        .counts()
+                        .equals(hit.episode().counts());
     }
 
     private void countOld(Episode episode, List<Occurrence> violations) {

@@ -5,6 +5,7 @@ import io.schism.nemesis.control.Node;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.UnaryOperator;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -84,6 +85,11 @@ public record ScheduleStep(StepKind kind, List<Node> nodes, String argument, int
     /** Returns this step with another argument. */
     public ScheduleStep with(String newArgument) {
         return new ScheduleStep(kind, nodes, newArgument, newer);
+    }
+
+    /** Returns this step with other nodes. */
+    public ScheduleStep renaming(UnaryOperator<Node> names) {
+        return new ScheduleStep(kind, nodes.stream().map(names).toList(), argument, newer);
     }
 
     /** Returns the store request that this step sends, if it does. */

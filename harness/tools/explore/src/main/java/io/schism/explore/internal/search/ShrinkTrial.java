@@ -74,8 +74,7 @@ record ShrinkTrial(ClusterShape shape, List<Item> items) implements Stepper.Scri
 
     ShrinkTrial swapping(Node one, Node other) {
         UnaryOperator<Node> swap = node -> node.equals(one) ? other : node.equals(other) ? one : node;
-        return map(step ->
-                new ScheduleStep(step.kind(), step.nodes().stream().map(swap).toList(), step.argument(), step.newer()));
+        return map(step -> step.renaming(swap));
     }
 
     /** Replaces a request, in its retries too. */

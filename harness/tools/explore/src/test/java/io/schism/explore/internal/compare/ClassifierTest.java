@@ -34,7 +34,7 @@ class ClassifierTest {
             tested.open(Optional.empty());
             reference.open(1);
             List<ScheduleStep> steps = Stream.of(kinds.split(" "))
-                    .map(kind -> ScheduleStep.parse(kind + " n1"))
+                    .map(kind -> ScheduleStep.parse(kind.equals("settle") ? kind : kind + " n1"))
                     .toList();
             Episode episode = tested.runFresh(new ClusterShape(1, 0, false, settings), Stepper.Script.of(steps));
             if (episode.violations().isEmpty()) {
@@ -80,6 +80,16 @@ class ClassifierTest {
         assertThat(hit.steps())
                 .map(ScheduleStep::toString)
                 .containsExactly("write n1", "write n1", "write n1", "read n1");
+    }
+
+    @Test
+    void aViolationWithinSettleIsUndecidedOnlyIfTheBuildsSettleDifferentlyAndShareItsAnomaly() throws IOException {
+        String kinds = "write write write settle write crash read read";
+
+        assertThat(classify("stale_hesitant", "none", kinds)).isPresent();
+        assertThat(classify("amnesia_stale", "amnesia", kinds)).isPresent();
+        assertThat(classify("amnesia_stale_hesitant", "amnesia", kinds)).isEmpty();
+        assertThat(classifiers.get(2).undecided()).hasSize(1);
     }
 
     @Test

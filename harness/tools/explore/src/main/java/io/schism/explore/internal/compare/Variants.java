@@ -1,0 +1,69 @@
+package io.schism.explore.internal.compare;
+
+import io.schism.explore.internal.schedule.ClusterShape;
+import io.schism.explore.internal.schedule.ScheduleStep;
+import io.schism.explore.internal.schedule.StepKind;
+import io.schism.explore.internal.search.RandomSearch.Hit;
+import io.schism.nemesis.control.Node;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.function.UnaryOperator;
+
+/** Schedules that tell the same story as a failing one to a build whose threads run in another order. */
+final class Variants {
+    /** Covers a thread for each follower. */
+    private static final int MAX_SKIP = ClusterShape.MAX_VOTERS - 1;
+
+    /** Bounds the effort for a schedule that there was no time to shrink. */
+    private static final int MAX_VARIANTS = 24;
+
+    private Variants() {}
+
+    /** Returns the variants of an episode, without its own steps. */
+    static List<List<ScheduleStep>> of(Hit hit) {
+        List<ScheduleStep> steps = hit.episode().steps();
+        Set<List<ScheduleStep>> variants = new LinkedHashSet<>(
+                withOtherFollowers(steps, hit.episode().shape().voters()));
+        variants.addAll(withOtherArrivals(steps));
+        variants.remove(steps);
+        return variants.stream().limit(MAX_VARIANTS).toList();
+    }
+
+    /** The initial followers are interchangeable, so this rotates and mirrors them. */
+    static List<List<ScheduleStep>> withOtherFollowers(List<ScheduleStep> steps, int voters) {
+        List<Node> followers = ClusterShape.nodes(voters).subList(1, voters);
+        List<List<ScheduleStep>> variants = new ArrayList<>();
+        for (int i = 0; i < 2 * followers.size(); i++) {
+            List<Node> order = new ArrayList<>(followers);
+            Collections.rotate(order, i / 2);
+            if (i % 2 == 0) {
+                Collections.reverse(order);
+            }
+            UnaryOperator<Node> names = node -> followers.contains(node) ? order.get(followers.indexOf(node)) : node;
+            variants.add(steps.stream().map(step -> step.renaming(names)).toList());
+        }
+        return variants;
+    }
+
+    /** A step that counts arrivals at a site or a file operation can catch another thread, so this varies each count. */
+    static List<List<ScheduleStep>> withOtherArrivals(List<ScheduleStep> steps) {
+        List<List<ScheduleStep>> variants = new ArrayList<>();
+        for (int i = 0; i < steps.size(); i++) {
+            ScheduleStep step = steps.get(i);
+            if (step.kind() == StepKind.PARK || step.kind() == StepKind.CRASH_AT) {
+                int own = step.option("skip");
+                for (int skip = Math.max(0, own - MAX_SKIP); skip <= own + MAX_SKIP; skip++) {
+                    if (skip != own) {
+                        List<ScheduleStep> variant = new ArrayList<>(steps);
+                        variant.set(i, step.with(step.subject() + " skip=" + skip));
+                        variants.add(variant);
+                    }
+                }
+            }
+        }
+        return variants;
+    }
+}

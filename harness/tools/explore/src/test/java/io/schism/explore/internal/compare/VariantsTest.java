@@ -1,0 +1,30 @@
+package io.schism.explore.internal.compare;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.schism.explore.internal.schedule.ScheduleStep;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+class VariantsTest {
+    private static List<ScheduleStep> steps(String... lines) {
+        return Stream.of(lines).map(ScheduleStep::parse).toList();
+    }
+
+    @Test
+    void exchangesFollowersButNotTheLeaderOrLaterMembers() {
+        List<ScheduleStep> original = steps("deliver append n1>n2 newer=1", "add-voter n3 n4");
+        assertThat(Variants.withOtherFollowers(original, 3))
+                .containsOnly(original, steps("deliver append n1>n3 newer=1", "add-voter n2 n4"));
+        assertThat(Variants.withOtherFollowers(steps("write n1"), 1)).isEmpty();
+    }
+
+    @Test
+    void parksEarlierAndLaterArrivalsAtTheSameSite() {
+        assertThat(Variants.withOtherArrivals(steps("park n1 Log.append:lock skip=1 (Log.java:7)", "write n1")))
+                .contains(
+                        steps("park n1 Log.append:lock skip=0", "write n1"),
+                        steps("park n1 Log.append:lock skip=2", "write n1"));
+    }
+}
