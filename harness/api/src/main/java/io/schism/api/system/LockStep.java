@@ -58,6 +58,11 @@ public interface LockStep extends VariedSettings {
             return Optional.empty();
         }
 
+        /** Returns the operations of {@link Request.Maintain}, in lowercase letters and dashes. None by default. */
+        default List<String> maintenance() {
+            return List.of();
+        }
+
         /** Returns the driver of a new cluster. */
         Driver drive(List<Node> voters, Host host) throws IOException;
     }
@@ -210,6 +215,13 @@ public interface LockStep extends VariedSettings {
 
         /** Makes a leader give up its leadership without naming a successor. */
         record StepDown() implements Request {}
+
+        /**
+         * Changes neither the data nor the members, but may add a log entry or rewrite files, as a defragmentation does.
+         *
+         * @param operation one of {@link Servers#maintenance}
+         */
+        record Maintain(String operation) implements Request {}
 
         /** Closes the server gracefully. Schism ends its process after the response, and starts it again. */
         record ShutDown() implements Request {}

@@ -123,4 +123,9 @@ final class SteppedEtcd implements LockStep.Servers {
     public Set<LockStep.Guarantee> guarantees() {
         return Set.of(LockStep.Guarantee.AWAITS_TRANSFERS);
     }
+
+    @Override
+    public List<String> maintenance() {
+        return EtcdDriver.maintenance();
+    }
 }

@@ -108,6 +108,11 @@ public final class EtcdDriver implements LockStep.Driver {
         }
     }
 
+    /** Returns the operations of {@link Request.Maintain}, sorted. */
+    public static List<String> maintenance() {
+        return GatewayCall.MAINTENANCE.keySet().stream().sorted().toList();
+    }
+
     static String peerUrl(Node node) {
         return "unix://" + socketName("peer", node);
     }

@@ -12,6 +12,8 @@ import java.util.Base64;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.ToLongFunction;
 
@@ -27,6 +29,17 @@ record GatewayCall(String path, String body) {
 
     private static final String PREFIX = "element/";
     private static final String END_OF_PREFIX = "element0";
+
+    /** The requests of the maintenance, cluster and auth APIs that leave the keys and the members as they are. */
+    static final Map<String, GatewayCall> MAINTENANCE = Map.of(
+            "add-role", new GatewayCall("auth/role/add", "{\"name\":\"spare\"}"),
+            "delete-role", new GatewayCall("auth/role/delete", "{\"role\":\"spare\"}"),
+            "list-roles", new GatewayCall("auth/role/list", "{}"),
+            "list-alarms", new GatewayCall("maintenance/alarm", "{}"),
+            "disarm", new GatewayCall("maintenance/alarm", "{\"action\":\"DEACTIVATE\",\"alarm\":\"NOSPACE\"}"),
+            "defragment", new GatewayCall("maintenance/defragment", "{}"),
+            "hash", new GatewayCall("maintenance/hash", "{}"),
+            "list-members", new GatewayCall("cluster/member/list", "{\"linearizable\":true}"));
 
     /** Encodes a request. {@code ids} returns the member ID of a node, or 0 if it has none. */
     static GatewayCall of(Request request, boolean serializable, ToLongFunction<Node> ids) {
@@ -51,6 +64,8 @@ record GatewayCall(String path, String body) {
             return withId("cluster/member/promote", "ID", ids.applyAsLong(promote.member()));
         } else if (request instanceof Request.Remove remove) {
             return withId("cluster/member/remove", "ID", ids.applyAsLong(remove.member()));
+        } else if (request instanceof Request.Maintain maintain) {
+            return Objects.requireNonNull(MAINTENANCE.get(maintain.operation()));
         }
         Node transferee = ((Request.Transfer) request).member();
         return withId("maintenance/transfer-leadership", "targetID", ids.applyAsLong(transferee));

@@ -174,6 +174,8 @@ final class SteppedClients {
             return "the request to step down";
         } else if (request instanceof Request.ShutDown) {
             return "the shutdown";
+        } else if (request instanceof Request.Maintain maintain) {
+            return "the request " + maintain.operation();
         }
         return "the transfer to " + ((Request.Transfer) request).member();
     }

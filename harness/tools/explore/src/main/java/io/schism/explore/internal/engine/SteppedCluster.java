@@ -293,7 +293,9 @@ final class SteppedCluster implements LockStep.Host, AutoCloseable {
     }
 
     boolean supports(Request request) {
-        return driver.supports(request);
+        return request instanceof Request.Maintain maintain
+                ? servers.maintenance().contains(maintain.operation())
+                : driver.supports(request);
     }
 
     Invocation invoke(SteppedNode node, Request request) throws IOException {

@@ -247,6 +247,11 @@ public final class Stepper {
         return cluster.store;
     }
 
+    /** Returns the arguments that a {@code maintain} step can have. */
+    public List<String> maintenance() {
+        return cluster.servers.maintenance();
+    }
+
     /** Returns the messages that can be delivered. */
     public HeldMessages messages() {
         return cluster.messages;
@@ -456,6 +461,7 @@ public final class Stepper {
             case PREFER -> new Request.Prefer(last);
             case STEP_DOWN -> new Request.StepDown();
             case COMPACT -> new Request.Compact();
+            case MAINTAIN -> new Request.Maintain(step.argument());
             default -> throw new IllegalArgumentException(step + " is no request");
         };
     }

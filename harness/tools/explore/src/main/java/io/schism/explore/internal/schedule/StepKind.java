@@ -76,6 +76,8 @@ public enum StepKind {
     PREFER(2),
     /** Asks A to give up its leadership. */
     STEP_DOWN(1),
+    /** Sends A an administrative request that must change neither the data nor the members. */
+    MAINTAIN(1, "[a-z]+(-[a-z]+)*", "defragment"),
     /** Shuts A down gracefully, and starts it again. */
     RESTART(1),
     /** Starts A for the first time, once a member has applied its addition. */
@@ -134,6 +136,7 @@ public enum StepKind {
                     REPLACE,
                     PREFER,
                     STEP_DOWN,
+                    MAINTAIN,
                     COMPACT -> true;
             default -> false;
         };

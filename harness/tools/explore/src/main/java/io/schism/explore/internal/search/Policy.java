@@ -20,7 +20,7 @@ import java.util.stream.Collectors;
  * Chooses the steps of one episode at random. Each episode draws its own {@link StepWeights} and rates. No policy
  * describes a particular bug. Not thread-safe.
  */
-abstract sealed class Policy permits SingleSteps, Rounds {
+abstract sealed class Policy permits SingleSteps, Rounds, WholeOperations {
     private static final int MAX_LARGE_WRITES = 3;
     private static final int MAX_REDRAWS = 2;
     private static final int MAX_PROMPT_DELIVERIES = 30;
@@ -43,6 +43,7 @@ abstract sealed class Policy permits SingleSteps, Rounds {
 
     private final Set<Node> learners = new HashSet<>();
     private int largeWrites;
+    private String maintenance = "";
 
     Policy(Stepper cluster, RandomGenerator random, Set<ExtraSteps> extras) {
         this.cluster = cluster;
@@ -66,13 +67,17 @@ abstract sealed class Policy permits SingleSteps, Rounds {
     static void play(Stepper cluster, RandomGenerator random, int length, Set<ExtraSteps> extras, SearchFocus focus)
             throws IOException {
         Policy policy =
-                random.nextInt(3) == 0 ? new SingleSteps(cluster, random, extras) : new Rounds(cluster, random, extras);
+                switch (random.nextInt(4)) {
+                    case 0 -> new SingleSteps(cluster, random, extras);
+                    case 1 -> new WholeOperations(cluster, random, extras);
+                    default -> new Rounds(cluster, random, extras);
+                };
         policy.weights.include(focus.steps());
         Optional<StoreTraffic> traffic =
                 cluster.store().map(store -> new StoreTraffic(policy, cluster, store, focus.requests()));
         // Steps that do not apply are not counted, so bound the attempts too.
         for (int i = 0; i < 2 * length && cluster.length() < length && !cluster.ended(); i++) {
-            if (traffic.isPresent() && (i == 0 || policy instanceof Rounds || policy.chance(0.1))) {
+            if (traffic.isPresent() && (i == 0 || !(policy instanceof SingleSteps) || policy.chance(0.1))) {
                 traffic.get().next(length);
             }
             policy.next();
@@ -293,7 +298,16 @@ abstract sealed class Policy permits SingleSteps, Rounds {
             case TRANSFER ->
                 apply(kind, node, anyNode(1, peer -> !peer.name().equals(node)).name());
             case ADD_VOTER, ADD_LEARNER, REPLACE, REMOVE, PROMOTE, PREFER -> reconfigure(kind, node);
+            case MAINTAIN -> maintain(node);
             default -> apply(kind, node);
+        }
+    }
+
+    /** Mostly repeats the last operation, so that the log gets stretches with a single kind of entry. */
+    private void maintain(Node node) throws IOException {
+        if (!cluster.maintenance().isEmpty()) {
+            maintenance = maintenance.isEmpty() || chance(0.15) ? anyOf(cluster.maintenance()) : maintenance;
+            apply(ScheduleStep.of(StepKind.MAINTAIN, node).with(maintenance), node);
         }
     }
 
@@ -327,7 +341,7 @@ abstract sealed class Policy permits SingleSteps, Rounds {
     }
 
     /** Delivers messages in order and without delays, as far as the partition allows. */
-    private void deliverPromptly(Predicate<Held> eligible) throws IOException {
+    final void deliverPromptly(Predicate<Held> eligible) throws IOException {
         for (int i = 0; i < MAX_PROMPT_DELIVERIES; i++) {
             Optional<Held> next =
                     network.deliverable().stream().filter(eligible).findFirst();

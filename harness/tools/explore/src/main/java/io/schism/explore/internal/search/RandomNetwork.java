@@ -11,6 +11,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.BiPredicate;
 import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
@@ -73,6 +74,12 @@ final class RandomNetwork {
     void blockAppendsTo(Node node) {
         blocked.clear();
         NODES.forEach(from -> blocked.set(channel(from, node, true)));
+    }
+
+    /** Replaces the partition with one that separates some nodes from the others. Most blocked messages are lost. */
+    void isolate(Set<Node> group) {
+        resetBlockedLinks();
+        block((from, to) -> group.contains(from) != group.contains(to));
     }
 
     boolean connects(Node one, Node other) {

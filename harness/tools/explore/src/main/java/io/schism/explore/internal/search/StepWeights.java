@@ -47,7 +47,7 @@ final class StepWeights {
                     StepKind.COMPACT,
                     0.5),
             Map.of(StepKind.CRASH, 0.4, StepKind.RESTART, 0.3, StepKind.POWER, 0.6, StepKind.HOLD_SYNC, 0.6),
-            Map.of(StepKind.WRITE, 3.0, StepKind.COMPACT, 1.0, StepKind.TICK, 1.0),
+            Map.of(StepKind.WRITE, 3.0, StepKind.COMPACT, 1.0, StepKind.MAINTAIN, 1.0, StepKind.TICK, 1.0),
             Map.of(StepKind.WRITE_LARGE, 2.0));
 
     private static final double[] TIMEOUTS = {0.3, 2, 4, 4, 8, 8};

@@ -56,6 +56,7 @@ final class StoreTraffic {
     private final double waits;
     private final double retries;
     private final double slowState;
+    private final boolean expiring;
     private int learned;
 
     /** Creates traffic that concentrates on some families, or on a random one if the set is empty. */
@@ -90,6 +91,7 @@ final class StoreTraffic {
         waits = policy.oneOf(0.1, 0.25);
         retries = store.support().retryWindow().isPresent() ? policy.oneOf(0, 0.15, 0.4) : 0;
         slowState = policy.oneOf(0, 0.1, 0.25, 0.25);
+        expiring = sharedClock && families.contains(Family.LEASE);
     }
 
     /** Applies some steps, while the episode is shorter than the given length. */
@@ -101,6 +103,13 @@ final class StoreTraffic {
                         .with(RequestText.format(new Get(KeyRange.from("k"), 0, 0, null, Part.ENTRIES, true))));
             }
             rebuildsSeen.put(node.name(), node.rebuilds());
+        }
+        // A holder needs a majority that survives its fault, which is likeliest at the start.
+        if (expiring
+                && cluster.running().size() > 2
+                && policy.hasLeader()
+                && policy.chance(cluster.length() == 0 ? 0.8 : 0.1)) {
+            new LeaseHolder(policy).run();
         }
         while (cluster.length() < length && !cluster.ended() && policy.chance(policy.hasLeader() ? persistence : 0.3)) {
             if (!policy.hasLeader() || !policy.chance(slowState) || !buildBacklog()) {
