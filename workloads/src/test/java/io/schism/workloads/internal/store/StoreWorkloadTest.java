@@ -8,8 +8,8 @@ import io.schism.checkers.IncrementalCheck;
 import io.schism.checkers.Verdict;
 import io.schism.checkers.history.History;
 import io.schism.checkers.history.Operation;
-import io.schism.checkers.history.OperationKind;
 import io.schism.checkers.store.StoreChecker;
+import io.schism.checkers.store.StoreRequest;
 import io.schism.workloads.FinalPhase;
 import io.schism.workloads.WorkloadOptions;
 import io.schism.workloads.client.FilteredWatchStore;
@@ -163,10 +163,8 @@ class StoreWorkloadTest {
 
         assertThat(bySpare).extracting(Operation::f).contains("renew", "put");
         assertThat(bySpare)
-                .filteredOn(
-                        operation -> operation.f().equals("txn") && OperationKind.of(operation) == OperationKind.WRITE)
-                .isNotEmpty()
-                .hasSizeLessThanOrEqualTo(Math.min(ScaleParameters.of(0).burst(), 49));
+                .filteredOn(operation -> operation.f().equals("txn") && !isFollowUp(operation))
+                .hasSize(Math.min(ScaleParameters.of(0).burst(), 49));
     }
 
     @Test
@@ -183,5 +181,15 @@ class StoreWorkloadTest {
         CheckResult result = SimulatedRun.check(new StoreWorkload(), run(Set.of(Feature.values())));
 
         assertThat(result.verdict()).as(result.reason()).isEqualTo(Verdict.VALID);
+    }
+
+    /** Returns whether a transaction only reads back the one key that it compares. */
+    private static boolean isFollowUp(Operation invocation) {
+        return StoreRequest.of(invocation.f(), invocation.value()) instanceof StoreRequest.Txn txn
+                && txn.comparisons().size() == 1
+                && txn.otherwise().isEmpty()
+                && txn.then()
+                        .equals(List.of(new StoreRequest.Get(
+                                txn.comparisons().get(0).keys().first())));
     }
 }

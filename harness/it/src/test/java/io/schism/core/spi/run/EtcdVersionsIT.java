@@ -3,8 +3,8 @@ package io.schism.core.spi.run;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.schism.api.environment.DoctorCheck;
+import io.schism.checkers.Anomaly;
 import io.schism.checkers.CheckResult;
-import io.schism.checkers.Verdict;
 import io.schism.checkers.history.FaultPeriod;
 import io.schism.core.spi.doctor.Doctor;
 import io.schism.core.spi.options.RunConfiguration;
@@ -13,6 +13,7 @@ import io.schism.core.spi.verdict.RunOutcome;
 import io.schism.etcd.internal.NeedsEtcd;
 import io.schism.nemesis.catalog.FaultCatalog;
 import io.schism.nemesis.plan.FaultLabel;
+import io.schism.results.Failure;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -42,6 +43,9 @@ class EtcdVersionsIT {
     private static final List<String> EXCLUDED_FAMILIES = List.of("restore", "retune");
     private static final int ATTEMPTS = 3;
 
+    /** The bugs of every release that the workload provokes in a run of this length. */
+    private static final Set<String> PROVOKED_BUGS = Set.of("etcd-early-progress", "etcd-stale-empty-txn");
+
     @TempDir
     Path directory;
 
@@ -62,7 +66,7 @@ class EtcdVersionsIT {
 
         CheckResult result = outcome.result();
         assertThat(unverifiedFaults(outcome)).as(result.reason()).isEmpty();
-        assertThat(result.verdict()).as(result.reason()).isNotEqualTo(Verdict.INVALID);
+        assertThat(unexpectedFailures(outcome)).as(result.reason()).isEmpty();
     }
 
     /** A soak test, to keep CI short. CI runs etcd 3.6 only as the {@code upgrade-to} version of the 3.7 test. */
@@ -95,12 +99,15 @@ class EtcdVersionsIT {
      * docs/found/etcd-leases-end-early.md.
      */
     private static boolean onlyLeasesEndedEarly(RunOutcome outcome) {
-        List<CheckResult> violations = outcome.result().parts().stream()
-                .filter(part -> part.verdict() == Verdict.INVALID)
+        List<Failure> failures = unexpectedFailures(outcome);
+        return !failures.isEmpty()
+                && failures.stream().allMatch(failure -> failure.anomaly().equals(Anomaly.LEASE_EXPIRED_EARLY));
+    }
+
+    private static List<Failure> unexpectedFailures(RunOutcome outcome) {
+        return outcome.verdict().classification().failures().stream()
+                .filter(failure -> !PROVOKED_BUGS.contains(failure.bug()))
                 .toList();
-        return violations.size() == 1
-                && violations.get(0).details().get("anomalies") instanceof Map<?, ?> anomalies
-                && anomalies.keySet().equals(Set.of("lease-expired-early"));
     }
 
     /** Returns the faults that were injected but not verified or not healed. Skipped faults do not count. */

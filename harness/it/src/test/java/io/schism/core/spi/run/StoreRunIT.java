@@ -135,18 +135,18 @@ class StoreRunIT {
 
     @Test
     void keepsExplicitSettingsInTargetedRuns() {
-        assertThat(store("etcd")
-                        .settings(Map.of("snapshot-threshold", "7"))
-                        .build()
-                        .settings())
-                .containsOnlyKeys(
+        Map<String, String> explicit = Map.of("snapshot-threshold", "7", "etcd.max-wals", "3");
+        Map<String, String> settings = store("etcd").settings(explicit).build().settings();
+        assertThat(settings).containsAllEntriesOf(explicit);
+        assertThat(settings.keySet())
+                .filteredOn(name -> !name.startsWith("etcd.")) // the seed draws these flags
+                .containsOnly(
                         "snapshot-threshold",
                         "catch-up-entries",
                         "heartbeat",
                         "election-timeout",
                         "auth",
-                        "corrupt-check")
-                .containsEntry("snapshot-threshold", "7");
+                        "corrupt-check");
         assertThat(store("etcd").settings(Map.of("heartbeat", "50ms")).build().settings())
                 .doesNotContainKey("election-timeout");
         assertThat(store("etcd").faults("kill").build().settings()).isEmpty();
