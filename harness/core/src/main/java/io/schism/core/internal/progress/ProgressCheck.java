@@ -6,6 +6,9 @@ import io.schism.api.event.RunEvent.OperationRecorded;
 import io.schism.api.spi.admin.NodePoll;
 import io.schism.api.system.ClientContext;
 import io.schism.api.system.Database;
+import io.schism.checkers.Guarantee;
+import io.schism.checkers.GuaranteeTally;
+import io.schism.checkers.history.ExemptionRule;
 import io.schism.checkers.history.FaultPeriod.Family;
 import io.schism.checkers.history.FaultTimeline;
 import io.schism.core.internal.replica.ReplicaWatch;
@@ -35,6 +38,12 @@ public final class ProgressCheck {
 
     /** How long to wait for a node that a fault allows to have stopped. */
     private static final Duration HALT_TIMEOUT = Duration.ofSeconds(3);
+
+    private static final ExemptionRule WAIT_ENDED = new ExemptionRule(
+            "wait-ended", "the wait for a replica ended before it had been idle for long enough without a fault");
+
+    /** One case for each wait. Guarded by {@link #faults}. */
+    private final GuaranteeTally waits = new GuaranteeTally("replicas-catch-up");
 
     private final Database system;
     private final Environment environment;
@@ -97,9 +106,10 @@ public final class ProgressCheck {
         long start = events.nanos();
         long polled = start;
         CatchUp catchUp = new CatchUp(start, beforeRestart);
+        Set<Node> waiting;
         do {
             Set<Node> unready = completely ? unready() : Set.of();
-            Set<Node> waiting = catchUp.behind(events.nanos(), statuses());
+            waiting = catchUp.behind(events.nanos(), statuses());
             waiting.removeIf(node -> !completely && catchUp.hasAdvanced(node));
             waiting.addAll(unready);
             long now = events.nanos();
@@ -108,7 +118,7 @@ public final class ProgressCheck {
             }
             polled = now;
             if (waiting.isEmpty() || waiting.stream().anyMatch(node -> isFutile(node, catchUp.idle(node, now)))) {
-                return waiting.isEmpty();
+                break;
             }
             List<Node> stuck = waiting.stream()
                     .filter(node -> catchUp.idle(node, now).compareTo(recovery.stallLimit()) > 0)
@@ -116,13 +126,31 @@ public final class ProgressCheck {
             if (!stuck.isEmpty()) {
                 reported.addAll(stuck);
                 recovery.stuck(stuck, !unready.containsAll(stuck));
-                return false;
+                break;
             }
         } while (polled - start < recovery.stallLimit().toNanos() * 3 / 2
                 && !stopped.getAsBoolean()
                 && !cancelled.getAsBoolean()
                 && Polling.sleep(POLL_INTERVAL));
-        return false;
+        List<String> undecided = waiting.stream()
+                .filter(node -> !reported.contains(node))
+                .map(Node::name)
+                .toList();
+        synchronized (faults) {
+            if (undecided.isEmpty()) {
+                waits.checked();
+            } else {
+                waits.excuse(WAIT_ENDED.on(undecided, start, polled));
+            }
+        }
+        return waiting.isEmpty();
+    }
+
+    /** Returns how many waits were decided, and which were not. */
+    public Guarantee counts() {
+        synchronized (faults) {
+            return waits.counts();
+        }
     }
 
     /** Returns whether waiting can show nothing new. The supervisor reports a node that has exited. */

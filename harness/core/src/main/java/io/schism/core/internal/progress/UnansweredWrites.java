@@ -5,9 +5,12 @@ import io.schism.api.event.RunEvent.OperationRecorded;
 import io.schism.api.event.RunEvent.ReplicaObserved;
 import io.schism.checkers.Anomaly;
 import io.schism.checkers.CheckResult;
+import io.schism.checkers.Guarantee;
+import io.schism.checkers.GuaranteeTally;
 import io.schism.checkers.Verdict;
 import io.schism.checkers.ViolationCollector;
 import io.schism.checkers.history.ErrorKind;
+import io.schism.checkers.history.ExemptionRule;
 import io.schism.checkers.history.FaultPeriod;
 import io.schism.checkers.history.FaultTimeline;
 import io.schism.checkers.history.Operation;
@@ -36,6 +39,10 @@ public final class UnansweredWrites {
     private static final int MAX_SUSPECTS = 10_000;
     private static final int MAX_VALUE_LENGTH = 1_000;
 
+    private static final ExemptionRule MAY_BE_DROPPED = new ExemptionRule(
+            "write-may-be-dropped", "the write that timed out was large, or was not overtaken at a stable leader");
+
+    private final GuaranteeTally answered = new GuaranteeTally("writes-answered");
     private final FaultTimeline faults = new FaultTimeline();
     private final Map<Integer, Operation> pending = new HashMap<>();
     private final Map<String, Operation> latestAnswered = new HashMap<>();
@@ -79,6 +86,9 @@ public final class UnansweredWrites {
             return;
         }
         Operation later = latestAnswered.getOrDefault(node, invocation);
+        if (operation.type() == Operation.Type.OK) {
+            answered.checked();
+        }
         if (operation.type() == Operation.Type.OK && invocation.time() >= later.time()) {
             latestAnswered.put(node, invocation);
         } else if (operation.errorKind() == ErrorKind.TIMEOUT
@@ -87,6 +97,8 @@ public final class UnansweredWrites {
                 && isSmall(invocation)
                 && undisturbed(node, invocation, operation)) {
             suspects.add(new Suspect(node, invocation, operation, later));
+        } else if (operation.errorKind() == ErrorKind.TIMEOUT) {
+            answered.excuse(MAY_BE_DROPPED.since(invocation.time(), operation));
         }
     }
 
@@ -107,7 +119,7 @@ public final class UnansweredWrites {
                         && !fault.affects(node));
     }
 
-    /** Returns the violations, if there are any. Call this after all faults have been recorded. */
+    /** Returns the violations, if there are any. Call this once, after all faults have been recorded. */
     public synchronized Optional<CheckResult> violations() {
         ViolationCollector findings = new ViolationCollector("unanswered-writes");
         for (Suspect write : suspects) {
@@ -116,6 +128,7 @@ public final class UnansweredWrites {
                             && term.from < write.invocation.time()
                             && term.to > write.timeout.time());
             if (led && undisturbed(write.node, write.invocation, write.timeout)) {
+                answered.checked();
                 findings.add(
                         Anomaly.of("unanswered-write"),
                         "Unanswered write: the leader " + write.node + " did not respond for "
@@ -125,9 +138,16 @@ public final class UnansweredWrites {
                                 + Formats.at(write.later.time()),
                         List.of(write.invocation, write.later, write.timeout),
                         Map.of("failing", write.timeout.index()));
+            } else {
+                answered.excuse(MAY_BE_DROPPED.since(write.invocation.time(), write.timeout));
             }
         }
         return Optional.of(findings.result(Map.of(), null, "no write was overtaken"))
                 .filter(result -> result.verdict() == Verdict.INVALID);
+    }
+
+    /** Returns how many writes were checked and excused. Call this after {@link #violations}. */
+    public synchronized Guarantee counts() {
+        return answered.counts();
     }
 }

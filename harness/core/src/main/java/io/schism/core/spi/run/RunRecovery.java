@@ -4,6 +4,8 @@ import io.schism.api.environment.Environment;
 import io.schism.api.event.RunEvent;
 import io.schism.api.system.Database;
 import io.schism.api.system.ElectionTimeout;
+import io.schism.checkers.CheckResult;
+import io.schism.checkers.Guarantee;
 import io.schism.checkers.history.FaultTimeline;
 import io.schism.checkers.spi.Formats;
 import io.schism.checkers.spi.liveness.Outages;
@@ -130,6 +132,17 @@ final class RunRecovery implements RecoveryCheck.Run {
         if (demandsProgress()) {
             // The final phase may write, which could get a stuck replica going again.
             replicaProgress.ifPresent(ProgressCheck::awaitCatchUp);
+        }
+        List<Guarantee> withExemptions = Stream.concat(
+                        Stream.of(unanswered.counts()), replicaProgress.map(ProgressCheck::counts).stream())
+                .filter(counts -> counts.excusedCases() > 0)
+                .toList();
+        if (!withExemptions.isEmpty()) {
+            long excused =
+                    withExemptions.stream().mapToLong(Guarantee::excusedCases).sum();
+            problems.add(
+                    CheckResult.valid("waits", Formats.count(excused, "wait") + " for a write or a replica excused")
+                            .withGuarantees(withExemptions));
         }
     }
 

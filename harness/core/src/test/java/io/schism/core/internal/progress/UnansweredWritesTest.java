@@ -40,6 +40,7 @@ class UnansweredWritesTest {
         leads(leader, laterTerm, 7_000);
 
         assertThat(check.violations().isPresent()).isEqualTo(reported);
+        assertThat(check.counts().excusedCases()).isEqualTo(reported ? 0 : 1);
     }
 
     @Test

@@ -95,7 +95,7 @@ public enum EtcdIssue {
     public static List<Guarantee> avoided(String workload, Set<EtcdIssue> checkedIssues) {
         Set<EtcdIssue> reachable =
                 switch (workload) {
-                    case "store" -> EnumSet.complementOf(EnumSet.of(LEARNER_UPDATE));
+                    case "store" -> EnumSet.allOf(EtcdIssue.class);
                     case "kubernetes", "application" -> EnumSet.of(PROGRESS, COMPACTION);
                     case "watch" -> EnumSet.of(PROGRESS);
                     case "lease", "service-discovery" -> EnumSet.of(PROGRESS, LEASES);
