@@ -109,7 +109,12 @@ final class WatchCheck {
                 String message = title + " at revision " + revision + ": a watch of " + watched + " "
                         + completion.origin() + " delivered " + Entry.events(actual, expected)
                         + Witnesses.time(completion) + "; expected " + Entry.events(expected, actual);
-                violations.add(violation(missed ? Anomaly.MISSING_EVENT : Anomaly.WRONG_EVENT, poll, message, revision)
+                boolean unfiltered = actual.equals(log.at(revision).changes().stream()
+                        .filter(change -> watched.contains(change.key()))
+                        .toList());
+                PendingViolation violation =
+                        violation(missed ? Anomaly.MISSING_EVENT : Anomaly.WRONG_EVENT, poll, message, revision);
+                violations.add((unfiltered ? violation.withDetail(StoreChecker.DEFECT, "filter-ignored") : violation)
                         .withDetail("failing", completion.index())
                         .withResponse(poll, revision)
                         .withResponse(log.at(revision).delivery(), revision));

@@ -7,8 +7,9 @@
   settings: {read: get}
   corrupts: true # the cluster then has two histories
   match:
-    - anomaly: ["*-write", "*-diverged", wrong-*, miss*-event*, revision-used-twice, stale-read, write-out-of-order]
-      after: {fault: [partition, pause], within: 10m, node: any}
+    - anomaly: [lost-write, torn-write, unexpected-write, write-out-of-order, revision-used-twice, stale-read,
+        replicas-diverged, watches-diverged, missed-events, missing-event, wrong-event, wrong-list, wrong-response]
+      after: {fault: [partition, pause], within: 10m, node: replaced-leader}
   workaround: run with --set read=logged
   reproducer: {workload: store, concurrency: 8n, rate: 100, time-limit: 12s, plan: builtin:isolate-jgroups-leader}
   control: {set: {read: logged}}

@@ -65,10 +65,9 @@ final class DurabilityRules {
                             .cite(sent)
                             .between(member, before, sent)
                             .fact("rejection", before.message().rejected())
-                            .fact(
-                                    "neverSynced",
-                                    member.disk.neverSynced(content ->
-                                            content.hasTerm(before.message().term()))));
+                            .forgot(
+                                    member.disk,
+                                    content -> content.hasTerm(before.message().term())));
         }
         long previous = highest == null ? 0 : highest.message().term();
         if (message.term() > previous) {
@@ -126,10 +125,9 @@ final class DurabilityRules {
                             .cite(member.start)
                             .cite(traced)
                             .fact("powerLost", member.lostPowerAfter(vote))
-                            .fact(
-                                    "neverSynced",
-                                    member.disk.neverSynced(content ->
-                                            content.hasVote(state.term(), ElectionRules.candidate(vote.message())))));
+                            .forgot(
+                                    member.disk,
+                                    content -> content.hasVote(state.term(), ElectionRules.candidate(vote.message()))));
         }
     }
 
@@ -196,12 +194,12 @@ final class DurabilityRules {
                             .cite(member.start)
                             .cite(sent)
                             .between(member, ack, sent)
-                            .fact(
-                                    "neverSynced",
-                                    member.disk.neverSynced(content -> content.hasEntry(
+                            .forgot(
+                                    member.disk,
+                                    content -> content.hasEntry(
                                             logs.termAt(
                                                     term.number, ack.message().index()),
-                                            ack.message().index()))));
+                                            ack.message().index())));
         }
     }
 

@@ -61,9 +61,7 @@ final class ElectionRules {
                             .cite(member.start)
                             .cite(sent)
                             .between(member, first, sent)
-                            .fact(
-                                    "neverSynced",
-                                    member.disk.neverSynced(content -> content.hasVote(term.number, chosen))));
+                            .forgot(member.disk, content -> content.hasVote(term.number, chosen)));
         }
 
         logs.terms.headMap(term.number).values().forEach(earlier -> checkRestriction(voter, earlier, term));
@@ -213,9 +211,7 @@ final class ElectionRules {
                             .between(member, votedFirst ? vote : ack, votedFirst ? ack : vote)
                             .fact("votedFirst", votedFirst)
                             .fact("ownVote", voter.equals(last.from()))
-                            .fact(
-                                    "neverSynced",
-                                    member.disk.neverSynced(content -> content.hasEntry(entryTerm, index))));
+                            .forgot(member.disk, content -> content.hasEntry(entryTerm, index)));
         }
     }
 

@@ -13,6 +13,7 @@ import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** Counts the cases and violations of each rule, and keeps the first violation of each kind with its events. */
@@ -47,6 +48,12 @@ final class RuleTally {
         Proof between(MemberState member, Traced earlier, Traced later) {
             boolean restarted = MemberState.incarnationOf(later) > MemberState.incarnationOf(earlier);
             return fact("restarted", restarted).fact("powerLost", restarted && member.lostPowerAfter(earlier));
+        }
+
+        /** Adds the facts {@code neverSynced} and {@code recovered} about the data that a member has forgotten. */
+        Proof forgot(MemberDisk disk, Predicate<MemberDisk.Content> data) {
+            boolean neverSynced = disk.neverSynced(data);
+            return fact("neverSynced", neverSynced).fact("recovered", neverSynced && data.test(disk.recovered));
         }
 
         Proof cite(@Nullable Traced event) {

@@ -88,7 +88,8 @@ final class FactsTest {
         assertThat(script.facts())
                 .containsExactly(
                         "ack-synced recovered",
-                        "ack-survives-restart " + (unsynced ? "neverSynced " : "") + "powerLost restarted");
+                        "ack-survives-restart " + (unsynced ? "neverSynced powerLost recovered" : "powerLost")
+                                + " restarted");
     }
 
     @ParameterizedTest

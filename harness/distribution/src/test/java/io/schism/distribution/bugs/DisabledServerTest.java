@@ -6,6 +6,8 @@ import io.schism.checkers.SystemFailure;
 import io.schism.checkers.history.FaultPeriod;
 import io.schism.nemesis.Verification;
 import io.schism.results.Incident;
+import io.schism.results.NodeEvent;
+import io.schism.results.RoleChange;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -47,11 +49,26 @@ final class DisabledServerTest extends RecognitionFixture {
     }
 
     @ParameterizedTest
-    @CsvSource({"per-node, 0, ratis-stuck-first-leader", "per-node, 7, none", "common, 0, none"})
-    void aStallIsNewWhileTheNodesWorkAroundTheKnownOnes(String bootstrap, long applied, String expected) {
+    @CsvSource({
+        "per-node, n2, 0, ratis-stuck-first-leader",
+        "per-node, n1, 0, none",
+        "per-node, n2, 7, none",
+        "common, n2, 0, none"
+    })
+    void aStallIsNewWhileTheNodesWorkAroundTheKnownOnes(String bootstrap, String first, long applied, String expected) {
+        roles.add(0, role(first, 0.5, RoleChange.Role.LEADER, 1));
         fail(SystemFailure.NO_PROGRESS, Incident.NodeFacts.stuck(applied, null));
 
         assertThat(outcome("ratis", Map.of("version", "3.3.0", "bootstrap", bootstrap)))
+                .isEqualTo(expected);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"n2, 2, ratis-stuck-after-snapshot", "n1, 2, none", "n2, -200, none"})
+    void aStallMustFollowASnapshotOfThatNode(String node, int second, String expected) {
+        logged(node, NodeEvent.Kind.SNAPSHOT_INSTALLED, second);
+        fail(SystemFailure.NO_PROGRESS, Incident.NodeFacts.stuck(9L, "snapshot-9"));
+        assertThat(outcome("ratis", Map.of("version", "3.3.0", "snapshot-install", "plain", "build", "release")))
                 .isEqualTo(expected);
     }
 

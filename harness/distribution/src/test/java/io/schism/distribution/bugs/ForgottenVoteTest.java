@@ -16,9 +16,11 @@ class ForgottenVoteTest extends RecognitionFixture {
         "n1, 3, kill, 35, none",
         "n2, 2, kill, 35, none",
         "n1, 3, power, 15, none",
+        "n1, 3, power, 25, none",
+        "n2, 2, power, 25, none",
         "n2, 2, power, 45, none"
     })
-    void needsARecentPowerFailure(String node, long term, String family, int second, String expected) {
+    void needsAPowerFailureBetweenTheResponses(String node, long term, String family, int second, String expected) {
         fault(family, "", node, second, second + 1);
         checker = new ReplicaConsistency(List.of(leads("n2", 30, 3), leads("n2", 31, 3), leads(node, 40, term)));
 

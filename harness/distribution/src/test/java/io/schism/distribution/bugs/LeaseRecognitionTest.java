@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.schism.results.NodeEvent;
 import io.schism.results.RoleChange.Role;
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -102,10 +103,16 @@ class LeaseRecognitionTest extends RecognitionFixture {
     }
 
     @ParameterizedTest
-    @CsvSource({"n3, REVOCATION_SKIPPED, true", "n2, REVOCATION_SKIPPED, true", "n3, REVOCATION_FAILED, false"})
-    void confirmsADiskStallOnlyIfTheBuildChecksItsLeadership(String node, NodeEvent.Kind kind, boolean known) {
+    @CsvSource({
+        "n3, REVOCATION_SKIPPED, 21, true",
+        "n2, REVOCATION_SKIPPED, 21, false",
+        "n3, REVOCATION_SKIPPED, 60, false",
+        "n3, REVOCATION_FAILED, 21, false"
+    })
+    void confirmsADiskStallOnlyIfThatLeaderCheckedItsLeadership(
+            String node, NodeEvent.Kind kind, int second, boolean known) {
         fault("disk", "slow-fsync");
-        logged(node, kind, 21);
+        logged(node, kind, second);
         expiredLease("a", 10, 2, 22.5);
 
         assertThat(outcome("etcd", ETCD)).isEqualTo(known ? "etcd-leases-after-pause" : "none");
@@ -197,5 +204,15 @@ class LeaseRecognitionTest extends RecognitionFixture {
                 .isEqualTo("none");
         assertThat(outcome("etcd", Map.of("version", "3.7.5", "build", "release")))
                 .isEqualTo("etcd-leases-after-stall");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"43, etcd-leases-after-stall", "55, none"})
+    void aReleaseIsExcusedOnlySoonAfterTheStall(int second, String expected) {
+        fault("disk", "slow-fsync");
+        List.of(31, 43, 55).forEach(failed -> logged("n3", NodeEvent.Kind.REVOCATION_FAILED, failed));
+        expiredLease("a", 10, 2, second + 0.2);
+        assertThat(outcome("etcd", Map.of("version", "3.7.5", "build", "release")))
+                .isEqualTo(expected);
     }
 }

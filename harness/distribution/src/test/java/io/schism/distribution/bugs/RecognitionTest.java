@@ -475,6 +475,10 @@ class RecognitionTest extends RecognitionFixture {
                         .verdict(shippedBaseline(), problem -> {})
                         .verdict())
                 .isEqualTo(Verdict.UNKNOWN);
+
+        create("late", 200, 5);
+        call(null, 0, 201, "get", Map.of("key", "late"), Map.of("at", 5L, "count", 0L));
+        assertThat(failures("kine", kine)).contains("1 wrong-response");
     }
 
     /** The fault lasts from second 17 to 22. */

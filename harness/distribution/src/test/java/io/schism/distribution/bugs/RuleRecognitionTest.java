@@ -14,6 +14,7 @@ import io.schism.results.spec.KnownBug;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -35,7 +36,39 @@ final class RuleRecognitionTest extends RecognitionFixture {
         ApplicableBugs bugs = ApplicableBugs.excusable(
                 PLUGINS.system("ratis"), Map.of("build", build, "version", version, "read", read));
 
-        assertThat(bugs.explaining(finding(rule, fact, 1)).orElse("")).isEqualTo(bug);
+        assertThat(excuses(bugs, finding(rule, fact, 1))).containsExactly(bug);
+    }
+
+    @Test
+    void excusesEtcdOnlyForTheLossOfWhatItHadRecovered() {
+        ApplicableBugs bugs =
+                ApplicableBugs.excusable(PLUGINS.system("etcd"), Map.of("build", "release", "version", "3.7.5"));
+        assertThat(excuses(
+                        bugs,
+                        finding("ack-survives-restart", "neverSynced powerLost recovered", 1),
+                        finding("ack-survives-restart", "neverSynced powerLost", 1)))
+                .containsExactly("etcd-unsynced-recovery", "");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1, mine", "2, ''"})
+    void limitsTheTotalOfAllFindings(int count, String expected) {
+        ApplicableBugs bugs = new ApplicableBugs(
+                KnownBug.parse("- {id: mine, reason: r, max-violations: 3, match: [{anomaly: ack-kept}]}"),
+                ApplicableBugs.NONE.system(),
+                Map.of());
+        assertThat(excuses(bugs, finding("ack-kept", "restarted", 2), finding("ack-kept", "powerLost", count)))
+                .containsOnly(expected);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"n3, 17, mine", "n2, 17, ''", "n3, 2, ''"})
+    void aFaultMustHaveCostTheLeaderItsTerm(String node, int second, String expected) {
+        defined = KnownBug.parse(
+                "- {id: mine, reason: r, system: etcd, match: [{anomaly: ack-kept, after: {fault: pause, within: 1m, node: replaced-leader}}]}");
+        fault("pause", "", node, second, second + 3);
+        report(finding("ack-kept", "restarted", 1, new Occurrence("n1", nanos(30))));
+        assertThat(classify("etcd", ETCD).failures()).extracting(Failure::bug).containsExactly(expected);
     }
 
     @Test
@@ -92,7 +125,7 @@ final class RuleRecognitionTest extends RecognitionFixture {
         return new Finding(
                 rule,
                 "",
-                List.of(fact),
+                List.of(fact.split(" ")),
                 Optional.empty(),
                 count,
                 "n3 broke the rule",
@@ -101,7 +134,15 @@ final class RuleRecognitionTest extends RecognitionFixture {
     }
 
     private void report(Finding... findings) {
-        others = List.of(new ProtocolReport(9, 9, 1, 0, Map.of(), 0, List.of(findings), List.of(), List.of())
-                .result(ProtocolMode.AUTO));
+        others = List.of(reportOf(findings).result(ProtocolMode.AUTO));
+    }
+
+    private static ProtocolReport reportOf(Finding... findings) {
+        return new ProtocolReport(9, 9, 1, 0, Map.of(), 0, List.of(findings), List.of(), List.of());
+    }
+
+    private static Stream<String> excuses(ApplicableBugs bugs, Finding... findings) {
+        return bugs.excuse(reportOf(findings)).findings().stream()
+                .map(finding -> finding.knownBug().orElse(""));
     }
 }

@@ -54,6 +54,8 @@ class ServerRecognitionTest {
                     txn | {"if":[["b","modified","=",0]],"then":[["put",{"key":"b","value":"y"}]]} | {"at":2,"succeeded":false} | false | kine-stuck-progress
                     txn | {"if":[["a","modified","=",2]],"then":[["put",{"key":"a","value":"y"}]]} | {"at":2,"succeeded":false} | false | ''
                     changes | {"key":"a","from":2,"only":"deletes"} | {"at":2,"changes":[["a",2,"x",1,2]]} | false | kine-watch-filters-ignored
+            changes | {"key":"a","from":2,"only":"puts"} | {"at":2,"changes":[["a",2,"z",1,2]]} | false | ''
+            changes | {"key":"b","from":2,"only":"deletes"} | {"at":2,"changes":[["a",2,"x",1,2]]} | false | ''
                     changes | {"key":"b","from":2} | {"at":2,"changes":[["a",2,"x",1,2]]} | false | ''
                     get | {"key":"a"} | {"at":2,"count":0} | false | ''
                     changes | {"key":"a","from":2} | {"at":2} | false | ''
@@ -104,6 +106,20 @@ class ServerRecognitionTest {
 
         assertThat(bugs("etcd", Map.of("proxy", "grpc", "version", "3.7.5"), lines))
                 .containsOnly("");
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            txn | {"if":[["a","modified","=",2]]} | ok | {"at":1,"succeeded":false} | etcd-stale-empty-txn
+            txn | {"if":[["a","modified","=",2]],"then":[["get",{"key":"a"}]]} | ok | {"at":1,"succeeded":false} | ''
+            txn | {"if":[["a","modified","=",2]]} | ok | {"at":2,"succeeded":false} | ''
+            changes | {"key":"a","from":2} | info | {"misshapen":"x","defect":"progress-before-confirmation"} | etcd-early-progress
+            changes | {"key":"a","from":2} | info | {"misshapen":"x"} | ''
+            """)
+    void labelsOnlyTheViolationsThatABugOfEtcdExplains(
+            String f, String request, String type, String response, String bug) {
+        String call = "1 invoke " + f + " " + request + "\n1 " + type + " " + f + " " + response + "\n";
+        assertThat(bugs("etcd", Map.of("version", "3.7.5"), CREATED + call)).containsOnly(bug);
     }
 
     private static String gapAfter(int batch) {

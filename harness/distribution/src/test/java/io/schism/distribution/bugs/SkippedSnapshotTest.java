@@ -6,10 +6,14 @@ import io.schism.checkers.Anomaly;
 import io.schism.checkers.Evidence;
 import io.schism.checkers.Verdict;
 import io.schism.checkers.history.FaultPeriod;
+import io.schism.checkers.spi.replica.ReplicaStates;
+import io.schism.checkers.spi.replica.ReplicaStates.Reported;
 import io.schism.checkers.store.StoreChecker;
 import io.schism.core.spi.verdict.CheckedRun;
 import io.schism.core.spi.verdict.RunVerdict;
 import io.schism.nemesis.Verification;
+import io.schism.results.NodeEvent;
+import io.schism.results.RoleChange;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -65,6 +69,37 @@ class SkippedSnapshotTest extends RecognitionFixture {
                 new Evidence(Anomaly.of(anomaly), "", "", List.of(), Map.of(), null).withNodes(List.of(node, "n1"));
 
         assertThat(bugOf(record("etcd", ETCD), evidence)).isEqualTo(known ? BUG : "");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "a, b, a, '', true",
+        "a, a, b, '', false",
+        "a, b, c, '', false",
+        "a, b, a, n2, false",
+        "a, b, b, n3, true"
+    })
+    void requiresTheIntactMembersToAgree(String n1, String n2, String n3, String installs, boolean known) {
+        script(SNAPSHOT, 1);
+        roles.add(role(installs.equals("n3") ? "n2" : "n1", 33, RoleChange.Role.LEADER, 4));
+        logged(installs, NodeEvent.Kind.SNAPSHOT_INSTALLED, 35);
+        ReplicaStates states = new ReplicaStates(
+                List.of(new Reported("n1", n1, true), new Reported("n2", n2, true), new Reported("n3", n3, true)));
+        Evidence evidence = new Evidence(Anomaly.REPLICAS_DIVERGED, "", "", List.of(), states, null).withNodes(NODES);
+
+        assertThat(bugOf(record("etcd", ETCD), evidence)).isEqualTo(known ? BUG : "");
+    }
+
+    @Test
+    void explainsNoReadAfterTheNextSnapshot() {
+        powerFailure(SNAPSHOT);
+        call("k", 0, 2, "write", 1L, 1L);
+        call("k", 0, 25, "write", 2L, 2L);
+        call("k", 1, 50, "read", null, 1L);
+        assertThat(outcome("etcd", ETCD)).isEqualTo(BUG);
+
+        logged("n2", NodeEvent.Kind.SNAPSHOT_INSTALLED, 35);
+        assertThat(outcome("etcd", ETCD)).isEqualTo("none");
     }
 
     private void script(String renamed, int reader) {

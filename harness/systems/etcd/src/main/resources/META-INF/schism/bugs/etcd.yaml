@@ -42,10 +42,10 @@
     - anomaly: lease-expired-early
       cause: leases-after-pause
       after: {fault: [pause, freeze, cpu-throttle, memory], within: 27s}
-    # Any other stall is what etcd-renewed-leases looks like, so the build must be seen to have its fix.
+    # Any other stall is what etcd-renewed-leases looks like, so that leader must be seen to have its fix.
     - anomaly: lease-expired-early
       cause: [leases-after-pause, leases-after-disk-stall]
-      matcher: checked-leadership
+      logged: {event: revocation-skipped, within: 27s}
   workaround: use TTLs that outlast a stall of the leader
   standalone: docs/found/etcd/leases.py
   reproducer:
@@ -68,7 +68,12 @@
   match:
     - anomaly: lease-expired-early
       settings: {build: release}
-      cause: [leases-after-pause, leases-after-disk-stall]
+      cause: leases-after-disk-stall
+      after: {fault: disk, within: 27s}
+    - anomaly: lease-expired-early
+      settings: {build: release}
+      cause: leases-after-pause
+      after: {fault: any, within: 27s}
   workaround: use TTLs that outlast a stall of the leader
 
 - id: etcd-renewed-after-revocation
@@ -132,9 +137,9 @@
   match:
     - anomaly: [term-synced, vote-synced, ack-synced]
       evidence: {recovered: true}
-    # The message that was undone has broken one of those rules, which fails the run if it was not this bug.
+    # A power failure then loses those records.
     - anomaly: ["*-survives-restart", one-vote-per-term, election-restriction]
-      evidence: {neverSynced: true, powerLost: true, votedFirst: absent}
+      evidence: {recovered: true, powerLost: true, votedFirst: absent}
   reproducer: {binary: 3.7, nodes: 3, rate: 20, protocol: strict, time-limit: 12s, plan: builtin:restart-while-syncing}
   control: {plan: builtin:restart-after-syncing}
   reproduced: 2 of 2
@@ -251,11 +256,36 @@
   versions: [3.5, 3.6, 3.7]
   corrupts: true
   match:
-    - anomaly: ["*-diverged", corruption-alarm]
-      after: {fault: power, within: 10m, node: involved, measured: {undone: "*.snap.db to member/snap/db"}}
+    - anomaly: [replicas-diverged, views-diverged]
+      after:
+        fault: power
+        measured: {undone: "*.snap.db to member/snap/db"}
+        node: differing
+        span: until-snapshot
+        within: 10s
+    - anomaly: "*-diverged"
+      evidence: {states: absent} # two watches or responses differ
+      after:
+        fault: power
+        measured: {undone: "*.snap.db to member/snap/db"}
+        node: involved
+        span: until-snapshot
+        within: 10s
+    - anomaly: corruption-alarm
+      after:
+        fault: power
+        measured: {undone: "*.snap.db to member/snap/db"}
+        node: involved
+        span: until-snapshot
+        within: 10s
     - anomaly: "*"
       request: {f: "*"} # a response to a client, but no crash and no rule of Raft
-      after: {fault: power, within: 10m, measured: {undone: "*.snap.db to member/snap/db"}}
+      after:
+        fault: power
+        measured: {undone: "*.snap.db to member/snap/db"}
+        node: same
+        span: until-snapshot
+        within: 10s
   reproducer:
     binary: 3.7
     nodes: 3

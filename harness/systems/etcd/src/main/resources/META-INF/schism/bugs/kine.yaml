@@ -87,7 +87,7 @@
   versions: [0.17.8]
   match:
     - anomaly: wrong-event
-      request: {f: changes, only: [puts, deletes]}
+      evidence: {defect: filter-ignored}
   workaround: filter events in the client
   standalone: findings/kine-breaks-etcd-guarantees.sh
   reproducer: {workload: store, time-limit: 60s}

@@ -83,7 +83,7 @@
     - anomaly: election-restriction
       evidence: {powerLost: true, votedFirst: true}
     - anomaly: [term-decreased, vote-changed, two-leaders]
-      after: {fault: power, within: 20s, node: involved}
+      after: {fault: power, within: 20s, node: involved, span: between-responses}
   workaround: leave out --faults power
 
 - id: ratis-skipped-joint-consensus
@@ -183,6 +183,7 @@
     - anomaly: no-progress*
       settings: {build: release}
       evidence: {lastSnapshot: "*", appliedIndex: "*"}
+      logged: {event: snapshot-installed, within: 3m}
   workaround: give raft.server.log.purge.upto.snapshot.index its default value, false
 
 - id: ratis-stuck-first-leader
@@ -193,6 +194,7 @@
   match:
     - anomaly: no-progress*
       evidence: {appliedIndex: "<1"}
+      logged: {event: first-elected, within: 10m}
   max-violations: 1
   workaround: give the group an empty member in place of that server
 

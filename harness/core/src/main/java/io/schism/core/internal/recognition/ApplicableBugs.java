@@ -7,9 +7,12 @@ import io.schism.checkers.spi.raft.ProtocolReport;
 import io.schism.checkers.spi.raft.ProtocolReport.Finding;
 import io.schism.results.Cause;
 import io.schism.results.Failure;
+import io.schism.results.NodeEvent;
+import io.schism.results.RoleChange;
 import io.schism.results.RunInfo;
 import io.schism.results.spec.BugMatch;
 import io.schism.results.spec.BugMatch.After;
+import io.schism.results.spec.BugMatch.Logged;
 import io.schism.results.spec.BugMatch.NodeScope;
 import io.schism.results.spec.KnownBug;
 import java.util.Comparator;
@@ -19,7 +22,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.OptionalLong;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
@@ -75,13 +78,21 @@ public record ApplicableBugs(List<KnownBug> list, KnownBugs system, Map<String, 
         return list.stream().filter(bug -> bug.id().equals(failure.bug())).findFirst();
     }
 
-    /** Returns the id of the first bug that explains a broken rule by the trace alone. */
-    public Optional<String> explaining(Finding finding) {
+    /** Excuses the broken rules that a bug explains by the trace alone, unless their total exceeds its limit. */
+    public ProtocolReport excuse(ProtocolReport report) {
+        Map<KnownBug, Long> totals = new HashMap<>();
+        report.findings()
+                .forEach(
+                        finding -> explaining(finding).ifPresent(bug -> totals.merge(bug, finding.count(), Long::sum)));
+        return report.excusing(finding -> explaining(finding)
+                .filter(bug -> totals.getOrDefault(bug, 0L) <= bug.maxViolations())
+                .map(KnownBug::id));
+    }
+
+    private Optional<KnownBug> explaining(Finding finding) {
         return list.stream()
-                .filter(bug -> finding.count() <= bug.maxViolations())
                 .filter(bug -> matches(bug, finding.rule())
                         .anyMatch(match -> !match.needsRun() && match.evidence().matches(finding.details())))
-                .map(KnownBug::id)
                 .findFirst();
     }
 
@@ -104,6 +115,8 @@ public record ApplicableBugs(List<KnownBug> list, KnownBugs system, Map<String, 
                                         match.causes().contains(cause.rule().id()))
                                 .isPresent())
                 .filter(match -> match.after().stream().allMatch(after -> follows(after, bug, match, violation)))
+                .filter(match -> match.logged().stream()
+                        .allMatch(logged -> hasLogged(logged, suspects(match, violation), violation)))
                 .anyMatch(match -> match.matcher().stream()
                         .allMatch(name -> system.matchers()
                                 .getOrDefault(name, any -> false)
@@ -143,9 +156,30 @@ public record ApplicableBugs(List<KnownBug> list, KnownBugs system, Map<String, 
                 after.node() == NodeScope.INVOLVED && !violation.nodes().isEmpty()
                         ? violation.nodes()
                         : suspects(match, violation);
-        OptionalLong time = violation.evidence().time();
+
         // A wrong state that polling found has no time. Only a bug that cannot make a run valid may claim it.
-        return time.isPresent() ? windows.contain(nodes, time.getAsLong()) : bug.corrupts() && windows.hit(nodes);
+        return (violation.evidence().time().isPresent() || bug.corrupts())
+                && windows.explain(violation.evidence(), nodes);
+    }
+
+    private static boolean hasLogged(Logged logged, List<String> nodes, Violation violation) {
+        Function<NodeEvent.Kind, Stream<Long>> events = kind -> violation.run().events().stream()
+                .filter(event -> event.kind() == kind && nodes.contains(event.node()))
+                .map(NodeEvent::time);
+        Stream<Long> times =
+                switch (logged.event()) {
+                    case SNAPSHOT_INSTALLED -> events.apply(NodeEvent.Kind.SNAPSHOT_INSTALLED);
+                    case REVOCATION_SKIPPED -> events.apply(NodeEvent.Kind.REVOCATION_SKIPPED);
+                    case FIRST_ELECTED ->
+                        violation.run().roles().stream()
+                                .filter(change -> change.role() == RoleChange.Role.LEADER)
+                                .min(Comparator.comparingLong(RoleChange::term))
+                                .filter(first -> nodes.contains(first.node()))
+                                .map(RoleChange::time)
+                                .stream();
+                };
+        return times.anyMatch(
+                time -> Math.abs(violation.time() - time) <= logged.within().toNanos());
     }
 
     private static List<String> suspects(BugMatch match, Violation violation) {

@@ -26,7 +26,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
-import java.util.function.Function;
+import java.util.function.UnaryOperator;
 
 /**
  * Adds the result {@code protocol} to a run. Decodes and checks on a thread of its own, because its events are
@@ -43,7 +43,7 @@ public final class ProtocolExtension implements RunExtension {
     private final long diskBudget;
     private final MessageGate gate;
     private final Consumer<RaftEvent> observer;
-    private final Function<ProtocolReport.Finding, Optional<String>> knownBug;
+    private final UnaryOperator<ProtocolReport> excuse;
     private Runnable onDetach = () -> {};
     private volatile BooleanSupplier behind = () -> false;
     private volatile ProtocolReport report = ProtocolReport.notChecked("the system supplies no Raft events");
@@ -55,16 +55,16 @@ public final class ProtocolExtension implements RunExtension {
      * @param diskBudget limits the stored trace, in bytes
      * @param gate the run's {@link #gate}
      * @param observer receives each decoded event after the checker
-     * @param knownBug names the bug that excuses a broken rule
+     * @param excuse marks the broken rules that known bugs excuse
      */
     public ProtocolExtension(
             ProtocolMode mode,
             long diskBudget,
             MessageGate gate,
             Consumer<RaftEvent> observer,
-            Function<ProtocolReport.Finding, Optional<String>> knownBug) {
+            UnaryOperator<ProtocolReport> excuse) {
         this.observer = observer;
-        this.knownBug = knownBug;
+        this.excuse = excuse;
         this.mode = mode;
         this.diskBudget = diskBudget;
         this.gate = gate;
@@ -133,7 +133,7 @@ public final class ProtocolExtension implements RunExtension {
             }
             onDetach = () -> {
                 if (trace.exists()) {
-                    report = trace.check().excusing(knownBug);
+                    report = excuse.apply(trace.check());
                     if (!expected) {
                         addResult(run);
                     }
@@ -202,7 +202,7 @@ public final class ProtocolExtension implements RunExtension {
             last = detached;
             tap.drain();
             if (last || System.nanoTime() - reported >= INTERVAL.toNanos()) {
-                report = checker.report().excusing(knownBug);
+                report = excuse.apply(checker.report());
                 reported = System.nanoTime();
             }
         } while (!last);

@@ -102,7 +102,7 @@ final class Deployment implements AutoCloseable {
                 configuration.get(TestKey.DISK_BUDGET),
                 messages,
                 raftObserver,
-                ApplicableBugs.excusable(configuration.system(), system.description())::explaining);
+                ApplicableBugs.excusable(configuration.system(), system.description())::excuse);
         attach(protocol);
         run.events().addBacklog(protocol::behind);
         configuration.plugins().services(RunExtension.class).forEach(this::attach);

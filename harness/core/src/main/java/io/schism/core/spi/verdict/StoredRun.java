@@ -87,7 +87,7 @@ public record StoredRun(RunDirectory directory, RunInfo info, Optional<DatabaseP
                 .map(directory.path()::resolve)
                 .filter(Files::exists)
                 .findFirst()
-                .map(trace -> RaftTraceReader.check(trace).excusing(excusable::explaining));
+                .map(trace -> excusable.excuse(RaftTraceReader.check(trace)));
     }
 
     /**

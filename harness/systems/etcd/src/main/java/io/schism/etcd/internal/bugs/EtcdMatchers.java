@@ -3,6 +3,7 @@ package io.schism.etcd.internal.bugs;
 import io.schism.api.bugs.Violation;
 import io.schism.checkers.Anomaly;
 import io.schism.checkers.CheckResult;
+import io.schism.checkers.history.FaultPeriod;
 import io.schism.results.Incident;
 import io.schism.results.RunRecord;
 import java.time.Duration;
@@ -15,8 +16,6 @@ import java.util.stream.Stream;
 /** The conditions that {@code etcd.yaml} and {@code kine.yaml} name as {@code matcher}, because data cannot express them. */
 public final class EtcdMatchers {
     public static final Map<String, Predicate<Violation>> OF_ETCD = Map.of(
-            "checked-leadership",
-            LeaseMatchers::checkedLeadership,
             "unapplied-revocation",
             LeaseMatchers::unappliedRevocation,
             "renewed-while-expiring",
@@ -47,6 +46,9 @@ public final class EtcdMatchers {
 
     /** How long a write may stay unsynced. */
     private static final Duration WRITEBACK = Duration.ofSeconds(30);
+
+    /** How long clients may take to write as many revisions as were lost. */
+    private static final Duration REUSE = WRITEBACK.multipliedBy(2);
 
     private EtcdMatchers() {}
 
@@ -79,13 +81,16 @@ public final class EtcdMatchers {
                 .isPresent();
     }
 
-    /** Returns whether the run reused revisions, and a violation is no older than what its first power failure can have lost. */
+    /** Returns whether the run reused revisions, and the evidence has an operation from around a power failure. */
     private static boolean inReusedRevisions(Violation violation) {
         RunRecord run = violation.run();
         return Stream.ofNullable(run.result())
                         .flatMap(CheckResult::allEvidence)
                         .anyMatch(other -> other.anomaly().equals(Anomaly.REVISION_REUSED))
                 && run.faults().stream()
-                        .anyMatch(fault -> fault.cutsPower() && fault.from() - WRITEBACK.toNanos() <= violation.time());
+                        .filter(FaultPeriod::cutsPower)
+                        .anyMatch(fault -> violation.evidence().operations().stream()
+                                .anyMatch(operation -> fault.from() - WRITEBACK.toNanos() <= operation.time()
+                                        && operation.time() - REUSE.toNanos() <= fault.endOr(Long.MAX_VALUE)));
     }
 }

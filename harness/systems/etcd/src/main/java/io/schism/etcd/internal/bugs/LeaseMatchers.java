@@ -6,7 +6,6 @@ import io.schism.checkers.history.FaultPeriod.Family;
 import io.schism.checkers.history.Operation;
 import io.schism.etcd.internal.settings.EtcdSettings;
 import io.schism.results.Cause;
-import io.schism.results.NodeEvent;
 import io.schism.results.RecordedCall;
 import io.schism.results.RoleChange;
 import io.schism.results.RunRecord;
@@ -34,12 +33,6 @@ final class LeaseMatchers {
     private static final long LOCK_TTL = TimeUnit.SECONDS.toNanos(2);
 
     private LeaseMatchers() {}
-
-    /** Distinguishes a race with the check that fixed etcd-io/etcd#15247 from a regression that removes the check. */
-    static boolean checkedLeadership(Violation violation) {
-
-        return violation.run().events().stream().anyMatch(event -> event.kind() == NodeEvent.Kind.REVOCATION_SKIPPED);
-    }
 
     /** Returns whether the leader that renewed a revoked lease may not have applied the revocation yet. */
     static boolean unappliedRevocation(Violation violation) {

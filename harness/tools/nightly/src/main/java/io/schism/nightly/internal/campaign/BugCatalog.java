@@ -11,6 +11,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Predicate;
 
 /** The known bugs of all systems. Immutable. */
 public final class BugCatalog {
@@ -51,15 +52,19 @@ public final class BugCatalog {
         return all.stream().filter(bug -> !bug.matches().isEmpty()).toList();
     }
 
-    /** Returns whether a bug would not have explained an anomaly in a run if its build had been a custom one. */
-    boolean explainsOnlyInRelease(String id, String anomaly, RunInfo run) {
-        Map<String, String> custom = new HashMap<>(run.versions());
-        custom.put(KnownBugs.BUILD, KnownBugs.CUSTOM);
-        custom.put("workload", run.workload());
-        return find(id).filter(bug -> bug.matches().stream()
-                        .noneMatch(match -> match.anomaly().matches(anomaly)
-                                && match.settings().matches(custom)))
-                .isPresent();
+    /** Returns whether a bug can explain a violation with these details in the release of a run, but in no custom build. */
+    boolean explainsOnlyInRelease(String id, String anomaly, Map<String, ?> details, RunInfo run) {
+        Predicate<String> explainsIn = build -> {
+            Map<String, String> settings = new HashMap<>(run.versions());
+            settings.put(KnownBugs.BUILD, build);
+            settings.put("workload", run.workload());
+            return find(id).stream()
+                    .flatMap(bug -> bug.matches().stream())
+                    .anyMatch(match -> match.anomaly().matches(anomaly)
+                            && match.evidence().matches(details)
+                            && match.settings().matches(settings));
+        };
+        return explainsIn.test(KnownBugs.RELEASE) && !explainsIn.test(KnownBugs.CUSTOM);
     }
 
     /** Returns the bug with this id. */

@@ -204,6 +204,11 @@ final class RecordedIncident {
     }
 
     /** Returns the value of {@code --system}. */
+    /** Returns the details of the violation, such as the facts of a broken rule. */
+    Map<String, ?> details() {
+        return evidence.isPresent() ? evidence.get().details() : Map.of();
+    }
+
     String system() {
         return info.test().find(TestKey.SYSTEM).orElse(info.system());
     }

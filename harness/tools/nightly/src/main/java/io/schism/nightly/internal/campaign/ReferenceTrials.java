@@ -219,7 +219,7 @@ final class ReferenceTrials {
                 .map(Failure::bug);
         return Stream.concat(excused, attributed)
                 .anyMatch(bug -> run.readInfo()
-                        .filter(info -> catalog.explainsOnlyInRelease(bug, anomaly, info))
+                        .filter(info -> catalog.explainsOnlyInRelease(bug, anomaly, incident.details(), info))
                         .isPresent());
     }
 }

@@ -34,7 +34,17 @@ final class BugCatalogTest {
                 Map.of(),
                 Map.of("build", "release", "read", read));
 
-        assertThat(BugCatalog.of(Plugins.installed()).explainsOnlyInRelease(bug, anomaly, run))
+        assertThat(BugCatalog.of(Plugins.installed())
+                        .explainsOnlyInRelease(
+                                bug,
+                                anomaly,
+                                Map.of("staleLeader", true, "votedFirst", true, "outdatedConfiguration", true),
+                                run))
                 .isEqualTo(expected);
+        assertThat(BugCatalog.of(Plugins.installed())
+                        .explainsOnlyInRelease(
+                                "ratis-append-after-vote", "election-restriction", Map.of("restarted", true), run))
+                .as("the same rule with other facts")
+                .isFalse();
     }
 }
