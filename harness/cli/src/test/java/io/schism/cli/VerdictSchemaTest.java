@@ -116,6 +116,7 @@ class VerdictSchemaTest {
                 .hasSameElementsAs(errorKinds);
         assertThat(VERDICT.at("/$defs/coverageDetails/propertyNames/enum"))
                 .map(JsonNode::asText)
+                .filteredOn(name -> !name.equals("unavailableFaults"))
                 .hasSameElementsAs(
                         Arrays.stream(Coverage.values()).map(Coverage::id).toList());
         assertThat(Files.readString(Path.of("../../docs", PAGE)))

@@ -64,9 +64,10 @@ public record Thoroughness(List<Guarantee> guarantees, List<Coverage> conditions
         return clauses.isEmpty() ? Optional.empty() : Optional.of(String.join("; ", clauses));
     }
 
-    /** Like {@link #missed}, followed by how another run can reach it. */
-    public Optional<String> missedWithHint() {
+    /** Like {@link #missed}, followed by how another run can reach it without the given families of faults. */
+    public Optional<String> missedWithHint(List<String> unavailable) {
         List<String> faults = named().flatMap(condition -> condition.provokedBy().stream())
+                .filter(fault -> !unavailable.contains(fault.split("@", 2)[0]))
                 .distinct()
                 .toList();
         String option = faults.isEmpty() ? "targeted" : String.join(",", faults);

@@ -9,6 +9,7 @@ import io.schism.checkers.stats.UnexpectedErrors;
 import io.schism.results.Failure;
 import io.schism.results.RunInfo;
 import io.schism.results.RunRecord;
+import io.schism.results.spi.CoverageSummary;
 import io.schism.results.spi.Thoroughness;
 import io.schism.results.spi.cluster.RunDiagram;
 import io.schism.results.spi.metrics.Aggregates;
@@ -206,7 +207,9 @@ public final class ConsoleSummary {
                 .filter(checker -> checker.checker().equals(ProtocolReport.NAME) && checker.verdict() == Verdict.VALID)
                 .forEach(this::protocol);
         if (run.result() != null && !status.equals(Verdict.INVALID.id())) {
-            Thoroughness.of(run.result()).missedWithHint().ifPresent(missed -> paragraph("missed", missed, ""));
+            Thoroughness.of(run.result())
+                    .missedWithHint(CoverageSummary.unavailableFaults(run.result()))
+                    .ifPresent(missed -> paragraph("missed", missed, ""));
         }
         RunDescription.caveats(run).forEach(concern -> paragraph(Priority.NOTE, "note", concern));
         blankLine();

@@ -183,10 +183,17 @@ class ConsoleSummaryTest {
                 2L));
 
         assertThat(Thoroughness.of(CheckResult.compose("run", List.of(coverage)))
-                        .missedWithHint())
+                        .missedWithHint(List.of()))
                 .contains(
                         "reads at a stale leader, writes acknowledged just before a power failure and 1 more condition."
                                 + " Run for longer, or with --faults pause@leader,power@all");
+
+        CheckResult withoutDisks = CheckResult.compose(
+                "run", List.of(CoverageSummary.withUnavailableFaults(coverage, List.of("disk", "power"))));
+        assertThat(Thoroughness.of(withoutDisks)
+                        .missedWithHint(CoverageSummary.unavailableFaults(withoutDisks))
+                        .orElseThrow())
+                .endsWith("--faults pause@leader");
     }
 
     private static String summaryWithRacingWrites(long count) {

@@ -26,7 +26,8 @@ public final class MemberData {
     public Optional<String> unsupportedReason() {
         return provisioning.isPresent()
                 ? Optional.empty()
-                : Optional.of("this environment has no access to node data; use --env local or docker");
+                : Optional.of(
+                        "this environment has no access to node data; let Schism create the nodes, with --env local and without --compose or --endpoints");
     }
 
     /** Returns a one-line reason and hint if this environment cannot add nodes, otherwise empty. */

@@ -34,6 +34,7 @@ import io.schism.nemesis.control.Node;
 import io.schism.nemesis.control.SnapshotControl;
 import io.schism.nemesis.control.UpgradeControl;
 import io.schism.nemesis.family.Controls;
+import io.schism.nemesis.family.FaultFamily;
 import io.schism.nemesis.plan.FaultLabel;
 import io.schism.nemesis.spi.event.CompactionEvents;
 import io.schism.nemesis.spi.event.NodeReports;
@@ -253,6 +254,24 @@ public final class FaultPlanning {
         return acceptsRequests || (selected instanceof FaultsOnRequest onRequest && onRequest.offers(family, variant))
                 ? catalog.variant(family, variant).unsupportedReason(controls)
                 : Optional.of("this run does not offer " + FaultLabel.of(family, variant) + "; add it to --faults");
+    }
+
+    /** Returns the families of faults that are unavailable because the environment cannot mount disks or create nodes. */
+    public List<String> unavailableFamilies(Environment environment, Controls controls) {
+        // Asking the other families would start probes, or blame the environment for disks that nobody requested.
+        Set<String> suspects = new HashSet<>();
+        if (environment.disks().flatMap(DiskControl::lossUnsupportedReason).isPresent()) {
+            suspects.addAll(List.of("disk", "power"));
+        }
+        if (environment.provisioning().isEmpty()) {
+            suspects.addAll(List.of("membership", "wipe", "upgrade", "restore"));
+        }
+        return catalog.families().stream()
+                .filter(family -> suspects.contains(family.name()))
+                .filter(family -> family.variants().stream()
+                        .allMatch(variant -> variant.unsupportedReason(controls).isPresent()))
+                .map(FaultFamily::name)
+                .toList();
     }
 
     /** Creates a nemesis without starting it. */

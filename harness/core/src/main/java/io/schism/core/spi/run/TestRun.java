@@ -114,6 +114,8 @@ public final class TestRun {
                 StallDetector stalls = StallDetector.start(events());
                 deployment) {
             deployment.watchLogs();
+            recording.coverage.unavailableFaults(
+                    run.planning().unavailableFamilies(deployment.environment(), deployment.controls()));
             exercise(deployment, recording, conclusion);
         } catch (RuntimeException | Error failure) {
             run.abort(failure);

@@ -50,7 +50,8 @@ public final class EtcdSnapshots implements SnapshotControl {
     @Override
     public Optional<String> unsupportedReason() {
         if (operator.environment().provisioning().isEmpty()) {
-            return Optional.of("this environment has no access to node data; use --env local or docker");
+            return Optional.of(
+                    "this environment has no access to node data; let Schism create the nodes, with --env local and without --compose or --endpoints");
         }
         return operator.sites().stream()
                 .map(site -> roster.release(site.node()))

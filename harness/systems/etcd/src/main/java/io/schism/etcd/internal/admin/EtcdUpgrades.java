@@ -94,7 +94,7 @@ public final class EtcdUpgrades implements UpgradeControl {
                                 .map(provisioning -> provisioning.binaryUnsupportedReason(target().program()))
                                 .orElse(
                                         Optional.of(
-                                                "this environment cannot start a node with another binary; use --env local or docker")));
+                                                "this environment cannot start a node with another binary; let Schism create the nodes, with --env local and without --compose or --endpoints")));
     }
 
     /** Returns the reason why a cluster cannot change between these versions, or empty if it can. */
