@@ -1,6 +1,7 @@
 #!/usr/bin/env bash
 # Runs a command as if on a machine that shares only a socket with its Docker engine, and that has no nft. The engine has
 # its own network and mount namespaces, and copies of the given images. Fails if a run leaves anything in it.
+# With WITHOUT_FUSE=1, the engine has no /dev/fuse.
 #
 #   isolated-engine.sh 'IMAGE...' COMMAND...
 set -euo pipefail
@@ -11,7 +12,7 @@ work=$(mktemp -d /tmp/schism-engine-XXXXXX)
 socket=unix://$work/docker.sock
 mkdir "$work/data"
 unshare --net --mount sh -c "mount -t tmpfs none /run && mount -t tmpfs none $work/data && ip link set lo up &&
-  exec dockerd -H $socket --data-root $work/data" >"$work/log" 2>&1 </dev/null &
+  ${WITHOUT_FUSE:+mount --bind $work/log /dev/fuse &&} exec dockerd -H $socket --data-root $work/data" >"$work/log" 2>&1 </dev/null &
 engine=$!
 trap 'kill $engine; wait $engine || true; rm -rf "$work"' EXIT
 until docker -H "$socket" info >/dev/null 2>&1; do

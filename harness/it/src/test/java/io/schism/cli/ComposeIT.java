@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.abort;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import com.fasterxml.jackson.databind.ObjectMapper;
 import io.schism.api.environment.EnvironmentException;
 import io.schism.api.spi.process.SearchPath;
 import io.schism.core.spi.plugin.Plugins;
@@ -28,10 +29,12 @@ import org.junit.jupiter.params.provider.EnumSource;
 /** Runs the Compose files in {@code examples/compose} as a user would. */
 @Timeout(400)
 class ComposeIT {
-    private static final String EXAMPLES = "--compose=../../examples/compose/";
+    private static final Path ETCD = Path.of("../../examples/compose/etcd.yaml");
 
     enum Engine {
+        /** This machine's engine, used by an ordinary member of its group. */
         LOCAL,
+        /** An engine that shares only its socket. */
         ISOLATED
     }
 
@@ -43,18 +46,24 @@ class ComposeIT {
         StandInImages.requireCompose();
     }
 
+    /** This is also the control of {@link #etcdIsInvalidWithoutFsync}. */
     @ParameterizedTest
     @EnumSource
-    void etcdIsValidUnderPartitionClockSkewAndKill(Engine engine) throws Exception {
+    void etcdIsValidUnderPartitionClockSkewAndPowerFailure(Engine engine) throws Exception {
         ForkedJvm.Result result = etcd(
                 engine,
-                "--time-limit=9s",
-                "--baseline=builtin:known-bugs", // the kill may expose etcd-unsynced-recovery
-                plan(fault(1, 3, "partition", "one"), fault(2, 2, "clock", "bump"), fault(5, 1, "kill", "one")));
+                ETCD,
+                "--time-limit=12s",
+                "--protocol=enforce",
+                "--baseline=builtin:known-bugs", // the restart may expose etcd-unsynced-recovery
+                plan(
+                        on("message", fault(1, 3, "partition", "one")),
+                        fault(2, 2, "clock", "bump"),
+                        on("file", fault(6, 1, "power", "one"))));
 
         assertThat(result.output()).contains("n1 is etcd1:2379", "3 injected, 3 verified, 3 healed");
-        assertThat(result.output().contains("not available: Raft rules")).isEqualTo(engine == Engine.ISOLATED);
-        assertThat(run().resolve("raft.jsonl.gz").toFile().exists()).isEqualTo(engine == Engine.LOCAL);
+        assertThat(result.output()).doesNotContain("not available");
+        assertThat(run().resolve("raft.jsonl.gz")).isNotEmptyFile();
         assertThat(run().resolve("roles.jsonl")).content(StandardCharsets.UTF_8).contains("leader");
         assertThat(result.exit()).as(result.output()).isZero();
     }
@@ -64,6 +73,7 @@ class ComposeIT {
     void etcdIsInvalidWithSerializableReads(Engine engine) throws Exception {
         ForkedJvm.Result result = etcd(
                 engine,
+                ETCD,
                 "--time-limit=40s",
                 "--set=read=serializable",
                 "--fail-fast",
@@ -75,24 +85,16 @@ class ComposeIT {
     }
 
     /** As in many public files, etcd's data is in the container's own layer, and its volume stays empty. */
-    @Test
-    void etcdIsInvalidWithoutFsync() throws Exception {
-        String example = Files.readString(Path.of("../../examples/compose/etcd.yaml"));
+    @ParameterizedTest
+    @EnumSource
+    void etcdIsInvalidWithoutFsync(Engine engine) throws Exception {
+        String example = Files.readString(ETCD);
         Path file = Files.writeString(
                 directory.resolve("compose.yaml"),
                 example.replace("ETCD_DATA_DIR: /data", "ETCD_ELECTION_TIMEOUT: 1500")
                         .replace("command: etcd", "command: etcd --unsafe-no-fsync"));
 
-        ForkedJvm.Result result = ForkedJvm.run(
-                Map.of("ETCD_IMAGE", StandInImages.of("etcd")),
-                "test",
-                "--system=etcd",
-                "--compose=" + file,
-                "--workload=store",
-                "--rate=50",
-                "--time-limit=3s",
-                "--seed=1",
-                "--runs=" + directory);
+        ForkedJvm.Result result = etcd(engine, file, "--workload=store", "--time-limit=3s");
 
         // Only membership changes, which would change the flags of a node, are missing.
         assertThat(result.output().lines().filter(line -> line.startsWith("skipping ")))
@@ -102,6 +104,27 @@ class ComposeIT {
         assertThat(run().resolve("run.json"))
                 .content(StandardCharsets.UTF_8)
                 .containsPattern("\"election-timeout\" *: \"1500ms\"");
+    }
+
+    @Test
+    void namesMissingDisksInVerdictAndReportAndStillChecksMessages() throws Exception {
+        ProcessBuilder schism = command(Engine.ISOLATED, ETCD, "--faults=none", "--time-limit=2s");
+        schism.environment().put("WITHOUT_FUSE", "1");
+
+        ForkedJvm.Result result = ForkedJvm.Result.of(schism);
+
+        assertThat(result.exit()).as(result.output()).isZero();
+        for (String file : List.of("verdict.json", "report.html")) {
+            assertThat(run().resolve(file))
+                    .content(StandardCharsets.UTF_8)
+                    .containsIgnoringCase("not available: disk faults")
+                    .contains("modprobe fuse", "syncs not seen");
+        }
+        assertThat(new ObjectMapper()
+                        .readTree(run().resolve("verdict.json").toFile())
+                        .findPath("unavailableFaults")
+                        .toString())
+                .contains("power");
     }
 
     @ParameterizedTest
@@ -192,13 +215,17 @@ class ComposeIT {
         assertThat(run.exit()).isEqualTo(exit);
     }
 
-    private ForkedJvm.Result etcd(Engine engine, String... options) throws Exception {
+    private ForkedJvm.Result etcd(Engine engine, Path file, String... options) throws Exception {
+        return ForkedJvm.Result.of(command(engine, file, options));
+    }
+
+    private ProcessBuilder command(Engine engine, Path file, String... options) throws IOException {
         String image = StandInImages.of("etcd");
         ProcessBuilder schism = ForkedJvm.processBuilder(
                 Map.of("ETCD_IMAGE", image),
                 "test",
                 "--system=etcd",
-                EXAMPLES + "etcd.yaml",
+                "--compose=" + file,
                 "--rate=100",
                 "--seed=1",
                 "--runs=" + directory);
@@ -209,12 +236,20 @@ class ComposeIT {
             String helper = new LocalImages(DockerEngine.connect().client(), line -> {}).sidecar();
             schism.command().addAll(0, List.of("src/test/engine/isolated-engine.sh", image + " " + helper));
             schism.command().add("--helper-image=" + helper);
+        } else if (System.getProperty("user.name").equals("root")) {
+            schism.command().addAll(0, List.of("src/test/engine/ordinary-user.sh", directory.toString()));
         }
-        return ForkedJvm.Result.of(schism);
+        return schism;
     }
 
     private String plan(String... faults) throws IOException {
         return "--plan=" + Files.writeString(directory.resolve("plan.jsonl"), String.join("", faults));
+    }
+
+    /** Makes a fault wait for a message or a file operation of n1, which the agent holds until the fault has landed. */
+    private static String on(String event, String fault) {
+        return fault.replace(
+                "\"seed\"", "\"on\":{\"event\":\"" + event + "\",\"node\":\"n1\",\"within\":\"5s\"},\"seed\"");
     }
 
     private static String fault(int atSeconds, int holdSeconds, String fault, String variant) {

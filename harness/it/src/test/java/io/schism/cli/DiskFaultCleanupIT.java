@@ -86,10 +86,13 @@ final class DiskFaultCleanupIT {
         run.destroyForcibly().waitFor();
 
         Await.until(
-                "the disks are unmounted and no process of the run is left",
+                "only containers still mount a disk, and no process of the run is left",
                 CLEANUP_TIMEOUT,
-                () -> mounts().isEmpty() && processes().isEmpty() ? Optional.of(true) : Optional.empty());
-        assertCleanRemovesLeftovers();
+                () -> mounts().stream().allMatch(mount -> mount.endsWith("-disk/_data"))
+                                && processes().isEmpty()
+                        ? Optional.of(true)
+                        : Optional.empty());
+        assertCleanRemovesLeftovers(environment);
     }
 
     /** I/O on a mount whose FUSE process has died must fail rather than hang. */
@@ -106,7 +109,7 @@ final class DiskFaultCleanupIT {
 
     private void assertCleansUpWhenFuseProcessDies(String environment) throws Exception {
         Process run = startAndAwaitFaults(environment, "etcd");
-        List<ProcessHandle> servers = run.children()
+        List<ProcessHandle> servers = (environment.equals("docker") ? agentProcesses() : run.children())
                 .filter(child -> child.info()
                         .commandLine()
                         .filter(line -> line.contains("DiskServer"))
@@ -122,17 +125,18 @@ final class DiskFaultCleanupIT {
                 CLEANUP_TIMEOUT,
                 () -> processes().isEmpty() ? Optional.of(true) : Optional.empty());
         assertThat(mounts()).isNotEmpty();
-        assertCleanRemovesLeftovers();
+        assertCleanRemovesLeftovers(environment);
     }
 
-    private void assertCleanRemovesLeftovers() throws IOException {
+    private void assertCleanRemovesLeftovers(String environment) throws IOException {
         Path run = directory();
         String name = run.getFileName().toString().toLowerCase(Locale.ROOT);
 
         CommandRun clean = CommandRun.of("clean", "--run", name, "--runs", runs.toString());
 
         assertThat(clean.exit()).as(clean.err()).isZero();
-        assertThat(clean.out()).contains("removed " + run.resolve("data"));
+        assertThat(clean.out())
+                .contains(environment.equals("docker") ? "removed volume" : "removed " + run.resolve("data"));
         assertThat(leftovers()).isEmpty();
         assertThat(run.resolve("history.jsonl")).isNotEmptyFile();
         CommandRun check = CommandRun.of("check", run.toString());
@@ -183,8 +187,7 @@ final class DiskFaultCleanupIT {
             }
         }
         if (DockerEngine.unsupportedReason().isEmpty()) {
-            String label =
-                    "io.schism.run=" + directory().getFileName().toString().toLowerCase(Locale.ROOT);
+            String label = "io.schism.run=" + name();
             DockerEngine.connect()
                     .client()
                     .listContainersCmd()
@@ -196,9 +199,23 @@ final class DiskFaultCleanupIT {
         return leftovers;
     }
 
+    private String name() {
+        return directory().getFileName().toString().toLowerCase(Locale.ROOT);
+    }
+
+    private Stream<ProcessHandle> agentProcesses() {
+        String[][] rows = DockerEngine.connect()
+                .client()
+                .topContainerCmd("schism-" + name() + "-1-agent")
+                .withPsArgs("-o pid")
+                .exec()
+                .getProcesses();
+        return Stream.of(rows).flatMap(row -> ProcessHandle.of(Long.parseLong(row[0])).stream());
+    }
+
     private List<String> mounts() {
         return FuseMounts.all().stream()
-                .filter(mount -> mount.startsWith(runs))
+                .filter(mount -> mount.startsWith(runs) || mount.toString().contains(name()))
                 .map(Path::toString)
                 .toList();
     }

@@ -10,6 +10,7 @@ import io.schism.docker.internal.RequiresDocker;
 import io.schism.linux.Requires;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -94,6 +95,8 @@ class DockerRunIT {
         assertThat(clean.exit()).as(clean.err()).isZero();
         assertThat(clean.out()).contains("removed container /schism-" + name + "-n1");
         assertThat(leftovers(name)).isEmpty();
+        assertThat(Path.of("/proc/mounts")).content(StandardCharsets.UTF_8).doesNotContain(name);
+        assertThat(directory().resolve("nodes/n1/container.log")).isNotEmptyFile();
         CommandRun check = CommandRun.of("check", directory().toString());
         // The final replica states were never collected, so the verdict may be unknown. The history is still checked.
         assertThat(check.exit()).as(check.out() + check.err()).isIn(ExitCode.VALID.number(), ExitCode.UNKNOWN.number());

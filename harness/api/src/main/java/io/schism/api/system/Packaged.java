@@ -5,8 +5,9 @@ import io.schism.api.environment.NodeConfig;
 import java.util.Optional;
 
 /**
- * A {@link Database} whose nodes can run in containers and on SSH hosts. Schism builds a root file system from local
- * files, so it needs no registry and installs nothing on the hosts.
+ * A {@link Database} whose nodes can run in containers and on SSH hosts. Containers prefer published images.
+ * Otherwise Schism builds a root file system from local files, so on Linux it needs no registry and installs nothing on
+ * the hosts.
  *
  * <pre>{@code
  * public Packaging packaging() {

@@ -8,7 +8,6 @@ import io.schism.nemesis.control.ClockControl.Skew;
 import io.schism.nemesis.control.Node;
 import io.schism.nemesis.control.ProcessControl.State;
 import java.time.Duration;
-import java.util.Optional;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -24,7 +23,7 @@ class RemoteEngineIT {
             "elsewhere-" + ProcessHandle.current().pid(),
             1,
             (engine, options) -> DockerEnvironment.create(
-                    engine, options, Optional.of("the engine is remote"), HostProcesses.invisible()));
+                    engine, options, Instrumentation.Wanted.NOTHING, HostProcesses.invisible()));
 
     private DockerEnvironment cluster;
 

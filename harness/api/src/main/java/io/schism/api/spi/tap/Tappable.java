@@ -11,6 +11,7 @@ import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.regex.Pattern;
 
@@ -57,7 +58,7 @@ public interface Tappable {
         /**
          * Opens a port through which the other nodes reach a node, and returns it.
          *
-         * @param host the address of this machine on the nodes' network
+         * @param host the address on which to listen
          * @param senders returns the node that has an address; connections from any other are reset
          */
         InetSocketAddress openPeerPort(
@@ -77,6 +78,9 @@ public interface Tappable {
     interface Journal {
         /** Stays empty. */
         Journal NONE = new Journal() {};
+
+        /** Waits for the operations and the traffic that were observed elsewhere, and are still on their way here. */
+        default void catchUp() {}
 
         /** Returns the position after all that has been recorded. Cheap and thread-safe. */
         default long position() {
@@ -112,6 +116,12 @@ public interface Tappable {
 
         /** Reports a change before the node can act on it. */
         default void changed(Node node, NodeChange change) {}
+
+        /**
+         * Passes the value of {@link Flow#intercepts} to a proxy in another process, now and whenever it may have changed.
+         * The change waits for the listener.
+         */
+        default void watchInterception(Consumer<Boolean> listener) {}
 
         /** Reports a connection attempt, and returns the observer of what the client sends. */
         default Flow connecting(Node client, Node server) {

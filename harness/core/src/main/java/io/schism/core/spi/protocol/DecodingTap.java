@@ -92,11 +92,17 @@ final class DecodingTap implements Tappable.Tap {
     void report(Supplier<List<Configured>> query) {
         long before = changes.get();
         List<Configured> reports = query.get();
+        journal.catchUp(); // the reports must follow their causes
         add(0, time -> {
             if (changes.get() == before) {
                 reports.forEach(events);
             }
         });
+    }
+
+    @Override
+    public void watchInterception(Consumer<Boolean> listener) {
+        gate.watch(listener);
     }
 
     @Override

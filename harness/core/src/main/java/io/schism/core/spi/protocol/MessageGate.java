@@ -11,6 +11,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
 
 /** Passes each decoded message through the interceptors of the nemesis, and tracks those that are held. Thread-safe. */
 public final class MessageGate implements MessageControl {
@@ -20,6 +21,7 @@ public final class MessageGate implements MessageControl {
 
     private final NavigableMap<Long, Interceptor> interceptors = new ConcurrentSkipListMap<>();
     private final Map<Long, Hold> holds = new ConcurrentSkipListMap<>();
+    private Consumer<Boolean> watcher = intercepting -> {};
 
     /**
      * A message that an interceptor holds.
@@ -52,12 +54,24 @@ public final class MessageGate implements MessageControl {
 
     private Interception register(long id, Interceptor interceptor) {
         interceptors.put(id, interceptor);
+        notifyWatcher();
         return () -> {
             interceptors.remove(id);
             holds.values().stream()
                     .filter(hold -> hold.interceptor() == id)
                     .forEach(hold -> hold.fate().complete(Fate.DELIVER));
+            notifyWatcher();
         };
+    }
+
+    /** Tells the listener whether there are interceptors, now and whenever one is added or removed. */
+    synchronized void watch(Consumer<Boolean> listener) {
+        watcher = listener;
+        notifyWatcher();
+    }
+
+    private synchronized void notifyWatcher() {
+        watcher.accept(hasInterceptors());
     }
 
     /** Returns the messages that are held, oldest first. */

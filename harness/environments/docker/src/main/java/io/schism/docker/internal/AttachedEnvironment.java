@@ -11,10 +11,8 @@ import io.schism.api.environment.NodeConfig;
 import io.schism.api.environment.provider.EnvironmentRequest;
 import io.schism.api.system.NodeRequirements;
 import io.schism.docker.internal.sidecar.Sidecar;
-import io.schism.linux.spi.disk.NodeDisks;
 import io.schism.nemesis.FaultException;
 import io.schism.nemesis.Polling;
-import io.schism.nemesis.control.DiskControl;
 import io.schism.nemesis.control.NetworkControl;
 import io.schism.nemesis.control.Node;
 import io.schism.nemesis.control.ProcessExit;
@@ -24,7 +22,6 @@ import java.nio.file.Files;
 import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -34,6 +31,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 
@@ -78,7 +76,8 @@ public final class AttachedEnvironment extends ContainerEnvironment {
             Setup setup,
             EnvironmentRequest request,
             UserContainers containers,
-            Map<Node, NodeDefinition> definitions) {
+            Map<Node, NodeDefinition> definitions,
+            Map<Node, String> data) {
         super(engine, setup, HostProcesses.ofThisMachine());
         this.definitions = definitions;
         this.run = setup.run();
@@ -87,6 +86,10 @@ public final class AttachedEnvironment extends ContainerEnvironment {
         this.containers = containers;
         this.links =
                 new ReappliedNetwork(network, node -> !sidecar(node).addresses().isEmpty(), down::contains);
+        instrumentation
+                .disks()
+                .ifPresent(disks -> data.forEach((node, target) ->
+                        volumes.put(node, new UserContainers.DiskVolume(disks.volume(node), target))));
         // Until a container runs, the clients' sidecar stands in for its own, to find out what the kernel supports.
         Stream.concat(setup.nodes().stream(), containers.services().stream())
                 .forEach(node -> sidecars.put(node, clients.withAddresses(List.of())));
@@ -104,9 +107,7 @@ public final class AttachedEnvironment extends ContainerEnvironment {
         Map<Node, NodeDefinition> definitions = containers.definitions();
         Map<Node, String> data = new HashMap<>();
         definitions.forEach((node, definition) -> definition.data(system).ifPresent(path -> data.put(node, path)));
-        if (request.disks()
-                && data.size() < definitions.size()
-                && engine.limits().mounts().isEmpty()) {
+        if (request.disks() && data.size() < definitions.size()) {
             containers.findData(run).forEach(data::putIfAbsent);
         }
         Setup setup = new Setup(
@@ -116,19 +117,12 @@ public final class AttachedEnvironment extends ContainerEnvironment {
                 request.directory().resolve("nodes"),
                 system.monotonicClockUnsupportedReason(),
                 true,
-                proxyUnwanted(request).or(() -> proxyUnsupportedReason(containers, definitions, system)));
-        AttachedEnvironment environment = createOrCleanUp(
-                engine, run, () -> new AttachedEnvironment(engine, setup, request, containers, definitions));
-        try {
-            if (request.disks() || environment.proxy.isPresent()) {
-                environment.mountDisks(engine, data);
-            }
-            environment.describeLosses();
-            return environment;
-        } catch (RuntimeException e) {
-            environment.close();
-            throw e;
-        }
+                Instrumentation.Wanted.by(
+                        request,
+                        proxyUnsupportedReason(containers, definitions, system),
+                        disksUnsupportedReason(containers, definitions, data)));
+        return createOrCleanUp(
+                engine, run, () -> new AttachedEnvironment(engine, setup, request, containers, definitions, data));
     }
 
     private static Optional<String> proxyUnsupportedReason(
@@ -143,32 +137,21 @@ public final class AttachedEnvironment extends ContainerEnvironment {
         return containers.holdersUnsupportedReason();
     }
 
-    private void mountDisks(DockerEngine engine, Map<Node, String> data) {
-        NodeDisks disks = (definitions.isEmpty()
-                        ? Optional.of(RUNNING)
-                        : engine.limits()
-                                .mounts()
-                                .or(() -> DiskVolumes.unsupportedReason(containers, definitions, data)))
-                .map(NodeDisks::unsupported)
-                .orElseGet(() -> engine.disks(request, helperImage, true));
-        useDisks(disks);
-        data.forEach((node, target) -> disks.data(node)
-                .ifPresent(disk -> volumes.put(
-                        node, new UserContainers.DiskVolume(DiskVolumes.create(client, run, node, disk), target))));
-    }
-
-    /** Says in one line what the run has asked for, but cannot have with these containers. */
-    private void describeLosses() {
-        Optional<String> noDisks = disks().flatMap(DiskControl::lossUnsupportedReason);
-        Optional<String> noProxy = tapUnsupportedReason().filter(reason -> request.proxied());
-        List<String> lost = new ArrayList<>();
-        noProxy.ifPresent(reason -> lost.add("Raft rules, message faults, lag"));
-        noProxy.or(() -> noDisks).ifPresent(reason -> {
-            if (volumes.isEmpty()) {
-                lost.add("disk faults, power failures, observed syncs");
+    private static Optional<String> disksUnsupportedReason(
+            UserContainers containers, Map<Node, NodeDefinition> definitions, Map<Node, String> data) {
+        if (definitions.isEmpty()) {
+            return Optional.of(RUNNING);
+        }
+        for (Node node : new TreeSet<>(definitions.keySet())) {
+            String directory = data.get(node);
+            Optional<String> reason = directory == null
+                    ? Optional.of("the data directory of " + node + " is not known; name it " + containers.dataHint())
+                    : containers.diskUnsupportedReason(node, directory);
+            if (reason.isPresent()) {
+                return reason;
             }
-            request.progress().accept("not available: " + String.join(", ", lost) + " (" + reason + ")");
-        });
+        }
+        return Optional.empty();
     }
 
     @Override
@@ -268,8 +251,8 @@ public final class AttachedEnvironment extends ContainerEnvironment {
             });
             held.addAll(holders.keySet());
             NodeRequirements system = NodeRequirements.of(request.database());
-            proxy.ifPresent(peers -> definitions.forEach((node, definition) -> peers.add(
-                    sidecar(node),
+            proxy.ifPresent(peers -> definitions.forEach((node, definition) -> addToProxy(
+                    node,
                     containers.clientPort(node).orElseThrow(),
                     definition.peerPort(system).orElseThrow())));
             redirectPeers();
@@ -332,7 +315,7 @@ public final class AttachedEnvironment extends ContainerEnvironment {
             return !suspendedPolicies.containsKey(sidecar.container());
         }
         if (proxy.isEmpty()) {
-            joinNetworks(addresses.keySet());
+            helpers.join(clients.sidecarId(), addresses.keySet());
         }
         OptionalInt port = containers.clientPort(node);
         return port.isEmpty()
@@ -341,16 +324,6 @@ public final class AttachedEnvironment extends ContainerEnvironment {
                         .run("timeout 1 bash -c ': </dev/tcp/"
                                 + addresses.values().iterator().next() + "/" + port.getAsInt() + "' || echo closed")
                         .isEmpty();
-    }
-
-    private void joinNetworks(Set<String> networks) {
-        Set<String> joined = helpers.addresses(clients.sidecarId()).keySet();
-        networks.stream()
-                .filter(id -> !joined.contains(id))
-                .forEach(id -> client.connectToNetworkCmd()
-                        .withNetworkId(id)
-                        .withContainerId(clients.sidecarId())
-                        .exec());
     }
 
     private List<String> addresses(String container) {
@@ -478,16 +451,13 @@ public final class AttachedEnvironment extends ContainerEnvironment {
     }
 
     private void reportIfUnused(Node node, UserContainers.DiskVolume disk) {
-        String[] files = request.directory()
-                .resolve("data")
-                .resolve(node.name())
-                .toFile()
-                .list();
-        if (files != null && files.length == 0 && !sidecar(node).container().isEmpty()) {
-            request.progress()
-                    .accept(node + " stored nothing in " + disk.target()
-                            + ", so no disk fault reached its data; name its" + " data directory "
-                            + containers.dataHint());
+        if (!sidecar(node).container().isEmpty()) {
+            String warning = node + " stored nothing in " + disk.target()
+                    + ", so no disk fault reached its data; name its data directory " + containers.dataHint();
+            instrumentation
+                    .disks()
+                    .orElseThrow()
+                    .ifEmpty(node, () -> request.progress().accept(warning));
         }
     }
 

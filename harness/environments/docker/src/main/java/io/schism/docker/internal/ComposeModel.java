@@ -169,8 +169,7 @@ final class ComposeModel {
                         words(service.path("entrypoint")),
                         words(service.path("command")),
                         variables,
-                        service.path("working_dir").textValue(),
-                        service.path("user").textValue()),
+                        service.path("working_dir").textValue()),
                 Optional.ofNullable(root.at("/x-schism/data").textValue()),
                 peerPort.isMissingNode() ? OptionalInt.empty() : OptionalInt.of(peerPort.asInt()));
     }

@@ -4,13 +4,12 @@ import com.github.dockerjava.api.DockerClient;
 import io.schism.api.environment.Environment;
 import io.schism.api.environment.EnvironmentException;
 import io.schism.api.environment.InternalFailure;
-import io.schism.api.environment.provider.EnvironmentRequest;
+import io.schism.api.event.RunExtension;
 import io.schism.api.spi.tap.Tappable;
 import io.schism.docker.internal.image.LocalImages;
 import io.schism.docker.internal.sidecar.PortForwarder;
 import io.schism.docker.internal.sidecar.Sidecar;
 import io.schism.linux.spi.clock.VdsoClocks;
-import io.schism.linux.spi.disk.NodeDisks;
 import io.schism.linux.spi.limits.CpuLimits;
 import io.schism.linux.spi.network.ContainerNetwork;
 import io.schism.nemesis.FaultException;
@@ -26,7 +25,9 @@ import io.schism.nemesis.control.ProcessControl;
 import io.schism.nemesis.spi.thread.DaemonThread;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
@@ -49,11 +50,11 @@ import java.util.stream.Stream;
 /**
  * Injects faults into containers of any origin and connects clients to them. Needs only the Docker API: a
  * sidecar in each node's network namespace filters packets, a tracer in its PID namespace skews clocks, and one more
- * sidecar carries the clients' connections. With an engine on this machine, the nodes can also use the local
- * environment's {@linkplain PeerProxy proxy} and disks. Every resource carries the run's label, which {@link #close} and
+ * sidecar carries the clients' connections. An {@linkplain AgentContainer agent} runs the
+ * {@linkplain PeerProxy proxy} and the disks. Every resource carries the run's label, which {@link #close} and
  * {@code ./schism clean} use to remove it.
  */
-abstract class ContainerEnvironment implements Environment, Tappable, ContainerProcesses.Owner {
+abstract class ContainerEnvironment implements Environment, Tappable, RunExtension, ContainerProcesses.Owner {
     final DockerClient client;
     final Helpers helpers;
     final Map<Node, Sidecar> sidecars = new ConcurrentHashMap<>();
@@ -68,11 +69,12 @@ abstract class ContainerEnvironment implements Environment, Tappable, ContainerP
     /** Carries the traffic of peers and clients. Without it, clients use the {@link #tunnel}. */
     final Optional<PeerProxy> proxy;
 
-    private final Optional<String> noProxy;
+    final Instrumentation instrumentation;
+
+    /** Reaches the nodes, unless the proxy of the clients has a route to them. */
     private final Optional<PortForwarder> tunnel;
+
     private final Map<Node, LogFollower> logs = new ConcurrentHashMap<>();
-    private volatile Optional<NodeDisks> disks = Optional.empty();
-    private volatile Tap tap = Tap.NONE;
     private final Setup setup;
     private final List<Node> nodes;
     private final DockerCleanup cleanup;
@@ -92,7 +94,6 @@ abstract class ContainerEnvironment implements Environment, Tappable, ContainerP
      * What all container environments need; see {@link DockerOptions}.
      *
      * @param foreign whether the user defined the containers, so that their processes and network devices are unknown
-     * @param noProxy why the proxy is not to be used, or empty to try it
      */
     record Setup(
             String run,
@@ -101,7 +102,7 @@ abstract class ContainerEnvironment implements Environment, Tappable, ContainerP
             Path logs,
             Optional<String> monotonicUnsupportedReason,
             boolean foreign,
-            Optional<String> noProxy) {}
+            Instrumentation.Wanted wanted) {}
 
     ContainerEnvironment(DockerEngine engine, Setup setup, HostProcesses host) {
         this.client = engine.client();
@@ -111,11 +112,16 @@ abstract class ContainerEnvironment implements Environment, Tappable, ContainerP
         this.cleanup = new DockerCleanup(engine);
         this.helpers = new Helpers(client, setup.run(), setup.sidecarImage());
         this.clients = helpers.sidecar(Node.CLIENTS, () -> {});
-        this.noProxy = setup.noProxy().or(() -> PeerProxy.unsupportedReason(clients));
-        this.proxy =
-                PeerProxy.lender().filter(any -> noProxy.isEmpty()).map(lender -> new PeerProxy(lender, this::packets));
-        this.tunnel =
-                noProxy.map(any -> new PortForwarder(clients, LocalImages.tunnel(), () -> onSidecarExit(Node.CLIENTS)));
+        this.instrumentation = new Instrumentation(
+                setup.wanted(), nodes, helpers, clients, this::logAgentError, () -> onHelperExit("Schism's agent"));
+        this.proxy = instrumentation
+                .agent()
+                .filter(any -> instrumentation.noProxy().isEmpty())
+                .map(agent -> new PeerProxy(agent, helpers, clients, this::packets));
+        this.tunnel = proxy.isPresent() && helpers.isRoutable(clients)
+                ? Optional.empty()
+                : Optional.of(new PortForwarder(clients, LocalImages.tunnel(), () -> onSidecarExit(Node.CLIENTS)));
+        instrumentation.missing().forEach(setup.wanted().progress());
         Optional<String> noCgroups = engine.limits().control();
         Freezer freezer = new Freezer(client);
         // A signal from the host would stop only PID 1, which need not be the server of a foreign container.
@@ -154,56 +160,45 @@ abstract class ContainerEnvironment implements Environment, Tappable, ContainerP
         }
     }
 
-    /** Returns why a run does not want the proxy, or empty if it does. */
-    static Optional<String> proxyUnwanted(EnvironmentRequest request) {
-        return request.proxied()
-                ? Optional.empty()
-                : Optional.of("peer traffic bypasses the proxy if packets are lost, duplicated, reordered or corrupted,"
-                        + " or if memory is limited; omit those faults");
-    }
-
-    /** Gives the nodes disks, which are discarded with this environment. Call this before they start. */
-    void useDisks(NodeDisks mounted) {
-        disks = Optional.of(mounted);
-    }
-
-    Optional<NodeDisks> nodeDisks() {
-        return disks;
+    /** Puts what the run lacks into its verdict and report. */
+    @Override
+    public void attach(Run run) {
+        instrumentation.missing().forEach(run.events()::note);
     }
 
     @Override
     public Optional<DiskControl> disks() {
-        return disks.map(all -> all);
+        return instrumentation.diskControl();
     }
 
     @Override
     public Optional<InternalFailure> internalFailure() {
-        return Stream.of(proxy.flatMap(peers -> peers.relay().defect()), disks.flatMap(NodeDisks::internalFailure))
+        return Stream.of(
+                        proxy.flatMap(peers -> peers.relay().defect()),
+                        instrumentation.agent().flatMap(AgentContainer::internalFailure))
                 .flatMap(Optional::stream)
                 .min(Comparator.comparingLong(InternalFailure::nanoTime));
     }
 
     @Override
     public Optional<String> tapUnsupportedReason() {
-        return noProxy;
+        return instrumentation.noProxy();
     }
 
     @Override
     public void tap(Tap newTap) {
-        tap = newTap;
-        proxy.ifPresent(peers -> peers.relay().tap(newTap));
-        disks.ifPresent(all -> all.tap(newTap));
+        instrumentation.tap(newTap);
     }
 
     @Override
     public Journal journal(Pattern files) throws IOException {
-        return disks.isPresent() ? disks.get().journal(files) : Journal.NONE;
+        return instrumentation.agent().orElseThrow().journal(files);
     }
 
     /** Reports a change of a node that is not running to the tap. */
     void changed(Node node, NodeChange change) {
         if (!services().contains(node)) {
-            tap.changed(node, change);
+            instrumentation.changed(node, change);
         }
     }
 
@@ -223,6 +218,13 @@ abstract class ContainerEnvironment implements Environment, Tappable, ContainerP
     InetSocketAddress forwarded(Node node, int port) {
         return proxy.map(peers -> peers.clientAddress(node))
                 .orElseGet(() -> tunnel.orElseThrow().address(node, port));
+    }
+
+    /** Adds a node whose sidecar owns its addresses to the proxy, which the run must have. */
+    void addToProxy(Node node, int clientPort, int peerPort) {
+        InetSocketAddress target = tunnel.map(ports -> ports.address(node, clientPort))
+                .orElseGet(() -> new InetSocketAddress(sidecar(node).address(), clientPort));
+        proxy.orElseThrow().add(sidecar(node), target, peerPort);
     }
 
     /** Redirects the peer traffic of all nodes, after some were added to the proxy. */
@@ -277,6 +279,18 @@ abstract class ContainerEnvironment implements Environment, Tappable, ContainerP
 
     private LogFollower log(Node node) {
         return logs.computeIfAbsent(node, any -> new LogFollower(client, logFile(node)));
+    }
+
+    private void logAgentError(String text) {
+        try {
+            Files.writeString(
+                    Files.createDirectories(setup.logs()).resolve("disks.log"),
+                    text,
+                    StandardOpenOption.CREATE,
+                    StandardOpenOption.APPEND);
+        } catch (IOException e) {
+            // The failure itself is reported as an internal failure.
+        }
     }
 
     private Path logFile(Node node) {
@@ -344,8 +358,12 @@ abstract class ContainerEnvironment implements Environment, Tappable, ContainerP
 
     /** Ends the run after the exit of a sidecar, which only sleeps and never exits on its own. */
     void onSidecarExit(Node node) {
+        onHelperExit("the sidecar of " + node);
+    }
+
+    private void onHelperExit(String helper) {
         lost.complete(
-                "the sidecar of " + node
+                helper
                         + " exited during the run: the container engine was restarted or stopped, or the container was removed");
     }
 
@@ -373,6 +391,7 @@ abstract class ContainerEnvironment implements Environment, Tappable, ContainerP
     public void close() {
         lost.cancel(false);
         finishAll();
+        instrumentation.agent().ifPresent(AgentContainer::catchUp);
         tunnel.ifPresent(PortForwarder::close);
         // A shell's end removes its rules. With the proxy, a node that had survived could then talk unobserved.
         proxy.ifPresentOrElse(PeerProxy::close, this::closeShells);
@@ -384,7 +403,7 @@ abstract class ContainerEnvironment implements Environment, Tappable, ContainerP
             cleanup.removeOwn(setup.run());
         } finally {
             closeShells();
-            disks.ifPresent(NodeDisks::discard);
+            instrumentation.agent().ifPresent(AgentContainer::close);
         }
     }
 

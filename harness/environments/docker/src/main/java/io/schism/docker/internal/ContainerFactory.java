@@ -10,7 +10,6 @@ import com.github.dockerjava.api.model.Volume;
 import io.schism.api.environment.EnvironmentException;
 import io.schism.api.environment.LaunchSpec;
 import io.schism.docker.internal.sidecar.Sidecar;
-import io.schism.linux.spi.disk.NodeDisks;
 import io.schism.nemesis.FaultException;
 import io.schism.nemesis.control.Node;
 import java.io.IOException;
@@ -19,7 +18,6 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
-import java.util.function.Supplier;
 import org.testcontainers.containers.GenericContainer;
 import org.testcontainers.containers.wait.strategy.AbstractWaitStrategy;
 import org.testcontainers.images.builder.Transferable;
@@ -36,11 +34,11 @@ final class ContainerFactory {
 
     private final DockerClient client;
     private final DockerOptions options;
-    private final Supplier<Optional<NodeDisks>> disks;
+    private final Optional<AgentDisks> disks;
 
     private final OneShotContainers oneShots;
 
-    ContainerFactory(DockerClient client, DockerOptions options, Supplier<Optional<NodeDisks>> disks) {
+    ContainerFactory(DockerClient client, DockerOptions options, Optional<AgentDisks> disks) {
         this.client = client;
         this.options = options;
         this.disks = disks;
@@ -49,9 +47,9 @@ final class ContainerFactory {
 
     /** Returns the mount of a node's data directory, shared by the node's container and one-shot tool containers. */
     private Bind dataMount(Node node) {
-        String source =
-                disks.get().flatMap(all -> all.data(node)).map(Path::toString).orElseGet(() -> volume(node));
-        return new Bind(source, new Volume(DATA));
+        // To fill a disk from the image, the engine would read it, and block if it hangs.
+        return disks.map(all -> new Bind(all.volume(node), new Volume(DATA), /* noCopy= */ true))
+                .orElseGet(() -> new Bind(volume(node), new Volume(DATA)));
     }
 
     private String volume(Node node) {
@@ -105,7 +103,7 @@ final class ContainerFactory {
     String runOnce(Node node, String image, List<String> command, List<Path> files) {
         String output = oneShots.run(
                 node.name(), image, command, () -> HostConfig.newHostConfig().withBinds(dataMount(node)), files);
-        disks.get().ifPresent(all -> all.commit(node));
+        disks.ifPresent(all -> all.commit(node));
         return output;
     }
 

@@ -30,6 +30,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class DockerCleanup {
     static final String SIDECAR_SUFFIX = "-side";
+    static final String AGENT_SUFFIX = "-agent";
     static final String TRACER_SUFFIX = "-clock";
     static final String ATTACHED_SUFFIX = "-net";
 
@@ -174,14 +175,17 @@ public final class DockerCleanup {
     }
 
     /**
-     * Ranks containers by name, so that each is removed before the one whose namespace it joined: tracers, then nodes,
-     * then sidecars. Podman refuses to remove a container that another depends on.
+     * Ranks containers by name, so that each is removed before the one whose namespace it joined: tracers, nodes,
+     * the agent that serves their disks, and sidecars. Podman refuses to remove a container that another depends on.
      */
     static int removalRank(String name) {
         if (name.endsWith(TRACER_SUFFIX) || name.endsWith(ATTACHED_SUFFIX)) {
             return 0;
         }
-        return name.endsWith(SIDECAR_SUFFIX) ? 2 : 1;
+        if (name.endsWith(AGENT_SUFFIX)) {
+            return 2;
+        }
+        return name.endsWith(SIDECAR_SUFFIX) ? 3 : 1;
     }
 
     /** Returns the labels that identify the resources of a run. */

@@ -1,37 +1,23 @@
 package io.schism.docker.internal;
 
 import com.github.dockerjava.api.DockerClient;
-import com.github.dockerjava.api.command.PullImageResultCallback;
 import com.github.dockerjava.api.exception.BadRequestException;
-import com.github.dockerjava.api.exception.DockerClientException;
 import com.github.dockerjava.api.exception.DockerException;
 import com.github.dockerjava.api.exception.NotFoundException;
 import com.github.dockerjava.api.model.Capability;
 import com.github.dockerjava.api.model.HostConfig;
-import com.github.dockerjava.api.model.Mount;
-import com.github.dockerjava.api.model.MountType;
-import com.github.dockerjava.api.model.PullResponseItem;
 import io.schism.api.environment.EnvironmentException;
-import io.schism.api.environment.provider.EnvironmentRequest;
-import io.schism.api.spi.file.ScratchFiles;
-import io.schism.api.system.DataLayout;
+import io.schism.docker.internal.image.ImagePull;
 import io.schism.docker.internal.image.LocalImages;
-import io.schism.linux.spi.disk.NodeDisks;
 import io.schism.nemesis.FaultException;
 import java.io.IOException;
-import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.net.URI;
 import java.net.URISyntaxException;
-import java.net.UnknownHostException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -49,10 +35,8 @@ public final class DockerEngine {
     static final String RUN_LABEL = "io.schism.run";
 
     private static final String RYUK_DISABLED = "TESTCONTAINERS_RYUK_DISABLED";
-    private static final Duration PULL_TIMEOUT = Duration.ofMinutes(5);
+
     private static final int CONNECT_TIMEOUT_MILLIS = 3000;
-    private static final String NO_MOUNTS =
-            "the container engine does not see this machine's files; use a local engine or --env local";
 
     private final DockerClient client;
 
@@ -126,88 +110,7 @@ public final class DockerEngine {
     public EngineLimits limits() {
         var info = client.infoCmd().exec();
         Object driver = info.getRawValues().get("CgroupDriver");
-        return EngineLimits.of(
-                DockerClientFactory.instance().getTransportConfig().getDockerHost(),
-                Optional.ofNullable(info.getSecurityOptions()).orElse(List.of()),
-                driver == null ? "" : driver.toString());
-    }
-
-    /** Returns why nodes cannot use this machine's mounts, or empty if they can. Tries it with the given image. */
-    Optional<String> mountsUnsupportedReason(String image) {
-        return limits().mounts().or(() -> tryMount(image));
-    }
-
-    private Optional<String> tryMount(String image) {
-        try {
-            Path file = ScratchFiles.file("mount", "");
-            try {
-                return sees(file, image) ? Optional.empty() : Optional.of(NO_MOUNTS);
-            } finally {
-                Files.delete(file);
-            }
-        } catch (IOException e) {
-            return Optional.of(NO_MOUNTS);
-        }
-    }
-
-    private boolean sees(Path file, String image) {
-        // The engine checks the source when it creates the container.
-        Mount mount =
-                new Mount().withType(MountType.BIND).withSource(file.toString()).withTarget("/probe");
-        try {
-            OneShotContainers.removeIfExists(
-                    client,
-                    client.createContainerCmd(image)
-                            .withEntrypoint("sleep")
-                            .withLabels(DockerCleanup.labels("mount-probe"))
-                            .withHostConfig(HostConfig.newHostConfig().withMounts(List.of(mount)))
-                            .exec()
-                            .getId());
-            return true;
-        } catch (DockerException e) {
-            return false;
-        }
-    }
-
-    /**
-     * Mounts a disk for each node of a run, or returns disks that say why that is not possible.
-     *
-     * @param image any image that the engine has
-     * @param onlyMounted whether plain directories, which can only be corrupted, are of no use
-     */
-    NodeDisks disks(EnvironmentRequest request, String image, boolean onlyMounted) {
-        Optional<String> limit = limits().mounts();
-        if (limit.isPresent()) {
-            return NodeDisks.unsupported(limit.get());
-        }
-        NodeDisks disks = NodeDisks.create(request.nodes(), request.directory(), true);
-        Optional<String> problem = disks.lossUnsupportedReason()
-                .filter(reason -> onlyMounted)
-                .or(() -> disks.data(request.nodes().get(0))
-                        .filter(directory -> !seesContentOf(directory, image))
-                        .map(hidden -> NO_MOUNTS));
-        if (problem.isPresent()) {
-            disks.discard();
-            return NodeDisks.unsupported(problem.get());
-        }
-        request.nodes().forEach(disks::commit);
-        // Knowing the kinds of data files now rejects a fault that would corrupt another kind before the run.
-        disks.files(DataLayout.of(request.database()));
-        return disks;
-    }
-
-    /** An engine in another mount namespace may see a mount point, but not what is mounted on it. */
-    private boolean seesContentOf(Path directory, String image) {
-        try {
-            Path marker = Files.createFile(directory.resolve("schism-probe"));
-            try {
-                return sees(marker, image);
-            } finally {
-                Files.delete(marker);
-            }
-        } catch (IOException e) {
-            return false;
-        }
+        return EngineLimits.of(driver == null ? "" : driver.toString());
     }
 
     /** Returns the engine, API and kernel versions, to be stored with the run. */
@@ -223,7 +126,7 @@ public final class DockerEngine {
      * @throws EnvironmentException if the pull fails; Testcontainers on its own would retry for minutes
      */
     public void requireImage(String reference) {
-        pullIfMissing(reference, PULL_TIMEOUT).ifPresent(reason -> {
+        pullIfMissing(reference, ImagePull.TIMEOUT).ifPresent(reason -> {
             throw new EnvironmentException("image " + reference + " is not available locally and cannot be pulled ("
                     + reason + "); check its name, or pull it manually");
         });
@@ -235,7 +138,7 @@ public final class DockerEngine {
      * @param responseTimeout the timeout for the registry's first response
      */
     public Optional<String> pullIfMissing(String reference, Duration responseTimeout) {
-        return contains(reference) ? Optional.empty() : pull(reference, responseTimeout);
+        return contains(reference) ? Optional.empty() : ImagePull.pull(client, reference, responseTimeout);
     }
 
     /** Returns whether the engine has an image. */
@@ -248,45 +151,6 @@ public final class DockerEngine {
         } catch (BadRequestException e) {
             throw new EnvironmentException(
                     "image name (" + image + ") is malformed; use NAME:TAG with a lower-case name", e);
-        }
-    }
-
-    private Optional<String> pull(String reference, Duration responseTimeout) {
-        try (PullCallback pull = client.pullImageCmd(reference).exec(new PullCallback())) {
-            if (!pull.firstResponse.await(responseTimeout.toMillis(), TimeUnit.MILLISECONDS)) {
-                return Optional.of("the registry did not respond within " + responseTimeout.toSeconds() + " s");
-            }
-            return pull.awaitCompletion(PULL_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
-                    ? Optional.empty()
-                    : Optional.of("the pull timed out after " + PULL_TIMEOUT.toMinutes() + " min");
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new EnvironmentException("interrupted while pulling image " + reference, e);
-        } catch (DockerException | DockerClientException | IOException e) {
-            return Optional.of(String.valueOf(e.getMessage()).strip());
-        }
-    }
-
-    /** A pull callback that signals the registry's first response, including an error. */
-    private static final class PullCallback extends PullImageResultCallback {
-        private final CountDownLatch firstResponse = new CountDownLatch(1);
-
-        @Override
-        public void onNext(PullResponseItem item) {
-            super.onNext(item);
-            firstResponse.countDown();
-        }
-
-        @Override
-        public void onError(Throwable error) {
-            super.onError(error);
-            firstResponse.countDown();
-        }
-
-        @Override
-        public void onComplete() {
-            super.onComplete();
-            firstResponse.countDown();
         }
     }
 
@@ -352,28 +216,16 @@ public final class DockerEngine {
     /**
      * The limitations of an engine. Each component is a reason with a hint, or empty if the feature is supported.
      *
-     * @param mounts why nodes cannot use file systems mounted on this host
      * @param control why containers cannot be frozen or resource-limited
      */
-    public record EngineLimits(Optional<String> mounts, Optional<String> control) {
+    public record EngineLimits(Optional<String> control) {
         /**
-         * Derives the limitations from the engine's address and {@code docker info}.
+         * Derives the limitations from {@code docker info}.
          *
-         * @param host the engine's address
-         * @param security the engine's security options, such as {@code name=rootless}
          * @param cgroupDriver the engine's cgroup driver, or {@code none} if it cannot limit resources
          */
-        static EngineLimits of(URI host, List<String> security, String cgroupDriver) {
-            boolean remote = remote(host);
-            Optional<String> userNamespace = security.stream()
-                    .filter(option -> option.contains("rootless") || option.contains("userns"))
-                    .findFirst();
+        static EngineLimits of(String cgroupDriver) {
             return new EngineLimits(
-                    remote
-                            ? Optional.of("the container engine at " + host
-                                    + " runs on another machine and cannot see local mounts; use a local engine")
-                            : userNamespace.map(option -> "the container engine runs in a user namespace (" + option
-                                    + ") and cannot access this host's FUSE mounts; use an engine that runs as root"),
                     cgroupDriver.equals("none")
                             ? Optional.of(
                                     "the container engine has no cgroups (rootless on cgroup v1), so it cannot freeze"
@@ -403,18 +255,6 @@ public final class DockerEngine {
             } catch (IllegalArgumentException | URISyntaxException malformed) {
                 return Optional.of("DOCKER_HOST (" + address
                         + ") is not a valid address; use unix:///PATH or tcp://127.0.0.1:PORT");
-            }
-        }
-
-        private static boolean remote(URI host) {
-            String name = host.getHost();
-            if (name == null || "unix".equals(host.getScheme()) || "npipe".equals(host.getScheme())) {
-                return false; // a local socket or named pipe
-            }
-            try {
-                return !InetAddress.getByName(name).isLoopbackAddress();
-            } catch (UnknownHostException unknown) {
-                return true;
             }
         }
     }

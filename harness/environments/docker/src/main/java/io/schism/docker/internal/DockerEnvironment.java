@@ -5,7 +5,6 @@ import io.schism.api.environment.Launcher;
 import io.schism.api.environment.NodeConfig;
 import io.schism.api.environment.NodeUsage;
 import io.schism.api.environment.Provisioning;
-import io.schism.api.system.DataLayout;
 import io.schism.docker.internal.sidecar.Sidecar;
 import io.schism.nemesis.control.Control;
 import io.schism.nemesis.control.Node;
@@ -25,7 +24,7 @@ public final class DockerEnvironment extends ContainerEnvironment {
     private final ContainerProvisioning containers;
 
     private DockerEnvironment(
-            DockerEngine engine, DockerOptions options, Optional<String> noProxy, HostProcesses host) {
+            DockerEngine engine, DockerOptions options, Instrumentation.Wanted wanted, HostProcesses host) {
         super(
                 engine,
                 new Setup(
@@ -37,11 +36,11 @@ public final class DockerEnvironment extends ContainerEnvironment {
                         options.logs(),
                         options.monotonicUnsupportedReason(),
                         false,
-                        noProxy),
+                        wanted),
                 host);
 
         this.containers = new ContainerProvisioning(
-                this, options, new ContainerFactory(client, options, this::nodeDisks), sidecars, this::saveLog);
+                this, options, new ContainerFactory(client, options, instrumentation.disks()), sidecars, this::saveLog);
         forEachInParallel(nodes(), this::addSidecar);
         redirectPeers();
     }
@@ -49,8 +48,8 @@ public final class DockerEnvironment extends ContainerEnvironment {
     void addSidecar(Node node) {
         Sidecar sidecar = helpers.sidecar(node, () -> onSidecarExit(node));
         sidecars.put(node, sidecar);
-        nodeDisks().ifPresent(all -> all.add(node));
-        proxy.ifPresent(peers -> peers.add(sidecar, DockerOptions.CLIENT_PORT, DockerOptions.PEER_PORT));
+        instrumentation.disks().ifPresent(all -> all.volume(node));
+        proxy.ifPresent(peers -> addToProxy(node, DockerOptions.CLIENT_PORT, DockerOptions.PEER_PORT));
         route(node);
     }
 
@@ -60,20 +59,18 @@ public final class DockerEnvironment extends ContainerEnvironment {
      * @throws EnvironmentException if the setup fails; anything already created is removed
      */
     public static DockerEnvironment create(DockerEngine engine, DockerOptions options) {
-        return create(engine, options, Optional.of("the proxy was not requested"), HostProcesses.ofThisMachine());
+        return create(engine, options, Instrumentation.Wanted.NOTHING, HostProcesses.ofThisMachine());
     }
 
     /**
      * Creates an environment that accesses container processes through {@code host}. Tests use this to simulate a
      * remote engine, whose processes are not visible on this machine.
-     *
-     * @param noProxy why the proxy is not to be used, or empty to try it
      */
     static DockerEnvironment create(
-            DockerEngine engine, DockerOptions options, Optional<String> noProxy, HostProcesses host) {
+            DockerEngine engine, DockerOptions options, Instrumentation.Wanted wanted, HostProcesses host) {
         engine.requireImage(options.image());
         engine.requireImage(options.sidecarImage());
-        return createOrCleanUp(engine, options.run(), () -> new DockerEnvironment(engine, options, noProxy, host));
+        return createOrCleanUp(engine, options.run(), () -> new DockerEnvironment(engine, options, wanted, host));
     }
 
     @Override
@@ -102,7 +99,7 @@ public final class DockerEnvironment extends ContainerEnvironment {
 
     @Override
     public void start(Launcher launcher) {
-        nodeDisks().ifPresent(all -> all.files(DataLayout.of(launcher)));
+
         containers.launcher(launcher);
         forEachInParallel(nodes(), node -> {
             changed(node, NodeChange.STARTING);
@@ -136,10 +133,7 @@ public final class DockerEnvironment extends ContainerEnvironment {
     public NodeUsage usage(Node node) {
         // Reading a fault-injecting disk would hang during a disk fault.
         return processes.usage(
-                node,
-                nodeDisks().flatMap(all -> all.data(node)).isPresent()
-                        ? Optional.empty()
-                        : Optional.of(ContainerFactory.DATA));
+                node, instrumentation.disks().isPresent() ? Optional.empty() : Optional.of(ContainerFactory.DATA));
     }
 
     @Override

@@ -11,6 +11,7 @@ import io.schism.api.environment.provider.EnvironmentRequest.Compose;
 import io.schism.api.environment.provider.Placement;
 import io.schism.api.spi.image.ImageStore;
 import io.schism.api.spi.process.SearchPath;
+import io.schism.api.system.DataFiles;
 import io.schism.api.system.Database;
 import io.schism.api.system.NodeRequirements;
 import io.schism.api.system.Packaged;
@@ -18,7 +19,6 @@ import io.schism.docker.internal.DockerEngine.EngineLimits;
 import io.schism.docker.internal.image.LocalImages;
 import io.schism.docker.internal.sidecar.PortForwarder;
 import io.schism.docker.internal.sidecar.Sidecar;
-import io.schism.linux.spi.disk.NodeDisks;
 import io.schism.linux.spi.image.ImageSpec;
 import io.schism.linux.spi.machine.MachineShell;
 import io.schism.nemesis.FaultException;
@@ -67,33 +67,23 @@ public final class DockerProvider implements EnvironmentProvider, ContainerImage
         DockerOptions options = new DockerOptions(
                 DockerCleanup.name(request.directory().getFileName().toString()),
                 request.nodes().size(),
-                image.orElseGet(() -> images.buildIfMissing(ImageSpec.of(database, Optional.empty()))),
+                image.orElseGet(() -> images.node(database.name(), ImageSpec.packaging(database, Optional.empty()))),
                 engine.sidecarImage(request.containers().helperImage(), request.progress()),
                 ImageSpec::inImage,
                 request.directory().resolve("nodes"),
                 image.isPresent()
                         ? Optional.empty()
-                        : Optional.of(program -> images.buildIfMissing(ImageSpec.of(database, Optional.of(program)))),
+                        : Optional.of(program ->
+                                images.node(database.name(), ImageSpec.packaging(database, Optional.of(program)))),
                 NodeRequirements.of(database).monotonicClockUnsupportedReason());
-        Optional<String> noProxy = ContainerEnvironment.proxyUnwanted(request)
-                .or(() -> NodeRequirements.of(database).tcpPeerPorts() > 1
-                        ? Optional.of("the proxy of containers carries one peer port; use --env local")
-                        : Optional.empty());
-        DockerEnvironment environment =
-                DockerEnvironment.create(engine, options, noProxy, HostProcesses.ofThisMachine());
-        if (environment.proxy.isPresent() && !DiskVolumes.harnessIsRoot()) {
-            // The engine keeps this machine's file owners, and a node has no capability to write another user's files.
-            environment.useDisks(NodeDisks.unsupported(
-                    "only root can give disks to the nodes of --env docker; run Schism as root, or use --env local"));
-        } else if (request.disks() || environment.proxy.isPresent()) {
-            try {
-                environment.useDisks(engine.disks(request, options.sidecarImage(), !request.disks()));
-            } catch (RuntimeException e) {
-                environment.close();
-                throw e;
-            }
-        }
-        return environment;
+        Optional<String> noProxy = NodeRequirements.of(database).tcpPeerPorts() > 1
+                ? Optional.of("the proxy of containers carries one peer port; use --env local")
+                : Optional.empty();
+        return DockerEnvironment.create(
+                engine,
+                options,
+                Instrumentation.Wanted.by(request, noProxy, Optional.empty()),
+                HostProcesses.ofThisMachine());
     }
 
     /** Checks that the engine is usable, and lists the features that are unavailable with its configuration. */
@@ -108,10 +98,9 @@ public final class DockerProvider implements EnvironmentProvider, ContainerImage
             EngineLimits limits = engine.limits();
             List<DoctorCheck> checks = new ArrayList<>();
             String image = engine.sidecarImage(Optional.empty(), line -> {});
-            tryHelpers(engine, image);
+
             checks.add(new DoctorCheck(name(), true, engine.description()));
-            engine.mountsUnsupportedReason(image)
-                    .ifPresent(limit -> checks.add(new DoctorCheck("docker disks", false, limit)));
+            tryHelpers(engine, image).forEach(missing -> checks.add(new DoctorCheck("docker agent", false, missing)));
             limits.control().ifPresent(limit -> checks.add(new DoctorCheck("docker cgroups", false, limit)));
             return checks;
         } catch (EnvironmentException e) {
@@ -119,15 +108,22 @@ public final class DockerProvider implements EnvironmentProvider, ContainerImage
         }
     }
 
-    /** Does what every run does: starts a sidecar, opens the tunnel and reads the firewall. */
-    private static void tryHelpers(DockerEngine engine, String image) {
+    /** Starts a sidecar, the tunnel and the agent, as a run does. Returns what a run would lack. */
+    private static List<String> tryHelpers(DockerEngine engine, String image) {
         String run = "doctor-" + UUID.randomUUID();
         try {
-            Sidecar sidecar = new Helpers(engine.client(), run, image).sidecar(Node.CLIENTS, () -> {});
+            Helpers helpers = new Helpers(engine.client(), run, image);
+            Sidecar sidecar = helpers.sidecar(Node.CLIENTS, () -> {});
             try (MachineShell shell = sidecar.shell();
                     PortForwarder ports = new PortForwarder(sidecar, LocalImages.tunnel(), () -> {})) {
                 ports.awaitStart();
                 shell.run("nft list tables");
+                var all = new Instrumentation.Wanted(
+                        true, true, Optional.empty(), Optional.empty(), DataFiles.UNKNOWN, line -> {});
+                Instrumentation tried =
+                        new Instrumentation(all, List.of(new Node("n1")), helpers, sidecar, errors -> {}, () -> {});
+                tried.agent().ifPresent(AgentContainer::close);
+                return tried.missing();
             }
         } catch (DockerException | FaultException e) {
             throw new EnvironmentException("helper containers do not work: " + e.getMessage(), e);

@@ -2,22 +2,33 @@ package io.schism.docker.internal;
 
 import com.github.dockerjava.api.DockerClient;
 import com.github.dockerjava.api.command.CreateContainerCmd;
+import com.github.dockerjava.api.command.CreateVolumeResponse;
 import com.github.dockerjava.api.exception.DockerException;
+import com.github.dockerjava.api.model.Bind;
 import com.github.dockerjava.api.model.Capability;
 import com.github.dockerjava.api.model.HostConfig;
+import io.schism.docker.internal.image.AgentImage;
+import io.schism.docker.internal.image.LocalImages;
 import io.schism.docker.internal.sidecar.ExecSession;
 import io.schism.docker.internal.sidecar.Sidecar;
 import io.schism.linux.spi.machine.MachineShell;
 import io.schism.linux.spi.network.ContainerNetwork;
 import io.schism.nemesis.FaultException;
 import io.schism.nemesis.control.Node;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.NetworkInterface;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
 
 /** Starts the helper containers through which a run reaches other containers and injects faults. Thread-safe. */
 final class Helpers {
+    private static final int PROBE_TIMEOUT_MILLIS = 1000;
+
     private final DockerClient client;
     private final String run;
     private final String image;
@@ -86,6 +97,63 @@ final class Helpers {
                         .withSecurityOpts(List.of("no-new-privileges"))
                         .withCapDrop(Capability.ALL)
                         .withCapAdd(Capability.SYS_PTRACE, Capability.KILL, Capability.DAC_OVERRIDE)));
+    }
+
+    /** Starts the container of the agent, and returns its ID. */
+    String agent(AgentImage layer, HostConfig config, Consumer<String> progress) {
+        String agentImage = new LocalImages(client, progress).buildIfMissing(layer.on(image));
+        return start(create(attachments.incrementAndGet() + DockerCleanup.AGENT_SUFFIX, config)
+                .withImage(agentImage));
+    }
+
+    /** Creates a volume of the run, with the given options of the local driver. */
+    CreateVolumeResponse volume(String name, Map<String, String> options) {
+        try {
+            return client.createVolumeCmd()
+                    .withName("schism-" + run + "-" + name)
+                    .withLabels(DockerCleanup.labels(run))
+                    .withDriverOpts(options)
+                    .exec();
+        } catch (DockerException e) {
+            throw new FaultException(
+                    "cannot create volume " + name + ": "
+                            + String.valueOf(e.getMessage()).strip(),
+                    e);
+        }
+    }
+
+    /** Returns {@code /proc/mounts} of a container that has the given mount. */
+    String mountTable(Bind mount) {
+        return new OneShotContainers(client, run)
+                .run(
+                        "probe",
+                        image,
+                        List.of("cat", "/proc/mounts"),
+                        () -> HostConfig.newHostConfig()
+                                .withCapDrop(Capability.ALL)
+                                .withBinds(mount),
+                        List.of());
+    }
+
+    /** Connects a container to those of the networks, given by their IDs, that it is not on yet. */
+    void join(String container, Set<String> networks) {
+        Set<String> joined = addresses(container).keySet();
+        networks.stream()
+                .filter(id -> !joined.contains(id))
+                .forEach(id -> client.connectToNetworkCmd()
+                        .withNetworkId(id)
+                        .withContainerId(container)
+                        .exec());
+    }
+
+    /** Returns whether the engine's bridges are devices of this machine, and a sidecar on the run's network responds. */
+    boolean isRoutable(Sidecar sidecar) {
+        try {
+            return NetworkInterface.getByName("br-" + network.substring(0, 12)) != null
+                    && InetAddress.getByName(sidecar.address()).isReachable(PROBE_TIMEOUT_MILLIS);
+        } catch (IOException e) {
+            return false;
+        }
     }
 
     /** Opens a shell that runs {@code heal} when its input ends, which also happens if the harness is killed. */

@@ -17,12 +17,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * How a container of the user's will be started.
  *
- * @param user the user's name or ID, or an empty string for root
  * @param data the data directory, if the user has named it
  * @param peerPort the port for peers, if the user has named it
  */
-public record NodeDefinition(
-        LaunchSpec launch, String workingDirectory, String user, Optional<String> data, OptionalInt peerPort) {
+public record NodeDefinition(LaunchSpec launch, String workingDirectory, Optional<String> data, OptionalInt peerPort) {
     /**
      * What a container sets in place of its image. A null value leaves the image's.
      *
@@ -32,8 +30,7 @@ public record NodeDefinition(
             @Nullable List<String> entrypoint,
             @Nullable List<String> command,
             Map<String, String> variables,
-            @Nullable String workingDirectory,
-            @Nullable String user) {}
+            @Nullable String workingDirectory) {}
 
     /** Completes the settings of a container with those of its image, which the engine must have. */
     public static NodeDefinition of(
@@ -52,11 +49,7 @@ public record NodeDefinition(
         }
         variables.putAll(own.variables);
         return new NodeDefinition(
-                new LaunchSpec(command, variables),
-                either(own.workingDirectory, base.getWorkingDir()),
-                either(own.user, base.getUser()),
-                data,
-                peerPort);
+                new LaunchSpec(command, variables), either(own.workingDirectory, base.getWorkingDir()), data, peerPort);
     }
 
     private static List<String> listOf(String @Nullable [] values) {
@@ -80,9 +73,5 @@ public record NodeDefinition(
 
     OptionalInt peerPort(NodeRequirements system) {
         return peerPort.isPresent() ? peerPort : system.peerPort(launch);
-    }
-
-    boolean runsAsRoot() {
-        return user.matches("((0|root)(:.*)?)?");
     }
 }

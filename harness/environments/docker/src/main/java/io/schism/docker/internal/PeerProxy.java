@@ -10,17 +10,11 @@ import io.schism.nemesis.control.LinkImpairment;
 import io.schism.nemesis.control.NetworkControl;
 import io.schism.nemesis.control.Node;
 import io.schism.nemesis.control.ProbeResults;
-import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.net.Inet4Address;
-import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.net.InterfaceAddress;
-import java.net.NetworkInterface;
-import java.net.ServerSocket;
-import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.Collection;
-import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -32,14 +26,13 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
- * Sends the traffic of containers on this machine through the proxy of the local environment. In each node's network
- * namespace, a NAT rule redirects connections to the peer ports of the others, so no peer URL changes. The source
- * address identifies the sender. Thread-safe.
+ * Sends the traffic between containers through the agent's proxy. In each node's network namespace, a NAT rule redirects
+ * connections to the peer ports of the others, so no peer URL changes. The source address identifies the sender. Clients
+ * run on this machine, so their links have a proxy here, which can refuse connections while a node is down. Thread-safe.
  *
  * <p>Other protocols bypass the proxy, so partitions and resets are also applied to packets.
  */
 final class PeerProxy implements NetworkControl, AutoCloseable {
-    private static final int PROBE_TIMEOUT_MILLIS = 200;
     private static final String CHAINS = """
             add table ip schism_proxy
             add chain ip schism_proxy redirect_peers { type nat hook output priority -100; }
@@ -49,15 +42,22 @@ final class PeerProxy implements NetworkControl, AutoCloseable {
             """;
 
     private final Tappable.Relay relay;
+    private final AgentContainer agent;
+    private final Helpers helpers;
+    private final String agentNamespace;
     private final Supplier<NetworkControl> packets;
     private final Map<Node, Member> members = new ConcurrentHashMap<>();
 
-    /** A node, with the proxy's ports for it. */
-    private record Member(Sidecar sidecar, int peerPort, InetSocketAddress forPeers, InetSocketAddress forClients) {}
+    /** A node, with the proxy's ports for it, and the agent's address on its network. */
+    private record Member(
+            Sidecar sidecar, int peerPort, String agentAddress, int forPeers, InetSocketAddress forClients) {}
 
     /** Creates a proxy without nodes. {@code packets} impairs what bypasses it. */
-    PeerProxy(Tappable.Relay.Lender lender, Supplier<NetworkControl> packets) {
-        this.relay = lender.relay();
+    PeerProxy(AgentContainer agent, Helpers helpers, Sidecar clients, Supplier<NetworkControl> packets) {
+        this.relay = lender().orElseThrow().relay();
+        this.agent = agent;
+        this.helpers = helpers;
+        this.agentNamespace = clients.sidecarId();
         this.packets = packets;
     }
 
@@ -69,63 +69,54 @@ final class PeerProxy implements NetworkControl, AutoCloseable {
                 .findFirst();
     }
 
-    /** Returns why containers cannot use a proxy in this process, or empty if they can. Tries it from a sidecar. */
+    /** Returns why containers cannot use the proxy, or empty if they can. Tries it from a sidecar. */
     static Optional<String> unsupportedReason(Sidecar sidecar) {
         if (lender().isEmpty()) {
             return Optional.of("the proxy is not installed; add io.schism:schism-local");
         }
-        try (ServerSocket listener = new ServerSocket(0, 1, hostAddress(sidecar))) {
-            listener.setSoTimeout(PROBE_TIMEOUT_MILLIS);
+        try {
             sidecar.shell()
-                    .run("timeout 2 bash -c ': </dev/tcp/"
-                            + listener.getInetAddress().getHostAddress() + "/" + listener.getLocalPort()
-                            + "' && nft -f - <<'EOF'\n" + CHAINS + "EOF");
-            listener.accept().close();
+                    .run("nft --check -f - <<'EOF'\n" + CHAINS
+                            + "add rule ip schism_proxy choose_source ct status dnat masquerade\nEOF");
             return Optional.empty();
-        } catch (IOException | FaultException e) {
-            return Optional.of("containers cannot connect to Schism's proxy; use an engine on this machine that runs as"
-                    + " root, and let its bridges through the firewall");
+        } catch (FaultException e) {
+            return Optional.of(
+                    "the engine's kernel has no NAT for nftables; run modprobe -a nft_chain_nat nft_nat nft_masq nft_ct on its machine");
         }
     }
 
-    /** Returns the address of this machine on a container's network. */
-    private static InetAddress hostAddress(Sidecar sidecar) throws IOException {
-        int container = bits(InetAddress.getByName(sidecar.address()));
-        return NetworkInterface.networkInterfaces()
-                .flatMap(device -> device.getInterfaceAddresses().stream())
-                .filter(own -> own.getAddress() instanceof Inet4Address
-                        && Integer.numberOfLeadingZeros(bits(own.getAddress()) ^ container)
-                                >= own.getNetworkPrefixLength())
-                .max(Comparator.comparingInt(InterfaceAddress::getNetworkPrefixLength))
-                .map(InterfaceAddress::getAddress)
-                .orElseThrow(() -> new IOException("this machine is not on the network of " + sidecar.node()));
-    }
-
-    private static int bits(InetAddress address) {
-        return ByteBuffer.wrap(address.getAddress()).getInt();
-    }
-
-    /** Opens the ports for a node whose sidecar owns its addresses. Then {@link #redirect} every node. */
-    void add(Sidecar sidecar, int clientPort, int peerPort) {
+    /**
+     * Opens the ports for a node whose sidecar owns its addresses. Then {@link #redirect} every node.
+     *
+     * @param clientTarget where this machine reaches the node's client port
+     */
+    synchronized void add(Sidecar sidecar, InetSocketAddress clientTarget, int peerPort) {
         Node node = sidecar.node();
         try {
-            InetSocketAddress forPeers = relay.openPeerPort(
-                    node, hostAddress(sidecar), new InetSocketAddress(sidecar.address(), peerPort), this::nodeAt);
-            InetSocketAddress forClients =
-                    relay.openClientPort(node, new InetSocketAddress(sidecar.address(), clientPort));
-            members.put(node, new Member(sidecar, peerPort, forPeers, forClients));
-        } catch (IOException | UncheckedIOException e) {
+            int forPeers = agent.control.openPeerPort(node, sidecar.addresses(), peerPort);
+            members.put(
+                    node,
+                    new Member(
+                            sidecar,
+                            peerPort,
+                            joinNetworkOf(sidecar),
+                            forPeers,
+                            relay.openClientPort(node, clientTarget)));
+        } catch (FaultException | UncheckedIOException e) {
             throw new EnvironmentException(
                     "cannot open a proxy port for " + node + " (" + e.getMessage() + "); use --protocol off", e);
         }
     }
 
-    private Optional<Node> nodeAt(InetAddress address) {
-        return members.values().stream()
-                .map(Member::sidecar)
-                .filter(sidecar -> sidecar.addresses().contains(address.getHostAddress()))
-                .map(Sidecar::node)
-                .findFirst();
+    /** Connects the agent to the first network of a node, and returns its address there. */
+    private String joinNetworkOf(Sidecar sidecar) {
+        String network = helpers.addresses(sidecar.sidecarId()).entrySet().stream()
+                .filter(entry -> entry.getValue().equals(sidecar.address()))
+                .findFirst()
+                .orElseThrow()
+                .getKey();
+        helpers.join(agentNamespace, Set.of(network));
+        return Objects.requireNonNull(helpers.addresses(agentNamespace).get(network));
     }
 
     Set<Node> nodes() {
@@ -135,20 +126,15 @@ final class PeerProxy implements NetworkControl, AutoCloseable {
     /** Redirects a node's connections to all other nodes. The rules end with the sidecar's shell, like its faults. */
     void redirect(Node node) {
         StringBuilder rules = new StringBuilder(CHAINS);
+        String host = member(node).agentAddress;
         members.forEach((other, peer) -> {
             if (!other.equals(node)) {
-                String host = peer.forPeers.getAddress().getHostAddress();
                 rules.append("add rule ip schism_proxy redirect_peers ip daddr { %s } tcp dport %s dnat to %s:%s\n"
-                        .formatted(
-                                String.join(", ", peer.sidecar.addresses()),
-                                peer.peerPort,
-                                host,
-                                peer.forPeers.getPort()));
-                // The source address was chosen for the peer, which may be on another network than the proxy.
-                rules.append("add rule ip schism_proxy choose_source ip daddr %s ct status dnat masquerade\n"
-                        .formatted(host));
+                        .formatted(String.join(", ", peer.sidecar.addresses()), peer.peerPort, host, peer.forPeers));
             }
         });
+        // The source address was chosen for the peer, which may be on another network than the proxy.
+        rules.append("add rule ip schism_proxy choose_source ip daddr %s ct status dnat masquerade\n".formatted(host));
         member(node).sidecar.shell().run("nft -f - <<'EOF'\n" + rules + "EOF");
     }
 
@@ -160,6 +146,7 @@ final class PeerProxy implements NetworkControl, AutoCloseable {
         return Objects.requireNonNull(members.get(node), node + " has not been started");
     }
 
+    /** Returns the proxy of the clients' links. */
     Tappable.Relay relay() {
         return relay;
     }
@@ -180,11 +167,22 @@ final class PeerProxy implements NetworkControl, AutoCloseable {
         if (proxied.isEmpty()) {
             return packets.get().impair(impairment, links);
         }
-        ActiveLinkImpairment streams = relay.impair(impairment, proxied);
+        List<Link> ofClients = proxied.stream().filter(PeerProxy::isOfClients).toList();
+        List<Link> ofPeers = proxied.stream().filter(link -> !isOfClients(link)).toList();
+        List<ActiveLinkImpairment> parts = new ArrayList<>();
         try {
-            return direct.isEmpty() ? streams : new Both(streams, packets.get().impair(impairment, direct));
+            if (!ofPeers.isEmpty()) {
+                parts.add(agent.impaired(agent.control.impairLinks(impairment, ofPeers)));
+            }
+            if (!ofClients.isEmpty()) {
+                parts.add(relay.impair(impairment, ofClients));
+            }
+            if (!direct.isEmpty()) {
+                parts.add(packets.get().impair(impairment, direct));
+            }
+            return parts.stream().reduce(Both::new).orElseThrow();
         } catch (RuntimeException e) {
-            streams.close();
+            parts.forEach(part -> FaultException.rollBack(e, part::close));
             throw e;
         }
     }
@@ -207,7 +205,10 @@ final class PeerProxy implements NetworkControl, AutoCloseable {
 
     @Override
     public Map<Link, Long> bytesSent() {
-        return relay.bytesSent();
+        Map<Link, Long> bytes = new HashMap<>(relay.bytesSent());
+        agent.attempt(
+                () -> agent.control.bytesSent().forEach(sent -> bytes.merge(sent.link(), sent.bytes(), Long::sum)));
+        return bytes;
     }
 
     @Override
@@ -215,15 +216,17 @@ final class PeerProxy implements NetworkControl, AutoCloseable {
         relay.close();
     }
 
-    /** An impairment in the proxy and in the packet filter. Counts packets only if it has affected no stream. */
-    private record Both(ActiveLinkImpairment streams, ActiveLinkImpairment packets) implements ActiveLinkImpairment {
+    /** An impairment in two places. If their units differ, the second counts only if the first has affected nothing. */
+    private record Both(ActiveLinkImpairment first, ActiveLinkImpairment second) implements ActiveLinkImpairment {
         private ActiveLinkImpairment counted() {
-            return streams.affected() > 0 ? streams : packets;
+            return first.affected() > 0 ? first : second;
         }
 
         @Override
         public long affected() {
-            return counted().affected();
+            return first.unit().equals(second.unit())
+                    ? first.affected() + second.affected()
+                    : counted().affected();
         }
 
         @Override
@@ -238,8 +241,8 @@ final class PeerProxy implements NetworkControl, AutoCloseable {
 
         @Override
         public void close() {
-            try (streams) {
-                packets.close();
+            try (first) {
+                second.close();
             }
         }
     }

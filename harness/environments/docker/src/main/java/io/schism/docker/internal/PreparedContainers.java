@@ -53,8 +53,7 @@ public final class PreparedContainers {
                     null,
                     command == null || command.length == 0 ? null : List.of(command),
                     container.getEnvMap(),
-                    container.getWorkingDirectory(),
-                    null);
+                    container.getWorkingDirectory());
             definitions.put(
                     node,
                     NodeDefinition.of(

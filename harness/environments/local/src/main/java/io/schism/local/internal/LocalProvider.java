@@ -87,7 +87,7 @@ public final class LocalProvider implements EnvironmentProvider, ImpairmentProbe
         }
     }
 
-    /** Unmounts the disks of all runs on this machine, including those of containers. */
+    /** Unmounts the disks of all runs on this machine. */
     @Override
     public Optional<String> clean(Optional<String> run, List<String> hosts, Consumer<String> progress) {
         for (Path mount : NodeDisks.mounts()) {

@@ -174,7 +174,7 @@ public final class EtcdProvider
                 - `schism fetch jetcd` uses the mirrors, credentials and proxies of your Maven `settings.xml`.
                 - `schism fetch etcd` honors `https_proxy` (without authentication) and `no_proxy`. With `--mirror URL`, it reads
                   `URL/vVERSION/SHA256SUMS` and the archive beside it, and finds the latest release in the listing at `URL/`.
-                - With `--env docker`, Schism builds an image from the same binary, on demand or with `./schism doctor --images build`.
+                - With `--env docker`, Schism pulls the official image of the same release. For your own build, or without a registry, it builds an image from the binary, which needs Linux. `./schism doctor --images build` does either in advance.
                   `--image NAME` uses any image that contains etcd, and needs no local binary. Without a binary or an
                   image, Schism pulls the official `%s`.
 
@@ -367,7 +367,8 @@ public final class EtcdProvider
                 .map(etcd::resolveSibling)
                 .filter(Files::isExecutable)
                 .forEach(programs::add);
-        return Packaging.ofPrograms(EtcdVersion.of(etcd.toString()).text(), programs);
+        EtcdRelease release = EtcdRelease.of(etcd.toString());
+        return new Packaging.NativePrograms(release.version().text(), programs, release.officialImage());
     }
 
     @Override

@@ -15,20 +15,26 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Builds container images from locally installed programs. An image is built on first use and then cached; its tag
+ * Builds container images from published ones or local programs. An image is built on first use and then cached; its tag
  * changes with its content. Thread-safe.
  */
-public final class LocalImages implements ImageStore {
+public final class LocalImages implements ImageStore, NodeImages.Catalog {
     static final String REPOSITORY_PREFIX = ImageSpec.REPOSITORY_PREFIX;
 
+    private static final Duration REGISTRY_TIMEOUT = Duration.ofSeconds(20);
+
+    private final Map<Packaging, String> chosen = new ConcurrentHashMap<>();
     private final DockerClient client;
     private final Consumer<String> progress;
 
@@ -45,7 +51,28 @@ public final class LocalImages implements ImageStore {
 
     @Override
     public String node(String system, Packaging packaging) {
-        return buildIfMissing(ImageSpec.of(system, packaging));
+        // The nodes of one run must keep their image when they restart.
+        return chosen.computeIfAbsent(packaging, any -> {
+            String architecture = client.versionCmd().exec().getArch();
+            return new NodeImages(this, architecture, SidecarImage.matchesThisMachine(architecture), progress)
+                    .choose(system, packaging);
+        });
+    }
+
+    @Override
+    public Optional<String> architectureOf(String image) {
+        try {
+            return Optional.of(
+                    String.valueOf(client.inspectImageCmd(image).exec().getArch()));
+        } catch (NotFoundException e) {
+            return Optional.empty();
+        }
+    }
+
+    @Override
+    public Optional<String> pull(String image) {
+        progress.accept("pulling image " + image);
+        return ImagePull.pull(client, image, REGISTRY_TIMEOUT);
     }
 
     @Override
@@ -109,7 +136,7 @@ public final class LocalImages implements ImageStore {
         return removed;
     }
 
-    /** Builds the image unless the engine already has it, and returns its reference. */
+    @Override
     public synchronized String buildIfMissing(ImageSpec spec) {
         try {
             client.inspectImageCmd(spec.reference()).exec();

@@ -31,22 +31,27 @@ import java.util.zip.ZipEntry;
  */
 final class SidecarImage {
     private static final String MODULES = "java.base,java.logging,jdk.unsupported";
-    private static final String JARS = "/opt/shaper";
+    static final String JARS = "/opt/shaper";
     private static final String CLASSES = JARS + "/classes";
 
     private static final Pattern LIBRARY = Pattern.compile("(jnr-ffi|jffi|asm|jnr-a64asm|jnr-x86asm)-\\w.*\\.jar");
     private static final Pattern EXTENSION = Pattern.compile("libxt_(NFQUEUE|mark|standard)\\.so");
+
+    /** Without this, the disks could not store files whose names are not ASCII. */
+    private static final Path UTF8_LOCALE = Path.of("/usr/lib/locale/C.utf8/LC_CTYPE");
 
     /** The command that runs the shaper. Its JVM heap is sized for traffic of ten packets per millisecond. */
     static final String SHAPER = "java -Xmx48m -Xss256k -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -XX:-UsePerfData "
             + JvmOptions.ALLOW_NATIVE_ACCESS + " " + JvmOptions.ALLOW_UNSAFE + " -cp " + CLASSES
             + ":" + JARS + "/* " + ContainerNetwork.shaper().getName();
 
-    /** The command that runs the far end of the {@link Tunnel}. The JVM itself must not write to standard output. */
-    static final String TUNNEL =
+    /** Starts a JVM that leaves standard output to its program. */
+    static final String QUIET_JAVA =
             "exec java -Xmx256m -Xmn8m -Xss256k -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -XX:-UsePerfData"
-                    + " -Xlog:disable -XX:+DisplayVMOutputToStderr -XX:+ExitOnOutOfMemoryError -cp " + CLASSES + " "
-                    + Tunnel.class.getName();
+                    + " -Xlog:disable -XX:+DisplayVMOutputToStderr -XX:+ExitOnOutOfMemoryError";
+
+    /** The command that runs the far end of the {@link Tunnel}. */
+    static final String TUNNEL = QUIET_JAVA + " -cp " + CLASSES + " " + Tunnel.class.getName();
 
     private SidecarImage() {}
 
@@ -64,8 +69,7 @@ final class SidecarImage {
      */
     static ImageSpec standard(String engineArchitecture) {
         String dockerfile = dockerfile();
-        boolean local = "Linux".equals(System.getProperty("os.name"))
-                && System.getProperty("os.arch").replace("aarch64", "arm64").equals(engineArchitecture)
+        boolean local = matchesThisMachine(engineArchitecture)
                 && Stream.of("bash", "nft", "ip", "tc", "ss")
                         .allMatch(name -> SearchPath.findAnywhere(name).isPresent());
         return local
@@ -116,6 +120,9 @@ final class SidecarImage {
         RootFilesystem files = ImageSpec.withRuntime(new RootFilesystem(), MODULES)
                 .directory("/run")
                 .script("/usr/local/bin/java", "#!/bin/sh\nexec " + ImageSpec.RUNTIME + "/bin/java \"$@\"\n");
+        if (Files.isRegularFile(UTF8_LOCALE)) {
+            files.file(UTF8_LOCALE, UTF8_LOCALE.toString());
+        }
         programs.forEach(files::program);
         filterExtensions().forEach(files::program);
         return files.programAt(programs.get(0), "/bin/sh");
@@ -149,17 +156,14 @@ final class SidecarImage {
             }
             for (Class<?> program : List.of(ContainerNetwork.shaper(), Tunnel.class)) {
                 String directory = program.getPackageName().replace('.', '/') + "/";
-                Path origin = Path.of(program.getProtectionDomain()
-                        .getCodeSource()
-                        .getLocation()
-                        .toURI());
+                Path origin = origin(program);
                 if (Files.isDirectory(origin)) {
                     readFromDirectory(origin, directory, files);
                 } else {
                     readFromJar(origin, directory, files);
                 }
             }
-        } catch (IOException | URISyntaxException e) {
+        } catch (IOException e) {
             throw new EnvironmentException("cannot read the shaper's classes and libraries: " + e.getMessage(), e);
         }
         return files;
@@ -182,6 +186,22 @@ final class SidecarImage {
                     }
                 }
             }
+        }
+    }
+
+    /** Returns whether an engine, given by its architecture in Go's spelling, can run this machine's programs. */
+    static boolean matchesThisMachine(String engineArchitecture) {
+        return "Linux".equals(System.getProperty("os.name"))
+                && System.getProperty("os.arch").replace("aarch64", "arm64").equals(engineArchitecture);
+    }
+
+    /** Returns the jar or directory from which a class was loaded. */
+    static Path origin(Class<?> type) {
+        try {
+            return Path.of(
+                    type.getProtectionDomain().getCodeSource().getLocation().toURI());
+        } catch (URISyntaxException e) {
+            throw new EnvironmentException("cannot find the jar of " + type.getName() + ": " + e.getMessage(), e);
         }
     }
 }

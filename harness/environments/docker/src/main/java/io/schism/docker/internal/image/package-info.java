@@ -1,5 +1,5 @@
 /**
- * Builds container images from locally installed programs, so that no registry is needed. See
+ * Builds container images from published ones, or from local programs where no registry is reachable. See
  * {@link io.schism.docker.internal.image.LocalImages}.
  */
 @NullMarked

@@ -1,28 +1,20 @@
 package io.schism.docker.internal.sidecar;
 
 import com.github.dockerjava.api.DockerClient;
-import com.github.dockerjava.api.async.ResultCallback;
-import com.github.dockerjava.api.model.Frame;
-import com.github.dockerjava.api.model.StreamType;
 import io.schism.api.environment.EnvironmentException;
 import io.schism.docker.internal.tunnel.Tunnel;
 import io.schism.nemesis.Polling;
 import io.schism.nemesis.control.Node;
 import io.schism.nemesis.spi.thread.DaemonThread;
 import java.io.IOException;
-import java.io.OutputStream;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
-import java.util.Arrays;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 
 /**
@@ -30,18 +22,15 @@ import java.util.stream.Collectors;
  * ends in the clients' sidecar. No port is published, so the engine can run anywhere. Thread-safe.
  */
 public final class PortForwarder implements AutoCloseable {
-    private static final int START_TIMEOUT_SECONDS = 60;
+    private static final Duration START_TIMEOUT = Duration.ofMinutes(1);
     private static final int BACKLOG = 1024;
 
     private record Destination(Node node, int port) {}
 
-    private final QueuedInput requests = new QueuedInput();
-    private final QueuedInput responses = new QueuedInput();
-    private final Tunnel tunnel = new Tunnel(responses, new Requests());
+    private final ExecStreams streams;
+    private final Tunnel tunnel;
     private final Map<Node, String> routes = new HashMap<>();
     private final Map<Destination, ServerSocket> listeners = new HashMap<>();
-    private final CompletableFuture<Boolean> started = new CompletableFuture<>();
-    private final Responses connection;
     private volatile String lastError = "no output";
 
     /**
@@ -57,19 +46,16 @@ public final class PortForwarder implements AutoCloseable {
     /** Starts a far end in any helper container, which then offers some of this machine's loopback ports as its own. */
     public PortForwarder(DockerClient client, String helper, String command, Set<Integer> offered, Runnable onExit) {
         String ports = offered.stream().map(port -> " " + port).collect(Collectors.joining());
-        String exec = client.execCreateCmd(helper)
-                .withAttachStdin(true)
-                .withAttachStdout(true)
-                .withAttachStderr(true)
-                .withCmd("bash", "-c", command + ports)
-                .exec()
-                .getId();
-        connection = client.execStartCmd(exec).withStdIn(requests).exec(new Responses());
+        streams = new ExecStreams(
+                client,
+                helper,
+                command + ports,
+                text -> lastError = text.strip().replaceAll("\\p{Cntrl}+", " "));
+        tunnel = new Tunnel(streams.stdout(), streams.stdin());
         var unused = DaemonThread.start("schism-tunnel", () -> {
             try {
                 tunnel.run(address -> offered.stream().anyMatch(port -> address.equals("127.0.0.1:" + port)));
             } finally {
-                started.complete(false);
                 onExit.run();
             }
         });
@@ -77,8 +63,7 @@ public final class PortForwarder implements AutoCloseable {
 
     /** Waits for the far end, and throws an {@link EnvironmentException} if it does not start. */
     public void awaitStart() {
-        if (!started.completeOnTimeout(false, START_TIMEOUT_SECONDS, TimeUnit.SECONDS)
-                .join()) {
+        if (!streams.awaitOutput(START_TIMEOUT)) {
             throw new EnvironmentException("cannot reach containers through the engine (" + lastError
                     + "); the engine must allow docker exec, and the helper image needs Java 17 or later");
         }
@@ -133,51 +118,12 @@ public final class PortForwarder implements AutoCloseable {
 
     @Override
     public synchronized void close() {
-        requests.close();
-        responses.close();
-        try (connection) {
+        try (streams) {
             for (ServerSocket listener : listeners.values()) {
                 listener.close();
             }
         } catch (IOException e) {
             return; // cleanup must continue regardless
-        }
-    }
-
-    private final class Requests extends OutputStream {
-        @Override
-        public void write(int value) {
-            requests.add(new byte[] {(byte) value});
-        }
-
-        @Override
-        public void write(byte[] bytes, int offset, int length) {
-            requests.add(Arrays.copyOfRange(bytes, offset, offset + length));
-        }
-    }
-
-    private final class Responses extends ResultCallback.Adapter<Frame> {
-        @Override
-        public void onNext(Frame frame) {
-            if (frame.getStreamType() == StreamType.STDERR) {
-                lastError = new String(frame.getPayload(), StandardCharsets.UTF_8)
-                        .strip()
-                        .replaceAll("\\p{Cntrl}+", " ");
-            } else {
-                responses.add(frame.getPayload().clone()); // docker-java reuses its buffer
-                started.complete(true);
-            }
-        }
-
-        @Override
-        public void onError(Throwable error) {
-            onComplete();
-        }
-
-        @Override
-        public void onComplete() {
-            responses.close();
-            super.onComplete();
         }
     }
 }

@@ -11,8 +11,8 @@ import java.io.DataOutputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 
-/** The encoding of file operations between {@link FeedSender} and {@link FeedReceiver}. */
-final class FeedFormat {
+/** The encoding of file operations on their way from a disk to the harness. */
+public final class FeedFormat {
     private FeedFormat() {}
 
     static long bit(Kind kind, Phase phase) {
@@ -29,7 +29,8 @@ final class FeedFormat {
         return mask;
     }
 
-    static ByteBuffer encode(FileOperation operation) throws IOException {
+    /** Returns the bytes of an operation, in a buffer that spans its whole array. */
+    public static ByteBuffer encode(FileOperation operation) throws IOException {
         byte[] data = new byte[operation.data().remaining()];
         operation.data().get(data);
         ByteArrayOutputStream bytes = new ByteArrayOutputStream(256 + data.length);
@@ -46,7 +47,8 @@ final class FeedFormat {
         return ByteBuffer.wrap(bytes.toByteArray());
     }
 
-    static FileOperation decode(DataInputStream in) throws IOException {
+    /** Reads one operation. */
+    public static FileOperation decode(DataInputStream in) throws IOException {
         Node node = new Node(in.readUTF());
         Kind kind = Kind.valueOf(in.readUTF());
         Phase phase = Phase.valueOf(in.readUTF());

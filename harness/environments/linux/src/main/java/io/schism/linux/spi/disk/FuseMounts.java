@@ -13,7 +13,6 @@ public final class FuseMounts {
     /** The file system type in {@code /proc/self/mounts}. */
     static final String TYPE = "fuse.schism";
 
-    private static final Path FUSE_CONF = Path.of("/etc/fuse.conf");
     /** A generous limit that only prevents hangs. */
     private static final long UNMOUNT_TIMEOUT_SECONDS = 60;
 
@@ -63,22 +62,6 @@ public final class FuseMounts {
                     Subprocess.run(Duration.ofSeconds(UNMOUNT_TIMEOUT_SECONDS), "sh", "-c", script, mount.toString());
         } catch (IOException failed) {
             return; // the caller tries the next program
-        }
-    }
-
-    /**
-     * Returns whether {@code allow_other} is permitted: always for root, otherwise only if {@code /etc/fuse.conf}
-     * enables it.
-     */
-    static boolean allowOtherPermitted() {
-        if (isRoot()) {
-            return true;
-        }
-        try {
-            return Files.readAllLines(FUSE_CONF).stream()
-                    .anyMatch(line -> line.strip().equals("user_allow_other"));
-        } catch (IOException absent) {
-            return false;
         }
     }
 

@@ -74,7 +74,8 @@ public final class NodeDisks implements DiskControl, AutoCloseable {
      *
      * @param nodes the cluster members
      * @param run the run directory; data is stored in {@code data/} and disks are mounted in {@code disks/}
-     * @param allowOther whether processes of other users, such as those in containers, need access
+     * @param allowOther whether processes of other users, such as those in containers, need access; only root may
+     *     allow that
      */
     public static NodeDisks create(List<Node> nodes, Path run, boolean allowOther) {
         Map<Node, Path> backingDirectories = new LinkedHashMap<>();
@@ -94,7 +95,7 @@ public final class NodeDisks implements DiskControl, AutoCloseable {
         } catch (IOException e) {
             return unsupported("cannot create the data directories (" + e + "); choose another --runs directory");
         }
-        Optional<String> mountProblem = mountProblem(allowOther);
+        Optional<String> mountProblem = mountProblem();
         if (mountProblem.isEmpty()) {
             try {
                 Path log = Files.createDirectories(run.resolve("nodes")).resolve("disks.log");
@@ -110,15 +111,11 @@ public final class NodeDisks implements DiskControl, AutoCloseable {
         return unmounted;
     }
 
-    private static Optional<String> mountProblem(boolean allowOther) {
+    private static Optional<String> mountProblem() {
         if (!Files.isReadable(DEVICE) || !Files.isWritable(DEVICE)) {
             return Optional.of(
                     "cannot mount a disk (" + DEVICE + " is missing or not accessible); load the fuse kernel module,"
                             + " or start Schism's container with --device /dev/fuse --cap-add SYS_ADMIN");
-        }
-        if (allowOther && !FuseMounts.allowOtherPermitted()) {
-            return Optional.of("containers cannot access this user's FUSE mounts; run as root, or add the line"
-                    + " user_allow_other to /etc/fuse.conf");
         }
         return Optional.empty();
     }

@@ -96,7 +96,7 @@ public final class ImageSpec {
      * @param name the name of the system; {@code my-store} becomes the image {@code schism/my-store}
      */
     public static ImageSpec of(String name, Packaging packaging) {
-        String repository = name.toLowerCase(Locale.ROOT).replaceAll("[^a-z0-9]+", "-");
+        String repository = repository(name);
         return packaging instanceof Packaging.NativePrograms programs
                 ? ofPrograms(repository, programs.version(), programs.programs())
                 : ofClassPath(repository, ((Packaging.JavaClassPath) packaging).classPath());
@@ -109,12 +109,17 @@ public final class ImageSpec {
      * @throws EnvironmentException if the database is not {@link Packaged}, or its files are not on this machine
      */
     public static ImageSpec of(Database database, Optional<String> program) {
+        return of(database.name(), packaging(database, program));
+    }
+
+    /** Returns the files of a database's nodes; see {@link #of(Database, Optional)}. */
+    public static Packaging packaging(Database database, Optional<String> program) {
         Packaged packaged = Packaged.of(database)
                 .orElseThrow(
                         () -> new EnvironmentException(
                                 database.name()
                                         + " does not define an image for its nodes; implement Packaged, use --env local, or use --env docker with --image"));
-        return of(database.name(), program.map(packaged::packaging).orElseGet(packaged::packaging));
+        return program.map(packaged::packaging).orElseGet(packaged::packaging);
     }
 
     private static ImageSpec ofClassPath(String name, String classPath) {
@@ -129,10 +134,31 @@ public final class ImageSpec {
                 () -> withClassPath(classPath));
     }
 
+    /**
+     * Specifies an image that adds a class path to another, and takes no program from this machine.
+     *
+     * @param base the Dockerfile instructions for an image that has a Java runtime
+     */
+    public static ImageSpec ofClassPathOn(String name, String base, String description, String classPath) {
+        byte[] layout = (base + " " + classPathInImage(classPath)).getBytes(StandardCharsets.UTF_8);
+        return new ImageSpec(
+                REPOSITORY_PREFIX + repository(name) + ":"
+                        + digest(entries(classPath).sorted().toList(), Map.of("layout", layout)),
+                description,
+                () -> addClassPath(new RootFilesystem(base), classPath));
+    }
+
+    private static String repository(String name) {
+        return name.toLowerCase(Locale.ROOT).replaceAll("[^a-z0-9]+", "-");
+    }
+
     /** Returns a file system with a class path and a Java runtime. */
     public static RootFilesystem withClassPath(String classPath) {
-        RootFilesystem files =
-                withRuntime(new RootFilesystem().directory("/data"), MODULES).besideLibc(JNI_LIBRARIES);
+        return addClassPath(withRuntime(new RootFilesystem(), MODULES).besideLibc(JNI_LIBRARIES), classPath);
+    }
+
+    private static RootFilesystem addClassPath(RootFilesystem files, String classPath) {
+        files.directory("/data");
         entries(classPath).sorted().forEach(entry -> {
             if (Files.isDirectory(entry)) {
                 files.tree(entry, JARS + "/" + classesDirectory(entry));

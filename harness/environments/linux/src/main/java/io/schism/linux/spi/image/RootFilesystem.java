@@ -28,6 +28,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class RootFilesystem {
     private static final Pattern LIBRARY = Pattern.compile("(?:=>\\s*)?(/\\S+)\\s+\\(0x[0-9a-f]+\\)");
+    private static final String NO_BASE = "FROM scratch";
     private static final String ROOT = "rootfs";
     private static final int EXECUTABLE_MODE = 0100755;
     private static final int FILE_MODE = 0100644;
@@ -45,7 +46,7 @@ public final class RootFilesystem {
 
     /** Creates a file system that needs no base image. */
     public RootFilesystem() {
-        this("FROM scratch");
+        this(NO_BASE);
         text("/etc/passwd", "root:x:0:0:root:/:/bin/sh\nnobody:x:65534:65534:nobody:/:/bin/false\n");
         text("/etc/group", "root:x:0:\nnogroup:x:65534:\n");
         text("/etc/nsswitch.conf", "hosts: files dns\n");
@@ -64,14 +65,14 @@ public final class RootFilesystem {
         return this;
     }
 
-    /** Adds a local directory tree at the given path in the image, with the shared libraries of the binaries in it. */
+    /** Adds a local directory tree at the given path. Without a base image, also adds the libraries of its binaries. */
     RootFilesystem tree(Path from, String to) {
         try (Stream<Path> files = Files.walk(from)) {
             for (Path file : (Iterable<Path>) files.filter(Files::isRegularFile)::iterator) {
                 String imagePath = to + "/" + from.relativize(file).toString().replace('\\', '/');
                 boolean executable = Files.isExecutable(file);
                 entries.put(imagePath, new Entry(file, null, executable ? EXECUTABLE_MODE : FILE_MODE));
-                if (executable || imagePath.endsWith(".so")) {
+                if (base.equals(NO_BASE) && (executable || imagePath.endsWith(".so"))) {
                     addLibraries(file, from);
                 }
             }

@@ -21,8 +21,11 @@ import java.util.stream.Stream;
 public record EtcdRelease(String program, EtcdVersion version, Optional<String> image) {
     /** The binary that is tested by default. */
     public static final String PROGRAM = "etcd";
+
+    private static final String OFFICIAL_PREFIX = "quay.io/coreos/etcd:v";
+
     /** The fallback image for containers when there is no binary and no {@code --image}. */
-    public static final String OFFICIAL_IMAGE = "quay.io/coreos/etcd:v3.5.30";
+    public static final String OFFICIAL_IMAGE = OFFICIAL_PREFIX + "3.5.30";
 
     private static final Duration PULL_TIMEOUT = Duration.ofSeconds(20);
 
@@ -85,6 +88,11 @@ public record EtcdRelease(String program, EtcdVersion version, Optional<String> 
     public boolean isUnmodified() {
         return image.map(OFFICIAL_IMAGE::equals)
                 .orElseGet(() -> EtcdReleases.ofThisMachine().isRelease(program));
+    }
+
+    /** Returns the official image of this release, or empty if the binary may be patched. */
+    public Optional<String> officialImage() {
+        return isUnmodified() ? Optional.of(OFFICIAL_PREFIX + version.text()) : Optional.empty();
     }
 
     /**

@@ -60,7 +60,9 @@ public final class EtcdReleases {
     boolean isRelease(String program) {
         try {
             Path binary = SearchPath.resolve(program).orElse(Path.of(program)).toRealPath();
-            return binary.startsWith("/usr/bin") || binary.startsWith(directory.toRealPath());
+            return binary.startsWith("/usr/bin")
+                    || binary.toString().matches(".*/Cellar/etcd/[\\d._]+/bin/etcd") // Homebrew
+                    || binary.startsWith(directory.toRealPath());
         } catch (IOException missing) {
             return false;
         }

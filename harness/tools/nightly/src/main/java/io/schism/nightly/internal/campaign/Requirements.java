@@ -102,8 +102,8 @@ record Requirements(List<String> waived) {
     }
 
     /**
-     * Returns whether the target's system gets a fault in another environment. Without root, containers usually have no
-     * disk faults although local nodes do.
+     * Returns whether the target's system gets a fault in another environment. A container engine may lack
+     * disk faults although local nodes have them.
      */
     private static boolean requiredElsewhere(String fault, CampaignTarget target, List<CampaignTarget> targets) {
         return targets.stream()

@@ -1,0 +1,201 @@
+package io.schism.docker.internal;
+
+import com.github.dockerjava.api.DockerClient;
+import com.github.dockerjava.api.model.AccessMode;
+import com.github.dockerjava.api.model.Bind;
+import com.github.dockerjava.api.model.Capability;
+import com.github.dockerjava.api.model.Device;
+import com.github.dockerjava.api.model.HostConfig;
+import com.github.dockerjava.api.model.PropagationMode;
+import com.github.dockerjava.api.model.SELContext;
+import com.github.dockerjava.api.model.Volume;
+import io.schism.api.environment.InternalFailure;
+import io.schism.api.spi.tap.Tappable;
+import io.schism.docker.internal.agent.AgentChannel;
+import io.schism.docker.internal.agent.AgentControl;
+import io.schism.docker.internal.agent.TraceReceiver;
+import io.schism.docker.internal.sidecar.ExecStreams;
+import io.schism.docker.internal.sidecar.Sidecar;
+import io.schism.nemesis.FaultException;
+import io.schism.nemesis.control.DiskControl;
+import io.schism.nemesis.control.DiskControl.FileListener;
+import io.schism.nemesis.control.NetworkControl;
+import io.schism.nemesis.control.Node;
+import io.schism.nemesis.spi.thread.DaemonThread;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
+import java.util.regex.Pattern;
+
+/**
+ * The container in which the {@link io.schism.docker.internal.agent.Agent} runs, and the connection to it. That is a
+ * {@code docker exec}, so only those who control the engine can command the agent. Thread-safe.
+ */
+final class AgentContainer implements AutoCloseable {
+    private static final Duration CALL_TIMEOUT = Duration.ofMinutes(1);
+
+    final AgentControl control;
+
+    private final ExecStreams streams;
+    private final AgentChannel channel;
+    private final TraceReceiver trace;
+    private final Map<Long, FileListener> listeners = new ConcurrentHashMap<>();
+    private final AtomicLong lastListener = new AtomicLong();
+    private final CompletableFuture<InternalFailure> failure = new CompletableFuture<>();
+
+    /**
+     * Starts the agent in a running container, without waiting for it.
+     *
+     * @param errors receives the standard error of the agent and of its disk server
+     * @param onExit called when the agent exits for any reason
+     */
+    AgentContainer(DockerClient client, String container, String command, Consumer<String> errors, Runnable onExit) {
+        streams = new ExecStreams(client, container, command, errors);
+        channel = new AgentChannel(streams.stdout(), streams.stdin(), "Schism's agent on the container engine");
+        control = channel.remote(AgentControl.class, CALL_TIMEOUT);
+        trace = new TraceReceiver(channel::post, this::catchUp);
+        var unused = DaemonThread.start("schism-agent", () -> {
+            try {
+                channel.serve(AgentControl.Listeners.class, this::dispatch, trace);
+            } finally {
+                onExit.run();
+            }
+        });
+    }
+
+    /** Returns the settings of an agent that has no disks, and so needs no capability. */
+    static HostConfig confined(Sidecar clients) {
+        return HostConfig.newHostConfig()
+                .withNetworkMode("container:" + clients.sidecarId())
+                .withReadonlyRootfs(true)
+                .withTmpFs(Map.of("/tmp", "exec", AgentControl.DIRECTORY, "")) // jnr-ffi loads its library from /tmp
+                .withSecurityOpts(List.of("no-new-privileges"))
+                .withCapDrop(Capability.ALL);
+    }
+
+    /** Returns the settings of an agent whose mounts appear in a volume; see {@link AgentDisks#createMounts}. */
+    static HostConfig mounting(Sidecar clients, AgentDisks.Mounts mounts) {
+        return confined(clients)
+                .withCapAdd(Capability.SYS_ADMIN, Capability.CHOWN, Capability.DAC_OVERRIDE, Capability.FOWNER)
+                .withDevices(new Device("rw", "/dev/fuse", "/dev/fuse"))
+                // The default profile forbids mount(2).
+                .withSecurityOpts(List.of("no-new-privileges", "apparmor=unconfined"))
+                // A node cannot die while its file operation is held, so the disk must see that it is being killed.
+                .withPidMode("host")
+                // The first keeps the volume mounted. Only the second, a bind mount, can propagate mounts.
+                // Neither may lie in another volume, to which it would propagate and stay.
+                .withBinds(
+                        new Bind(mounts.volume(), new Volume("/mounts")),
+                        new Bind(
+                                mounts.path(),
+                                new Volume(AgentControl.MOUNTS),
+                                AccessMode.rw,
+                                SELContext.none,
+                                null,
+                                PropagationMode.RSHARED));
+    }
+
+    /** See {@link Tappable#tap}. */
+    void tap(Tappable.Tap tap) {
+        trace.tap(tap);
+        control.tap();
+        tap.watchInterception(enabled -> attempt(() -> control.intercept(enabled)));
+    }
+
+    /** See {@link Tappable#journal}. */
+    Tappable.Journal journal(Pattern files) throws IOException {
+        try {
+            control.journal(files.pattern());
+            return trace;
+        } catch (FaultException e) {
+            throw new IOException(e.getMessage(), e);
+        }
+    }
+
+    /** Waits until the tap and the journal have all that has happened so far. */
+    void catchUp() {
+        attempt(control::flush);
+    }
+
+    /** See {@link DiskControl#listen}. */
+    DiskControl.Subscription listen(Node node, DiskControl.Interest interest, FileListener listener) {
+        long number = lastListener.incrementAndGet();
+        listeners.put(number, listener);
+        long handle = control.listen(node, interest, number);
+        return () -> {
+            listeners.remove(number);
+            attempt(() -> control.release(handle));
+        };
+    }
+
+    private FileListener.Decision dispatch(long listener, DiskControl.FileOperation operation)
+            throws InterruptedException {
+        return listeners
+                .getOrDefault(listener, any -> FileListener.Decision.PROCEED)
+                .on(operation);
+    }
+
+    /** Returns the first internal error of the proxy or the disks, or the failure of the agent itself. */
+    Optional<InternalFailure> internalFailure() {
+        long asked = System.nanoTime();
+        attempt(() -> control.defects().stream()
+                .max(Comparator.comparingLong(AgentControl.Defect::ageNanos))
+                .ifPresent(first -> failure.complete(new InternalFailure(first.message(), asked - first.ageNanos()))));
+        return failure.isDone() ? Optional.of(failure.join()) : Optional.empty();
+    }
+
+    /** Makes calls whose failure the caller cannot handle. It then becomes the {@link #internalFailure}. */
+    void attempt(Runnable calls) {
+        try {
+            calls.run();
+        } catch (FaultException e) {
+            failure.complete(new InternalFailure(String.valueOf(e.getMessage()), channel.lastReceived()));
+        }
+    }
+
+    /** Returns the impairment that a handle stands for. */
+    Impaired impaired(long handle) {
+        return new Impaired(handle);
+    }
+
+    /** An impairment of links or of a disk. */
+    final class Impaired implements NetworkControl.ActiveLinkImpairment, DiskControl.ActiveDiskImpairment {
+        private final long handle;
+        private OptionalLong affectedUntilHealed = OptionalLong.empty();
+
+        private Impaired(long handle) {
+            this.handle = handle;
+        }
+
+        @Override
+        public synchronized long affected() {
+            return affectedUntilHealed.orElseGet(() -> control.affected(handle));
+        }
+
+        @Override
+        public String unit() {
+            return "bytes";
+        }
+
+        @Override
+        public synchronized void close() {
+            if (affectedUntilHealed.isEmpty()) {
+                affectedUntilHealed = OptionalLong.of(control.release(handle));
+            }
+        }
+    }
+
+    /** Ends the agent. Its container is removed with the run's others. */
+    @Override
+    public void close() {
+        streams.close();
+    }
+}

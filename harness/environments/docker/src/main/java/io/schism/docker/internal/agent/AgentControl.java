@@ -1,0 +1,96 @@
+package io.schism.docker.internal.agent;
+
+import io.schism.api.system.DataFiles;
+import io.schism.nemesis.control.Damage;
+import io.schism.nemesis.control.DiskControl;
+import io.schism.nemesis.control.DiskControl.FileListener.Decision;
+import io.schism.nemesis.control.DiskControl.Interest;
+import io.schism.nemesis.control.DiskControl.Loss;
+import io.schism.nemesis.control.DiskImpairment;
+import io.schism.nemesis.control.Link;
+import io.schism.nemesis.control.LinkImpairment;
+import io.schism.nemesis.control.Node;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What the harness asks of the {@link Agent}. The methods mirror those of {@link io.schism.api.spi.tap.Tappable.Relay}
+ * and {@link io.schism.linux.spi.disk.NodeDisks}, and throw {@link io.schism.nemesis.FaultException} on failure. A
+ * <em>handle</em> identifies an impairment or a listener until it is {@linkplain #release released}. Thread-safe.
+ */
+public interface AgentControl {
+    /** The agent's run directory, in its container. */
+    String DIRECTORY = "/agent";
+
+    /** The directory that stores the data of all disks. */
+    String DATA = DIRECTORY + "/data";
+
+    /** The directory in which each node's disk is mounted, under the node's name. */
+    String MOUNTS = DIRECTORY + "/disks";
+
+    /** Opens the port through which the other nodes reach a node at the first of its addresses, and returns it. */
+    int openPeerPort(Node node, List<String> addresses, int peerPort);
+
+    /** Impairs links between nodes, and returns a handle. */
+    long impairLinks(LinkImpairment impairment, List<Link> links);
+
+    List<Traffic> bytesSent();
+
+    /** Starts to send the traffic between nodes to the {@link TraceReceiver}. */
+    void tap();
+
+    /** Sets whether that traffic waits until the harness hands it back. */
+    void intercept(boolean enabled);
+
+    /** Returns after the {@link TraceReceiver} has received all that has happened so far. */
+    void flush();
+
+    /** Mounts the disks of the initial nodes. Call this once, before any other method that concerns disks. */
+    void mount(List<Node> nodes, DataFiles files);
+
+    /** Opens the disk of a node to all users, after mounting it if the node joins later. */
+    void addDisk(Node node);
+
+    /** Starts to send the writes and syncs of the paths that match a regular expression. */
+    void journal(String paths);
+
+    /** Impairs a disk, and returns a handle. */
+    long impairDisk(Node node, DiskImpairment impairment);
+
+    /** Reports file operations to {@link Listeners#on} with the given number, and returns a handle. */
+    long listen(Node node, Interest interest, long listener);
+
+    @Nullable String damageUnsupportedReason(Damage damage);
+
+    Damage.Result damage(Node node, Damage damage, long seed);
+
+    Loss loseUnsynced(Node node, double undoneShare);
+
+    int tear(Node node, double share);
+
+    void commit(Node node);
+
+    /** Returns whether a node has stored nothing on its disk. */
+    boolean isEmpty(Node node);
+
+    /** Returns the bytes or file operations that an impairment has affected. */
+    long affected(long handle);
+
+    /** Heals an impairment or removes a listener, and returns the last value of {@link #affected}. Idempotent. */
+    long release(long handle);
+
+    /** Returns the first internal error of the proxy, and that of the disks. */
+    List<Defect> defects();
+
+    /** The bytes that have been sent on a link. */
+    record Traffic(Link link, long bytes) {}
+
+    /** An internal error. It has an age instead of a time, because the engine may have another clock. */
+    record Defect(String message, long ageNanos) {}
+
+    /** What the agent asks of the harness. */
+    interface Listeners {
+        /** Passes a file operation to a listener, which may hold it for any time. */
+        Decision on(long listener, DiskControl.FileOperation operation) throws InterruptedException;
+    }
+}

@@ -1,0 +1,56 @@
+package io.schism.docker.internal.image;
+
+import com.fasterxml.jackson.annotation.JsonTypeInfo;
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import io.schism.api.spi.tap.Tappable;
+import io.schism.docker.internal.agent.Agent;
+import io.schism.docker.internal.agent.AgentControl;
+import io.schism.linux.spi.disk.NodeDisks;
+import io.schism.linux.spi.image.ImageSpec;
+import io.schism.nemesis.control.Node;
+import io.schism.results.spi.file.DirectoryTree;
+import java.io.File;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** Defines the image of the {@link Agent}: the helper image, and a layer of jars that suits any architecture. */
+public final class AgentImage {
+    /** One class from each jar that the agent needs. The helper image has jnr-ffi. */
+    private static final List<Class<?>> NEEDED = List.of(
+            Agent.class,
+            NodeDisks.class,
+            Tappable.class,
+            Node.class,
+            DirectoryTree.class,
+            ObjectMapper.class,
+            JsonParser.class,
+            JsonTypeInfo.class);
+
+    private final Optional<Class<?>> lender;
+    private final String classPath;
+
+    /** Defines an agent that has the proxy of the given environment, if any. */
+    public AgentImage(Optional<Tappable.Relay.Lender> proxy) {
+        lender = proxy.map(Object::getClass);
+        classPath = Stream.concat(NEEDED.stream(), lender.stream())
+                .map(type -> SidecarImage.origin(type).toString())
+                .distinct()
+                .collect(Collectors.joining(File.pathSeparator));
+    }
+
+    /** Returns the image on top of a helper image that the engine has. */
+    public ImageSpec on(String helperImage) {
+        return ImageSpec.ofClassPathOn(
+                "agent", "FROM " + helperImage + "\nVOLUME " + AgentControl.DATA, "the proxy and the disks", classPath);
+    }
+
+    /** Returns the shell command that runs the agent. */
+    public String command() {
+        return "LC_CTYPE=C.UTF-8 " + SidecarImage.QUIET_JAVA + " -cp '" + ImageSpec.classPathInImage(classPath) + ":"
+                + SidecarImage.JARS + "/*' " + Agent.class.getName()
+                + lender.map(type -> " " + type.getName()).orElse("");
+    }
+}
