@@ -5,6 +5,8 @@ import io.schism.api.system.LockStep.Request;
 import io.schism.checkers.SystemFailure;
 import io.schism.checkers.raft.RaftEvent;
 import io.schism.explore.internal.engine.SteppedClients.Invocation;
+import io.schism.explore.internal.schedule.ScheduleStep;
+import io.schism.explore.internal.schedule.StepKind;
 import io.schism.nemesis.control.Node;
 import io.schism.results.Incident;
 import io.schism.results.RoleChange;
@@ -22,6 +24,8 @@ final class AdminEffects {
 
     private final SteppedCluster cluster;
     private final List<Invocation> succeeded;
+    /** The acknowledged voters, as of the last {@link #check}. */
+    private final Set<Node> voters = new TreeSet<>();
 
     AdminEffects(SteppedCluster cluster) {
         this.cluster = cluster;
@@ -38,7 +42,7 @@ final class AdminEffects {
             throw new IOException(witness + " serves requests, but members() returned no member");
         }
         Set<Node> added = new TreeSet<>(cluster.voters);
-        Set<Node> voters = new TreeSet<>(cluster.voters);
+        voters.addAll(cluster.voters);
         for (Invocation call : succeeded) {
             if (call.request instanceof Request.Add add) {
                 added.add(add.member());
@@ -69,6 +73,30 @@ final class AdminEffects {
                                 + " was a member and its removal was never requested");
             } else if (reported.isPresent()) {
                 checkRole(node, voters.contains(node), reported.get().contains(node.name()), witness);
+            }
+        }
+    }
+
+    /**
+     * Lets each new voter time out that has never campaigned. One that is a voter only on paper goes unnoticed until the
+     * others are gone. Call this when all members have applied a write that followed those requests.
+     */
+    void checkCampaigns(Stepper stepper) throws IOException {
+        for (SteppedNode node : stepper.running()) {
+            Node name = node.name();
+            if (voters.contains(name)
+                    && !cluster.voters.contains(name)
+                    && !node.removalRequested
+                    && node.campaigns == 0
+                    && !node.leads()
+                    && stepper.perform(ScheduleStep.of(StepKind.TIMEOUT, name))
+                    && node.running()
+                    && node.passive()) {
+                fail(
+                        SystemFailure.IMPOSSIBLE_RESPONSE,
+                        "passive voter",
+                        name,
+                        name + " was acknowledged as a voter, but starts no election when its leader is silent");
             }
         }
     }

@@ -46,6 +46,11 @@ final class FinalHeal {
                     }
                 }
                 effects.check(acknowledged.orElseThrow().node, members, acknowledgedTime);
+                if (cluster.store.isPresent() && !stepper.ended()) {
+                    new StoreAudit(stepper, cluster, cluster.store.get()).conclude();
+                }
+                // Last, because it can depose the leader.
+                effects.checkCampaigns(stepper);
                 return;
             }
         }

@@ -311,9 +311,7 @@ public final class Stepper {
         if (step.kind() == StepKind.HEAL) {
 
             new FinalHeal(this, cluster).run();
-            if (store().isPresent() && !ended()) {
-                new StoreAudit(this, cluster, store().get()).conclude();
-            }
+
             return true;
         } else if (step.kind() == StepKind.SETTLE) {
             new Settling(this, cluster).run();

@@ -65,6 +65,12 @@ class SettlingTest {
     }
 
     @Test
+    void aNewVoterMustCampaign() throws IOException {
+        assertThat(failures("all-vote", "add-voter n1 n4; heal")).containsOnly("impossible-response (passive voter)");
+        assertThat(failures("all-vote-and-campaign", "add-voter n1 n4; heal")).isEmpty();
+    }
+
+    @Test
     void aNewWriteHidesAFollowerThatLags() throws IOException {
         assertThat(failures("lazy", "write n1; heal")).isEmpty();
     }
@@ -133,6 +139,11 @@ class SettlingTest {
             Path marker = context.data().resolve("started");
             boolean abdicates = flaw.equals("abdicating") && Files.exists(marker);
             Files.writeString(marker, "");
+            if (flaw.endsWith("campaign") && context.name().equals("n4")) {
+                RaftMessage vote = RaftMessage.of(RaftMessage.MessageType.PRE_VOTE, "n4", "n1", 2);
+                var unused = Executors.newSingleThreadScheduledExecutor()
+                        .schedule(() -> context.send("n1", "pre-vote", "", Optional.of(vote)), 3, TimeUnit.SECONDS);
+            }
             if (context.name().equals("n1") && !abdicates) {
                 var unused = Executors.newSingleThreadScheduledExecutor()
                         .scheduleAtFixedRate(() -> send(flaw.equals("lazy") ? List.of() : log), 1, 1, TimeUnit.SECONDS);
@@ -181,7 +192,7 @@ class SettlingTest {
         public CompletableFuture<byte[]> read(byte[] query) {
             if (context.name().equals("n1") && !flaw.equals("unready")) {
                 context.configured(
-                        log.size(), flaw.equals("all-vote") ? List.copyOf(members) : context.voters(), List.of());
+                        log.size(), flaw.startsWith("all-vote") ? List.copyOf(members) : context.voters(), List.of());
                 return CompletableFuture.completedFuture(store.read(query));
             }
             return flaw.equals("mute-follower")
