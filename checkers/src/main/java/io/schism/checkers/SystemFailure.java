@@ -15,6 +15,8 @@ public enum SystemFailure {
     CRASH("crash", "Crash"),
     /** Threads of a node wait for each other's locks. */
     DEADLOCK("deadlock", "Deadlock"),
+    /** A node logged a failed assertion or a similar programming error, and kept running. */
+    INTERNAL_ERROR("internal-error", "Internal error"),
     /** A node did not start again after a fault that it must survive. */
     FAILED_RESTART("failed-restart", "Failed restart"),
     /** A node left the membership, although its removal was never requested. */

@@ -3,6 +3,7 @@ package io.schism.explore.internal.compare;
 import io.schism.api.environment.EnvironmentException;
 import io.schism.api.system.LockStep;
 import io.schism.checkers.Anomaly;
+import io.schism.checkers.SystemFailure;
 import io.schism.checkers.Verdict;
 import io.schism.checkers.history.Operation;
 import io.schism.checkers.spi.raft.ProtocolReport;
@@ -13,6 +14,7 @@ import io.schism.explore.internal.schedule.ScheduleStep;
 import io.schism.explore.internal.schedule.StepKind;
 import io.schism.explore.internal.search.EpisodePool;
 import io.schism.explore.internal.search.RandomSearch.Hit;
+import io.schism.results.Failure;
 import io.schism.results.ReferenceComparison;
 import java.io.IOException;
 import java.util.HashSet;
@@ -38,6 +40,19 @@ public final class Reference implements AutoCloseable {
     record Outcome(Episode episode, ReplayScript script, List<Occurrence> violations) {
         boolean has(Anomaly anomaly) {
             return violations.stream().anyMatch(violation -> violation.anomaly().equals(anomaly));
+        }
+
+        /** Returns whether it logged as many kinds of internal error as an episode, as it does if a class was renamed. */
+        boolean logsAsMuchAs(Hit hit) {
+            return isInternalError(hit.failure()) && internalErrors(episode) >= internalErrors(hit.episode());
+        }
+
+        private static long internalErrors(Episode played) {
+            return played.failures().stream().filter(Outcome::isInternalError).count();
+        }
+
+        private static boolean isInternalError(Failure failure) {
+            return failure.systemFailure().equals(Optional.of(SystemFailure.INTERNAL_ERROR));
         }
 
         /** Returns whether it took and checked every step that led to a failure of the tested build. */

@@ -319,6 +319,9 @@ public final class Stepper {
                 new StoreAudit(this, cluster, store().get()).inspect();
             }
             return true;
+        } else if (step.kind() == StepKind.CHECK_LOGS) {
+            InternalErrors.check(cluster);
+            return true;
         } else if (step.kind() == StepKind.DELIVER) {
             return deliver(step);
         }
@@ -342,7 +345,8 @@ public final class Stepper {
             case PARK, UNPARK -> cluster.threads.apply(node, step);
             case HOLD_SYNC, SYNC -> shape.disks() && holdSyncs(node, step);
             case REQUEST, RETRY, PROGRESS, CANCEL -> store().orElseThrow().apply(node, step);
-            case DELIVER, JOIN, SETTLE, HEAL -> throw new IllegalArgumentException(step + " needs no running node");
+            case DELIVER, JOIN, CHECK_LOGS, SETTLE, HEAL ->
+                throw new IllegalArgumentException(step + " needs no running node");
             default -> invoke(node, step);
         };
     }

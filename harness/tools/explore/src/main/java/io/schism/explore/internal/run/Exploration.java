@@ -301,6 +301,10 @@ public final class Exploration {
             Reference reference, RandomSearch search, SettingSpace variants, EpisodePool pool, LockStepRun run)
             throws IOException {
         reference.open(options.voters().orElse(3));
+        if (options.acceptsOld() && !reference.build().unchanged()) {
+            // Some servers log such errors routinely, so only a difference between two builds counts.
+            search.checkLogs();
+        }
         BooleanSupplier inTime = within(options.timeLimit().plus(options.shrinkLimit()));
         Classifier classifier = new Classifier(pool, reference, () -> within(shrinkShare(3), inTime));
         Optional<Hit> hit;

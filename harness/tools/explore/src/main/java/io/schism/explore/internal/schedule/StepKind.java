@@ -82,6 +82,8 @@ public enum StepKind {
     RESTART(1),
     /** Starts A for the first time, once a member has applied its addition. */
     JOIN(1),
+    /** Fails if a Java node has logged a failed assertion or a similar programming error. */
+    CHECK_LOGS(0),
     /** Like {@link #HEAL}, but without a write: runs until all members have caught up and responded. */
     SETTLE(0),
     /** Drops all waiting messages, then runs all nodes fairly until each has served a new write. */

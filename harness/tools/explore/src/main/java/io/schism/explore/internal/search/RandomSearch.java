@@ -1,5 +1,7 @@
 package io.schism.explore.internal.search;
 
+import io.schism.api.system.EmbeddedServers;
+import io.schism.api.system.LockStep;
 import io.schism.api.system.SettingSpace;
 import io.schism.checkers.spi.raft.ProtocolReport;
 import io.schism.explore.internal.engine.Episode;
@@ -8,6 +10,7 @@ import io.schism.explore.internal.schedule.ClusterShape;
 import io.schism.explore.internal.schedule.EpisodeKind;
 import io.schism.explore.internal.schedule.Occurrence;
 import io.schism.explore.internal.schedule.ScheduleStep;
+import io.schism.explore.internal.schedule.StepKind;
 import io.schism.results.Failure;
 import java.io.IOException;
 import java.util.ArrayDeque;
@@ -36,6 +39,7 @@ public final class RandomSearch {
     private final EpisodePool pool;
     private final SplittableRandom seeds;
     private SearchFocus focus = SearchFocus.NONE;
+    private boolean checksLogs;
     private final Set<ExtraSteps> extras;
 
     /**
@@ -93,6 +97,11 @@ public final class RandomSearch {
         seeds = new SplittableRandom(seed);
     }
 
+    /** Ends the episodes of Java nodes with {@code check-logs}. Call this before {@link #explore}. */
+    public void checkLogs() {
+        checksLogs = true;
+    }
+
     /** Sets what later episodes concentrate on. */
     public void focusOn(SearchFocus newFocus) {
         focus = newFocus;
@@ -118,12 +127,17 @@ public final class RandomSearch {
                 random.nextBoolean() && disks,
                 settings.draw(random));
         int length = anyOf(LENGTHS, random);
-        EpisodeKind kind = focus.draw(pool.servers(shape.settings()), random);
+        LockStep.Servers servers = pool.servers(shape.settings());
+        EpisodeKind kind = focus.draw(servers, random);
         // Only on a shared clock can a disk be slow, so more of those episodes get one.
         boolean onDisks = shape.disks() || (disks && kind.sharedClock() && random.nextBoolean());
         return new Draw(
-                new ClusterShape(shape.voters(), shape.learners(), onDisks, shape.settings(), kind),
-                cluster -> Policy.play(cluster, random, length, extras, focus));
+                new ClusterShape(shape.voters(), shape.learners(), onDisks, shape.settings(), kind), cluster -> {
+                    Policy.play(cluster, random, length, extras, focus);
+                    if (checksLogs && servers instanceof EmbeddedServers) {
+                        cluster.apply(ScheduleStep.of(StepKind.CHECK_LOGS));
+                    }
+                });
     }
 
     /** Continues an episode that has broken a rule with random steps, until a client or an operator would see harm. */

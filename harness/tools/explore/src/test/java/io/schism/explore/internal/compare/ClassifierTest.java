@@ -34,7 +34,7 @@ class ClassifierTest {
             tested.open(Optional.empty());
             reference.open(1);
             List<ScheduleStep> steps = Stream.of(kinds.split(" "))
-                    .map(kind -> ScheduleStep.parse(kind.equals("settle") ? kind : kind + " n1"))
+                    .map(kind -> ScheduleStep.parse(kind.matches("settle|check-logs") ? kind : kind + " n1"))
                     .toList();
             Episode episode = tested.runFresh(new ClusterShape(1, 0, false, settings), Stepper.Script.of(steps));
             if (episode.violations().isEmpty()) {
@@ -90,6 +90,18 @@ class ClassifierTest {
         assertThat(classify("amnesia_stale", "amnesia", kinds)).isPresent();
         assertThat(classify("amnesia_stale_hesitant", "amnesia", kinds)).isEmpty();
         assertThat(classifiers.get(2).undecided()).hasSize(1);
+    }
+
+    @Test
+    void aLoggedAssertionIsNewUnlessTheReferenceLogsOneInAnyClass() throws IOException {
+        String kinds = "tick write read check-logs";
+
+        assertThat(classify("assert_log", "none", kinds).orElseThrow().steps())
+                .map(ScheduleStep::toString)
+                .containsExactly("write n1", "check-logs");
+        assertThat(classify("assert_log", "assert_log", kinds)).isEmpty();
+        assertThat(classify("assert_renamed", "assert_log", kinds)).isEmpty();
+        assertThat(classifiers).extracting(Classifier::oldEpisodes).containsExactly(0L, 1L, 1L);
     }
 
     @Test

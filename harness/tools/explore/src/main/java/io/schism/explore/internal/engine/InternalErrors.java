@@ -1,0 +1,85 @@
+package io.schism.explore.internal.engine;
+
+import io.schism.api.spi.process.CrashReport;
+import io.schism.checkers.SystemFailure;
+import io.schism.results.Incident;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * The step {@code check-logs}. A Java server catches the failed assertion that would end a Go program, logs it, and goes on
+ * with half of the work done. A retry usually repairs that, so the log shows the bug long before a client does.
+ */
+final class InternalErrors {
+    private static final int MAX_FRAMES = 20;
+
+    private static final String HARNESS = "io.schism.";
+    private static final Pattern EXCEPTION =
+            Pattern.compile("\\b(?:[a-z]\\w*+\\.)++([A-Z][\\w$]*+)(?<=Exception|Error)");
+    private static final Pattern PROGRAMMING_ERROR = Pattern.compile(
+            "java\\.(lang|util)\\.(AssertionError|(IllegalState|NullPointer|\\w*IndexOutOfBounds|NegativeArraySize"
+                    + "|ClassCast|Arithmetic|ConcurrentModification|NoSuchElement)Exception)");
+
+    private InternalErrors() {}
+
+    /** Adds one failure for each kind of error that the nodes have logged. */
+    static void check(SteppedCluster cluster) throws IOException {
+        Set<String> seen = new HashSet<>();
+        for (SteppedNode node : cluster.nodes()) {
+            in(node.started ? cluster.output(node, 0) : "").forEach((signature, report) -> {
+                if (seen.add(signature)) {
+                    cluster.failures.add(new Incident.Failed(
+                            cluster.log.now(),
+                            SystemFailure.INTERNAL_ERROR,
+                            signature,
+                            List.of(node.name().name()),
+                            node.name() + " logged " + report.message() + " in " + report.frame(),
+                            Incident.NodeFacts.NONE,
+                            report.lines()));
+                }
+            });
+        }
+    }
+
+    /** Returns the first error of each signature, which consists of its type and the class that threw it. */
+    static Map<String, CrashReport> in(String log) {
+        Map<String, CrashReport> errors = new LinkedHashMap<>();
+        List<String> lines = log.lines().toList();
+        for (int i = 0; i + 1 < lines.size(); i++) {
+            if (isFrame(lines.get(i)) || !isFrame(lines.get(i + 1))) {
+                continue;
+            }
+            // Any later exception in the line is a cause, which has a stack trace of its own.
+            Matcher thrown = EXCEPTION.matcher(lines.get(i));
+            if (thrown.find() && PROGRAMMING_ERROR.matcher(thrown.group()).matches()) {
+                List<String> trace = new ArrayList<>(List.of(lines.get(i).substring(thrown.start())));
+                lines.subList(i + 1, lines.size()).stream()
+                        .takeWhile(InternalErrors::isFrame)
+                        .limit(MAX_FRAMES)
+                        .forEach(trace::add);
+                CrashReport.in(trace)
+                        .filter(report ->
+                                report.frame().contains(".") && !report.frame().startsWith(HARNESS))
+                        .ifPresent(report ->
+                                errors.putIfAbsent(thrown.group(1) + " in " + classOf(report.frame()), report));
+            }
+        }
+        return errors;
+    }
+
+    private static boolean isFrame(String line) {
+        return line.startsWith("\tat ");
+    }
+
+    private static String classOf(String frame) {
+        String name = frame.substring(0, frame.lastIndexOf('.'));
+        return name.substring(name.lastIndexOf('.') + 1);
+    }
+}

@@ -1,0 +1,30 @@
+package io.schism.explore.internal.engine;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import org.junit.jupiter.api.Test;
+
+class InternalErrorsTest {
+    @Test
+    void selectsTheProgrammingErrorsOfTheLibraryByTheClassThatThrewThem() {
+        String log = """
+                WARN org.raft.Peer - send failed
+                java.io.IOException: java.lang.IllegalStateException: 6 -> 4
+                \tat lock-step//org.raft.Wrapper.wrap(Wrapper.java:1)
+                Caused by: java.lang.IllegalStateException: 6 -> 4
+                \tat lock-step//org.raft.Preconditions.check(Preconditions.java:2)
+                \tat lock-step//org.raft.Index.raise(Index.java:3)
+                Exception in thread "apply" java.lang.NullPointerException
+                \tat java.base/java.util.Objects.requireNonNull(Objects.java:4)
+                \tat lock-step//org.raft.Log$Segment.lambda$load$1(Log.java:5)
+                java.lang.InterruptedException
+                \tat lock-step//org.raft.Timer.run(Timer.java:6)
+                java.lang.IllegalStateException: thrown by the adapter
+                \tat lock-step//io.schism.ratis.Adapter.respond(Adapter.java:7)
+                INFO a peer responded with java.lang.IllegalStateException: closed
+                """;
+
+        assertThat(InternalErrors.in(log))
+                .containsOnlyKeys("IllegalStateException in Index", "NullPointerException in Log$Segment");
+    }
+}
