@@ -56,6 +56,9 @@ public record RunInfo(
     /** The key of the {@link #testName} in the {@link #configuration}. */
     public static final String TEST_NAME = "test-name";
 
+    /** The key of the {@link #plugin} in the {@link #configuration}. */
+    public static final String PLUGIN = "plugin";
+
     private static final String IMPLIED = "implied";
 
     public RunInfo {
@@ -136,6 +139,11 @@ public record RunInfo(
     /** Returns the name that the user's code gave the test, such as {@code LockTest.survivesPause}. */
     public Optional<String> testName() {
         return Optional.ofNullable(configuration.get(TEST_NAME)).map(String::valueOf);
+    }
+
+    /** Returns the value of {@code --plugin}, for commands that are printed. Never load it. */
+    public Optional<String> plugin() {
+        return Optional.ofNullable(configuration.get(PLUGIN)).map(String::valueOf);
     }
 
     /** Returns what ran on the system: the workload or, without one, the named test. */

@@ -15,12 +15,8 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/**
- * The output of {@code schism replay --list}.
- *
- * @param globalOptions the options that preceded the command
- */
-record KnownBugList(Plugins plugins, List<String> globalOptions) {
+/** The output of {@code schism replay --list}. */
+record KnownBugList(Plugins plugins) {
 
     /**
      * Returns a table of all bugs, or the details of one.
@@ -65,7 +61,7 @@ record KnownBugList(Plugins plugins, List<String> globalOptions) {
 
     /** Returns the command line of a run. It names the plug-ins of this invocation. */
     private String command(TestSpec test) {
-        return CommandLine.schism(Stream.of(globalOptions(), List.of("test"), test.arguments())
+        return CommandLine.schism(Stream.of(CommandLine.withPlugin(plugins.path(), List.of("test")), test.arguments())
                 .flatMap(List::stream)
                 .toList());
     }

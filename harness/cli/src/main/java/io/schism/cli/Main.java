@@ -57,9 +57,6 @@ public final class Main implements Runnable, Subcommand.Root {
     @SuppressWarnings("NullAway.Init") // picocli sets it
     private CommandSpec spec;
 
-    /** Global options, which are passed on to child processes. */
-    private List<String> globalOptions = List.of();
-
     private Optional<Plugins> userPlugins = Optional.empty();
 
     private Main() {}
@@ -80,15 +77,9 @@ public final class Main implements Runnable, Subcommand.Root {
     void plugin(String path) {
         try {
             userPlugins = Optional.of(Plugins.withUsers(path));
-            globalOptions = List.of("--plugin", path);
         } catch (IllegalArgumentException e) {
             throw new ParameterException(spec.commandLine(), String.valueOf(e.getMessage()), e);
         }
-    }
-
-    /** Returns the options that preceded the command, which a nested invocation needs too. */
-    public List<String> globalOptions() {
-        return globalOptions;
     }
 
     public static void main(String[] arguments) {
@@ -188,7 +179,7 @@ public final class Main implements Runnable, Subcommand.Root {
         command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
         command.addAll(ManagementFactory.getRuntimeMXBean().getInputArguments());
         command.addAll(List.of("-cp", System.getProperty("java.class.path"), Main.class.getName()));
-        command.addAll(globalOptions);
+        plugins().path().ifPresent(path -> command.addAll(List.of("--plugin", path)));
         return command;
     }
 

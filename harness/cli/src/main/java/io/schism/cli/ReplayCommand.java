@@ -86,7 +86,7 @@ final class ReplayCommand extends Subcommand {
     @Override
     public Integer call() {
         if (list) {
-            out().print(new KnownBugList(plugins(), main.globalOptions()).text(source.map(Path::toString)));
+            out().print(new KnownBugList(plugins()).text(source.map(Path::toString)));
             out().flush();
             return ExitCode.VALID.number();
         }

@@ -7,9 +7,11 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Formats commands for a POSIX shell. */
 public final class CommandLine {
@@ -42,20 +44,19 @@ public final class CommandLine {
     public static String replay(RunInfo run, String path) {
         Map<String, String> settings = new LinkedHashMap<>(run.settings());
         settings.values().removeIf(CommandLine::isPlain);
-        return replay(run.commandLine().stream().skip(1).toList(), run.test().with(TestKey.SET, settings), path);
+        return replay(run.plugin(), run.test().with(TestKey.SET, settings), path);
     }
 
     /**
      * Returns the command that replays a path with the programs, hosts and settings of a test.
      *
-     * @param original the arguments with which Schism ran the test; the options before the subcommand are repeated
+     * @param plugin the value of {@code --plugin}
      */
-    public static String replay(List<String> original, TestSpec test, String path) {
-        List<String> arguments = new ArrayList<>(globalOptions(original));
-        arguments.addAll(List.of("replay", path));
+    public static String replay(Optional<String> plugin, TestSpec test, String path) {
+        List<String> arguments = new ArrayList<>(List.of("replay", path));
         arguments.addAll(
                 test.programsAndHosts().withSettings(test.get(TestKey.SET)).arguments());
-        return schism(arguments);
+        return schism(withPlugin(plugin, arguments));
     }
 
     /**
@@ -76,13 +77,10 @@ public final class CommandLine {
         return arguments.stream().map(CommandLine::quote).collect(Collectors.joining(" "));
     }
 
-    /** Returns the options that precede the subcommand, each of which has a value. */
-    private static List<String> globalOptions(List<String> arguments) {
-        int end = 0;
-        while (end < arguments.size() && arguments.get(end).startsWith("--")) {
-            end += arguments.get(end).contains("=") ? 1 : 2;
-        }
-        return arguments.stream().limit(end).toList();
+    /** Returns the arguments of a subcommand, preceded by {@code --plugin} if that has a value. */
+    public static List<String> withPlugin(Optional<String> plugin, List<String> arguments) {
+        return Stream.concat(plugin.stream().flatMap(path -> Stream.of("--plugin", path)), arguments.stream())
+                .toList();
     }
 
     private static String quote(String argument) {

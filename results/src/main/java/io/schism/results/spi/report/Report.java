@@ -219,9 +219,7 @@ public final class Report {
                         .map(version -> new Tables.Setting(version.getKey(), version.getValue()))
                         .toList(),
                 CommandLine.of(info.commandLine()),
-                RunDescription.hasReproducer(run)
-                        ? CommandLine.schism(RunDescription.replayArguments(info, directory))
-                        : null,
+                RunDescription.hasReproducer(run) ? CommandLine.replay(info, directory) : null,
                 CommandLine.schism(List.of("check", directory)) + budgetOption(run.result()));
         Data data = new Data(
                 evidence.drawings(),

@@ -40,16 +40,6 @@ final class RunDescription {
                 && run.result().verdict() == Verdict.INVALID;
     }
 
-    /** Returns the arguments that replay a schedule on the build and with the settings of a run. */
-    static List<String> replayArguments(RunInfo info, String schedule) {
-        List<String> arguments = new ArrayList<>(List.of("replay", schedule));
-        if (info.configuration().get("binary") instanceof String binary) {
-            arguments.addAll(List.of("--binary", binary));
-        }
-        info.settings().forEach((name, value) -> arguments.addAll(List.of("--set", name + "=" + value)));
-        return arguments;
-    }
-
     static List<String> of(RunRecord run, RunMetrics metrics) {
         if (run.info().inLockStep()) {
             return caveats(run);

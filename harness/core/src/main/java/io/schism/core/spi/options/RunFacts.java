@@ -203,6 +203,7 @@ public final class RunFacts {
                     configuration.image().or(() -> Packaged.of(system).flatMap(Packaged::image)));
         }
         Map<String, @Nullable Object> settings = RunInfo.configurationOf(configuration.effective(), implied);
+        configuration.plugins().path().ifPresent(path -> settings.put(RunInfo.PLUGIN, path));
         configuration.testName().ifPresent(name -> settings.put(RunInfo.TEST_NAME, name));
         Map<String, Integer> randomizedOptions =
                 configuration.selectedWorkload().seededParameters(workload(configuration, system));

@@ -34,13 +34,17 @@ final class PluginClassLoader extends URLClassLoader {
     /** The class path entries that hold the plug-in's own code, without its libraries. */
     private final List<Path> pluginEntries;
 
-    private PluginClassLoader(List<Path> pluginEntries, List<Path> libraries) {
+    /** The class path as the user gave it. */
+    final String path;
+
+    private PluginClassLoader(String path, List<Path> pluginEntries, List<Path> libraries) {
         super(
                 "your-classes",
                 Stream.concat(pluginEntries.stream(), libraries.stream())
                         .map(PluginClassLoader::url)
                         .toArray(URL[]::new),
                 PluginClassLoader.class.getClassLoader());
+        this.path = path;
         this.pluginEntries = pluginEntries;
     }
 
@@ -51,7 +55,7 @@ final class PluginClassLoader extends URLClassLoader {
      */
     static PluginClassLoader of(String paths) {
         Plugins.ClassPath classPath = resolve(paths);
-        return new PluginClassLoader(classPath.code(), classPath.libraries());
+        return new PluginClassLoader(paths, classPath.code(), classPath.libraries());
     }
 
     /**

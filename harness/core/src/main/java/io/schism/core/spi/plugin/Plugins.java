@@ -95,6 +95,16 @@ public final class Plugins {
         return plugins;
     }
 
+    /** Returns the value of {@code --plugin} that loads these plug-ins; empty if all are installed. */
+    public Optional<String> path() {
+        return pathOf(loader);
+    }
+
+    /** Returns the value of {@code --plugin} that a class loader was created from, if any. */
+    public static Optional<String> pathOf(ClassLoader loader) {
+        return loader instanceof PluginClassLoader user ? Optional.of(user.path) : Optional.empty();
+    }
+
     /** Returns the class loader that provides the plug-ins and their resources. */
     public ClassLoader classLoader() {
         return loader;

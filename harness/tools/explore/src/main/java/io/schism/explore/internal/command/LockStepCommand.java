@@ -2,7 +2,6 @@ package io.schism.explore.internal.command;
 
 import io.schism.api.system.DatabaseProvider;
 import io.schism.api.system.LockStep;
-import io.schism.cli.Main;
 import io.schism.cli.spi.console.BaselineReader;
 import io.schism.cli.spi.console.ExitCode;
 import io.schism.cli.spi.console.Subcommand;
@@ -88,7 +87,7 @@ abstract class LockStepCommand extends Subcommand {
 
     /** Returns the command that replays a schedule on the same build. */
     final String replayCommand(TestSpec test, Path schedule) {
-        return CommandLine.replay(((Main) spec.root().userObject()).globalOptions(), test, schedule.toString());
+        return CommandLine.replay(plugins().path(), test, schedule.toString());
     }
 
     final void printHeadline(RunOutcome outcome, String suffix, Optional<FailureStory> story) {

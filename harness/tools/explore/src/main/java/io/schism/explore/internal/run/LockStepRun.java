@@ -13,6 +13,7 @@ import io.schism.checkers.raft.RaftEvent;
 import io.schism.checkers.spi.raft.RaftTraceReader;
 import io.schism.checkers.spi.raft.RaftTraceWriter;
 import io.schism.core.spi.doctor.Doctor;
+import io.schism.core.spi.plugin.Plugins;
 import io.schism.core.spi.verdict.CheckedRun;
 import io.schism.core.spi.verdict.RunOutcome;
 import io.schism.core.spi.verdict.RunVerdict;
@@ -65,6 +66,8 @@ final class LockStepRun {
         configuration.put("binary", target.program().orElse(null));
         configuration.put("set", target.settings());
         target.name().ifPresent(name -> configuration.put("target-name", name));
+        Plugins.pathOf(target.system().getClass().getClassLoader())
+                .ifPresent(path -> configuration.put(RunInfo.PLUGIN, path));
         configuration.put("models", List.of());
         Map<String, String> versions = pool.describe(settings);
         versions.put("schism", Doctor.version());

@@ -19,6 +19,7 @@ import io.schism.results.Incident;
 import io.schism.results.ReferenceComparison;
 import io.schism.results.spec.TestKey;
 import io.schism.results.spec.TestSpec;
+import io.schism.results.spi.report.CommandLine;
 import io.schism.results.spi.store.Json;
 import io.schism.results.spi.store.JsonLines;
 import io.schism.results.spi.store.RunDirectory;
@@ -297,7 +298,8 @@ final class RunExecutor {
                 planned.target(),
                 planned.workload(),
                 planned.faults(),
-                process.userArguments(planned.arguments()),
+                CommandLine.withPlugin(matrix.plugins().path(), planned.arguments()),
+                matrix.plugins().path().orElse(""),
                 planned.test(),
                 started,
                 outcome.took().toMillis(),

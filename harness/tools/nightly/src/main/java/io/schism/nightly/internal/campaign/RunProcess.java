@@ -41,7 +41,6 @@ public final class RunProcess {
     private static final Duration RUN_TIMEOUT = Duration.ofMinutes(10);
 
     private static final Duration GRACE = Duration.ofSeconds(30);
-    private static final String PLUGIN_OPTION = "--plugin";
 
     /** The exit code of a command that rejects its arguments. */
     private static final int USAGE_ERROR = 64;
@@ -110,15 +109,6 @@ public final class RunProcess {
         this.runs = runs.toAbsolutePath();
         this.schism = List.copyOf(schism);
         this.baseDirectory = baseDirectory.toAbsolutePath();
-    }
-
-    /** Returns the arguments that a user would pass to {@code ./schism}, including the parent's {@code --plugin}. */
-    List<String> userArguments(List<String> arguments) {
-        int pluginIndex = schism.indexOf(PLUGIN_OPTION);
-        List<String> command =
-                new ArrayList<>(pluginIndex < 0 ? List.of() : schism.subList(pluginIndex, pluginIndex + 2));
-        command.addAll(arguments);
-        return command;
     }
 
     /** Sets whether runs stop at their first violation, which is the default. */

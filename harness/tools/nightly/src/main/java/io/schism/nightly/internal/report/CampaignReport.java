@@ -127,14 +127,15 @@ public final class CampaignReport {
      * @param reproducer its path relative to the campaign's {@code directory}
      */
     static String command(Path directory, CampaignRun run, Optional<Path> reproducer) {
-        List<String> arguments = run.arguments();
+
         if ((!run.hasFailure() && reproducer.isEmpty())
                 || run.regression()
                 || run.directory().isEmpty()) {
-            return CommandLine.schism(arguments);
+            return CommandLine.schism(run.arguments());
         }
         Path path = directory.resolve(reproducer.orElse(Path.of(run.directory())));
-        return CommandLine.replay(arguments, run.test(), fromWorkingDirectory(path));
+        return CommandLine.replay(
+                Optional.of(run.plugin()).filter(plugin -> !plugin.isEmpty()), run.test(), fromWorkingDirectory(path));
     }
 
     /** Returns the failures of earlier campaigns that repeats of their runs on a new build did not have. */

@@ -47,6 +47,7 @@ import org.jspecify.annotations.Nullable;
  * @param workload the workload name, or {@value #EXPLORE}
  * @param faults the requested faults, in {@code --faults} syntax
  * @param arguments the command line that repeats the run, starting at the subcommand; untrusted, so never execute it
+ * @param plugin the value of {@code --plugin} among those arguments, or an empty string; equally untrusted
  * @param test the test that those arguments describe; equally untrusted
  * @param started the start time
  * @param milliseconds the duration, including setup and checking
@@ -66,6 +67,7 @@ public record CampaignRun(
         String workload,
         List<String> faults,
         List<String> arguments,
+        @JsonInclude(JsonInclude.Include.NON_EMPTY) String plugin,
         TestSpec test,
         Instant started,
         @JsonProperty("durationMs") long milliseconds,
@@ -235,6 +237,7 @@ public record CampaignRun(
                 workload,
                 faults,
                 arguments,
+                plugin,
                 test,
                 started,
                 milliseconds,

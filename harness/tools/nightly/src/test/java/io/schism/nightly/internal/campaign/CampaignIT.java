@@ -713,6 +713,7 @@ class CampaignIT {
                             "store",
                             List.of(),
                             List.of(),
+                            "",
                             TestSpec.EMPTY,
                             Instant.now(),
                             Duration.ofMinutes(5).toMillis(),

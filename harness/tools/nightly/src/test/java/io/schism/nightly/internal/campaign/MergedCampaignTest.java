@@ -197,6 +197,7 @@ class MergedCampaignTest {
                 "register",
                 List.of("kill@one"),
                 List.of("test", "--seed", Integer.toString(number)),
+                "",
                 TestSpec.parse("--seed " + Integer.toString(number)),
                 START.plusSeconds(++runCount),
                 30_000,

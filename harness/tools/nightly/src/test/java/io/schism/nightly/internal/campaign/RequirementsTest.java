@@ -195,6 +195,7 @@ class RequirementsTest {
                 "store",
                 faults,
                 List.of(),
+                "",
                 TestSpec.EMPTY,
                 Instant.EPOCH,
                 1,

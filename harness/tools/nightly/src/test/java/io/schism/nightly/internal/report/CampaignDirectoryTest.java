@@ -77,6 +77,7 @@ class CampaignDirectoryTest {
                 "store",
                 List.of("kill@one"),
                 List.of("test", "--seed", "3"),
+                "",
                 TestSpec.parse("--seed 3"),
                 Instant.parse("2026-12-20T21:03:04.005Z"),
                 61_500,

@@ -29,6 +29,7 @@ final class SampleRuns {
                 "store",
                 List.of("kill@one", "power@all"),
                 List.of(),
+                "",
                 TestSpec.EMPTY,
                 Instant.EPOCH,
                 1,
