@@ -30,6 +30,24 @@ public final class Anomaly {
     private static final String ISOLATION = "isolation";
     private static final String OWN = "";
 
+    private static final Map<String, String> LABELS = Map.ofEntries(
+            Map.entry("duplicate-id", "Duplicate ID"),
+            Map.entry("duplicated", "Duplicate element"),
+            Map.entry("lost", "Lost element"),
+            Map.entry("missing", "Missing element"),
+            Map.entry("non-monotonic-read", "Non-monotonic read"),
+            Map.entry("nonlinearizable", "Not linearizable"),
+            Map.entry("out-of-bounds", "Counter out of bounds"),
+            Map.entry("progress-stuck", "Watch progress stuck"),
+            Map.entry("progress-unanswered", "Progress requests unanswered"),
+            Map.entry("protocol", "Protocol violation"),
+            Map.entry("stale", "Stale read"),
+            Map.entry("stale-token-accepted", "Stale fencing token accepted"),
+            Map.entry("stalled-keep-alive", "Stalled keep-alive"),
+            Map.entry("token-decreased", "Fencing token decreased"),
+            Map.entry("token-reused", "Fencing token reused"),
+            Map.entry("unexpected", "Unexpected element"));
+
     /** The anomaly of an invalid result that has no evidence. Its id is empty. */
     public static final Anomaly UNSPECIFIED = declare("", OWN);
 
@@ -179,6 +197,17 @@ public final class Anomaly {
     @JsonValue
     public String id() {
         return id;
+    }
+
+    /** Returns the name for a heading, such as {@code Stale read}. It is derived from the id unless that is too terse. */
+    public String label() {
+        return systemFailure().map(SystemFailure::label).orElseGet(() -> LABELS.getOrDefault(id, spelledOut()));
+    }
+
+    private String spelledOut() {
+        return id.isEmpty() || Character.isUpperCase(id.charAt(0))
+                ? id
+                : Character.toUpperCase(id.charAt(0)) + id.substring(1).replace('-', ' ');
     }
 
     /** Returns the guarantee that this and other anomalies violate, such as {@code durability}; empty if it has its own. */

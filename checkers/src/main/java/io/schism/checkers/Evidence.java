@@ -116,6 +116,14 @@ public record Evidence(
             Optional<List<Long>> revisions,
             Optional<Long> lease) {}
 
+    /** A detail that names a violation more precisely than its anomaly does. */
+    public record Label(String anomalyLabel) {}
+
+    /** Returns the name of the violation for a heading: its {@link Label}, or else that of its anomaly. */
+    public String label() {
+        return details(Label.class).map(Label::anomalyLabel).orElseGet(anomaly::label);
+    }
+
     /** Returns what the violation is about, as far as the checker names it. */
     public Subject subject() {
         return details(Subject.class).orElseThrow();

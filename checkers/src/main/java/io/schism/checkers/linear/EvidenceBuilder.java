@@ -79,7 +79,12 @@ final class EvidenceBuilder {
                 "These operations have no order that respects real time and is legal for model " + model.name();
         String explanation = explanation(operations, message, heading);
         return new Evidence(
-                Anomaly.NONLINEARIZABLE, message, explanation, operations, Records.toJson(call(failing), proof), null);
+                Anomaly.NONLINEARIZABLE,
+                message,
+                explanation,
+                operations,
+                Records.toJson(call(failing), proof, new Evidence.Label(reason.anomaly())),
+                null);
     }
 
     /**

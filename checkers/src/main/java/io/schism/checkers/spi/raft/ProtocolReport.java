@@ -96,8 +96,7 @@ public record ProtocolReport(
 
         /** Returns the first violation as one sentence. */
         public String describe() {
-            return "Raft rule " + rule + " broken: " + message + (time() > 0 ? ", at " + Formats.timestamp(time()) : "")
-                    + ".";
+            return label() + ": " + message + (time() > 0 ? ", at " + Formats.timestamp(time()) : "") + ".";
         }
 
         /** Returns whether the finding makes a run invalid. */
@@ -110,13 +109,19 @@ public record ProtocolReport(
             return SequenceDiagram.svg(steps);
         }
 
+        private String label() {
+            return "Raft rule " + rule + " broken";
+        }
+
         private Evidence evidence() {
             String events = steps.stream().map(SequenceDiagram.Step::describe).collect(Collectors.joining("\n"));
             List<String> members = steps.stream()
                     .sorted(Comparator.comparingLong(SequenceDiagram.Step::time).reversed())
                     .flatMap(step -> Stream.of(step.from(), step.to()))
                     .toList();
-            return new Evidence(Anomaly.of(rule), describe(), statement + "\n" + events, List.of(), details(), svg())
+            Map<String, @Nullable Object> details = new LinkedHashMap<>(details());
+            details.putAll(Records.toJson(new Evidence.Label(label())));
+            return new Evidence(Anomaly.of(rule), describe(), statement + "\n" + events, List.of(), details, svg())
                     .withNodes(members)
                     .withTime(time());
         }

@@ -19,8 +19,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -64,7 +62,6 @@ record EvidenceSection(
         String surroundingsCaption,
         String indices,
         long moment) {
-    private static final Pattern ANOMALY_NAME = Pattern.compile("([A-Z][^:.]{1,60}): ");
     private static final int MAX_CALLS = 300;
     private static final int MAX_EXPLANATION_LENGTH = 20_000;
     private static final int MAX_LISTED_INDICES = 12;
@@ -141,7 +138,7 @@ record EvidenceSection(
                 "evidence-section-" + number,
                 collapsed,
                 checker.checker(),
-                (evidence.anomaly().systemFailure().isPresent() ? "System failure: " : "") + heading(evidence),
+                (evidence.anomaly().systemFailure().isPresent() ? "System failure: " : "") + evidence.label(),
                 withoutTitle(evidence),
                 explanation(evidence),
                 DetailTree.of(details(evidence)),
@@ -198,6 +195,7 @@ record EvidenceSection(
         Map<String, @Nullable Object> details = new LinkedHashMap<>(evidence.details());
         details.keySet()
                 .removeAll(List.of(
+                        "anomalyLabel",
                         "paths",
                         "failing",
                         "failingInvocation",
@@ -221,14 +219,8 @@ record EvidenceSection(
     /** Returns the message without a leading anomaly name that would repeat the section's title. */
     private static String withoutTitle(Evidence evidence) {
         String message = evidence.message();
-        String prefix = heading(evidence) + ": ";
+        String prefix = evidence.label() + ": ";
         return message.startsWith(prefix) ? message.substring(prefix.length()) : message;
-    }
-
-    /** Returns the anomaly name that starts the message, such as "Stale read", or else the anomaly's id. */
-    private static String heading(Evidence evidence) {
-        Matcher name = ANOMALY_NAME.matcher(evidence.message());
-        return name.lookingAt() ? name.group(1) : evidence.anomaly().id();
     }
 
     private static String explanation(Evidence evidence) {

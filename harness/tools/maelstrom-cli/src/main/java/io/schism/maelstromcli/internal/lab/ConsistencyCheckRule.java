@@ -66,7 +66,13 @@ final class ConsistencyCheckRule implements Consumer<RaftEvent> {
         String message = "Raft rule %s broken: %s accepted an append from %s that follows entry %s of term %s"
                         .formatted(RULE.id(), ack.from(), ack.to(), index, term)
                 + ", although it has no entry of that term, at " + Formats.timestamp(time) + ".";
-        Evidence evidence = new Evidence(Anomaly.of(RULE.id()), message, RULE.describe(), List.of(), Map.of(), null);
+        Evidence evidence = new Evidence(
+                Anomaly.of(RULE.id()),
+                message,
+                RULE.describe(),
+                List.of(),
+                new Evidence.Label("Raft rule " + RULE.id() + " broken"),
+                null);
         return CheckResult.invalid("consistency-check", message, Map.of(), List.of(evidence))
                 .withDetails(new CheckResult.FirstViolation(time));
     }
