@@ -5,7 +5,6 @@ import com.fasterxml.jackson.annotation.JsonSetter;
 import com.fasterxml.jackson.annotation.JsonSubTypes;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import com.fasterxml.jackson.annotation.Nulls;
-import io.schism.checkers.Anomaly;
 import io.schism.checkers.Evidence;
 import io.schism.checkers.SystemFailure;
 import io.schism.checkers.history.Exemption;
@@ -160,11 +159,6 @@ public sealed interface Incident {
         /** Returns the {@link Failed#signature} of such a stall. */
         public String signature() {
             return signature;
-        }
-
-        /** Returns the anomaly of such a stall. */
-        public Anomaly anomaly() {
-            return SystemFailure.NO_PROGRESS.anomaly(signature);
         }
     }
 

@@ -153,6 +153,30 @@ public record RunInfo(
 
     /** Returns a copy with the given end time. */
     public RunInfo endedAt(Instant end) {
+        return copy(origin, end, commandLine, configuration, versions);
+    }
+
+    /** Returns a copy with the given wall-clock origin. */
+    public RunInfo withOrigin(Instant zero) {
+        return copy(zero, ended, commandLine, configuration, versions);
+    }
+
+    /** Returns a copy with other versions. */
+    public RunInfo withVersions(Map<String, String> others) {
+        return copy(origin, ended, commandLine, configuration, others);
+    }
+
+    /** Returns a copy that another command repeats, with that command's configuration. */
+    public RunInfo repeatedBy(List<String> command, Map<String, @Nullable Object> options) {
+        return copy(origin, ended, command, options, versions);
+    }
+
+    private RunInfo copy(
+            @Nullable Instant origin,
+            @Nullable Instant ended,
+            List<String> commandLine,
+            Map<String, @Nullable Object> configuration,
+            Map<String, String> versions) {
         return new RunInfo(
                 workload,
                 system,
@@ -162,24 +186,6 @@ public record RunInfo(
                 seed,
                 started,
                 origin,
-                end,
-                commandLine,
-                configuration,
-                versions,
-                unpinnedClients);
-    }
-
-    /** Returns a copy with the given wall-clock origin. */
-    public RunInfo withOrigin(Instant zero) {
-        return new RunInfo(
-                workload,
-                system,
-                environment,
-                nodes,
-                concurrency,
-                seed,
-                started,
-                zero,
                 ended,
                 commandLine,
                 configuration,

@@ -145,13 +145,6 @@ public record FaultPeriod(
         return cut.stream().anyMatch(link -> link.contains(node));
     }
 
-    /** Returns a measurement that lists items by node, such as the files that lost data in a power failure. */
-    public List<String> measuredOn(String node, String key) {
-        return measures.get(key) instanceof Map<?, ?> byNode && byNode.get(node) instanceof List<?> items
-                ? items.stream().map(String::valueOf).toList()
-                : List.of();
-    }
-
     /** Returns whether the fault suspends its nodes, so that they resume with their state intact. */
     public boolean pauses() {
         return is(Family.PAUSE, Family.FREEZE);

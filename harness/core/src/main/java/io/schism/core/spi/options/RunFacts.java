@@ -142,20 +142,7 @@ public final class RunFacts {
         if (!command.isEmpty()) {
             command.addAll(changes.arguments());
         }
-        return new RunInfo(
-                info.workload(),
-                info.system(),
-                info.environment(),
-                info.nodes(),
-                info.concurrency(),
-                info.seed(),
-                info.started(),
-                null,
-                info.ended(),
-                command,
-                options,
-                info.versions(),
-                info.unpinnedClients());
+        return info.repeatedBy(command, options);
     }
 
     /**
@@ -168,20 +155,7 @@ public final class RunFacts {
         if (!imageIds.isEmpty()) {
             versions.put("image-id", String.join(" ", imageIds));
         }
-        return new RunInfo(
-                info.workload(),
-                info.system(),
-                info.environment(),
-                info.nodes(),
-                info.concurrency(),
-                info.seed(),
-                info.started(),
-                info.origin(),
-                info.ended(),
-                info.commandLine(),
-                info.configuration(),
-                versions,
-                info.unpinnedClients());
+        return info.withVersions(versions);
     }
 
     /** Returns the initial content of {@code run.json}. */
