@@ -59,7 +59,7 @@ class ServerRecognitionTest {
                     changes | {"key":"b","from":2} | {"at":2,"changes":[["a",2,"x",1,2]]} | false | ''
                     get | {"key":"a"} | {"at":2,"count":0} | false | ''
                     changes | {"key":"a","from":2} | {"at":2} | false | ''
-                    """)
+            """)
     void labelsOnlyTheViolationsThatABugOfKineExplains(
             String f, String request, String response, boolean writes, String bug) {
         String call = "1 invoke " + f + " " + request + "\n1 ok " + f + " " + response + "\n";
