@@ -114,8 +114,13 @@ final class SteppedCluster implements LockStep.Host, AutoCloseable {
                         servers.storeSupport().orElseThrow()))
                 : Optional.empty();
         log.leaderLeases = servers.needsSharedClock();
+        beginEpoch(0);
+    }
+
+    /** Records that a cluster begins, which no earlier message binds. */
+    void beginEpoch(long epoch) {
         log.trace.add(new RaftEvent.Bootstrapped(
-                log.now(), 0, voters.stream().map(Node::name).toList(), decoder.quorums()));
+                log.now(), epoch, voters.stream().map(Node::name).toList(), decoder.quorums()));
     }
 
     /** Returns the nodes that are or were members, or whose addition has been requested. */

@@ -139,6 +139,13 @@ public final class SteppedNode {
         holdsSyncs = false;
     }
 
+    /** Forgets what its messages have shown, because it gets older data. */
+    void restored() {
+        term = 0;
+        commit = 0;
+        lastIndex = 0;
+    }
+
     /** A leader that steps down sends nothing, so that must be inferred. */
     void steppedDown() {
         role = Role.FOLLOWER;

@@ -46,6 +46,7 @@ public final class Stepper {
 
     final SteppedCluster cluster;
     final OutageSteps outages;
+    private final BackupSteps backups;
     private final ClusterShape shape;
     private final BooleanSupplier proceed;
     private final Duration tick;
@@ -83,6 +84,7 @@ public final class Stepper {
         this.cluster = cluster;
         this.shape = shape;
         outages = new OutageSteps(cluster, shape.disks());
+        backups = new BackupSteps(cluster, shape.disks());
         tick = servers.tick();
         skipsMissedTicks = servers.skipsMissedTicks();
         electionTicks = servers.electionTimeout().dividedBy(tick);
@@ -257,6 +259,11 @@ public final class Stepper {
         return cluster.messages;
     }
 
+    /** Returns the reading of the shared clock in nanoseconds, or 0 if there is none. */
+    public long elapsed() {
+        return cluster.elapsed();
+    }
+
     /** Returns the number of steps that have been applied. */
     public int length() {
         return cluster.log.lines.size();
@@ -324,6 +331,8 @@ public final class Stepper {
             return true;
         } else if (step.kind() == StepKind.DELIVER) {
             return deliver(step);
+        } else if (step.kind() == StepKind.BACKUP || step.kind() == StepKind.RESTORE) {
+            return step.kind() == StepKind.BACKUP ? backups.backUp() : backups.restore();
         }
         Optional<SteppedNode> named = cluster.find(step.nodes().get(0));
         if (named.isEmpty()) {
@@ -345,7 +354,7 @@ public final class Stepper {
             case PARK, UNPARK -> cluster.threads.apply(node, step);
             case HOLD_SYNC, SYNC -> shape.disks() && holdSyncs(node, step);
             case REQUEST, RETRY, PROGRESS, CANCEL -> store().orElseThrow().apply(node, step);
-            case DELIVER, JOIN, CHECK_LOGS, SETTLE, HEAL ->
+            case DELIVER, JOIN, CHECK_LOGS, BACKUP, RESTORE, SETTLE, HEAL ->
                 throw new IllegalArgumentException(step + " needs no running node");
             default -> invoke(node, step);
         };

@@ -84,6 +84,10 @@ public enum StepKind {
     JOIN(1),
     /** Fails if a Java node has logged a failed assertion or a similar programming error. */
     CHECK_LOGS(0),
+    /** Copies the data directories of all nodes. */
+    BACKUP(0),
+    /** Kills all nodes, and starts them from the last {@link #BACKUP}. */
+    RESTORE(0),
     /** Like {@link #HEAL}, but without a write: runs until all members have caught up and responded. */
     SETTLE(0),
     /** Drops all waiting messages, then runs all nodes fairly until each has served a new write. */
