@@ -28,12 +28,36 @@ final class MemberModel {
     private TermLog log = TermLog.EMPTY;
     private @Nullable String value;
 
+    /** The file that got the latest entries, or null if no write has been seen. */
+    private @Nullable Long logFile;
+
+    private long written;
+    private long synced;
+
     MemberModel(String name) {
         this.name = name;
     }
 
+    /** Creates a member that starts from what it had stored in an earlier state. */
+    MemberModel(Member stored) {
+        this(stored.name());
+        term = stored.term();
+        vote = stored.vote();
+        commit = stored.commit();
+        log = stored.log();
+    }
+
     public Member state() {
-        return new Member(name, role, term, vote, List.copyOf(votes), Math.min(commit, log.last()), log, value);
+        return new Member(
+                name,
+                role,
+                term,
+                vote,
+                List.copyOf(votes),
+                Math.min(commit, log.last()),
+                log,
+                logFile == null ? null : Math.min(synced, log.last()),
+                value);
     }
 
     void sent(RaftMessage message, MemberModel receiver) {
@@ -123,6 +147,27 @@ final class MemberModel {
             commit = Math.max(commit, state.commit());
         }
         append(write.entries());
+        if (!write.entries().isEmpty()) {
+            long kept = write.entries().get(0).index() - 1;
+            synced = logFile == null ? kept : Math.min(synced, kept);
+            written = write.entries().get(write.entries().size() - 1).index();
+            logFile = write.file();
+        }
+    }
+
+    void synced(long file) {
+        if (logFile != null && logFile == file) {
+            synced = written;
+        }
+    }
+
+    /** Drops the entries that were written and not synced. If some have survived, later messages bring them back. */
+    void lostPower() {
+        if (synced < written) {
+            log = log.upTo(synced);
+            commit = Math.min(commit, synced);
+            written = synced;
+        }
     }
 
     /** Notes a restart, after which the member keeps what it has stored. */

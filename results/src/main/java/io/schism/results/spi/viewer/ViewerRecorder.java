@@ -43,6 +43,7 @@ public final class ViewerRecorder implements Consumer<RaftEvent> {
     private final Deque<Step> steps = new ArrayDeque<>();
     private final Deque<Step> heartbeats = new ArrayDeque<>();
     private final Map<Flight, Long> inFlight = new LinkedHashMap<>();
+    private List<Member> backup = List.of();
     private long count;
     private long lastTime;
     private long epoch = -1;
@@ -85,11 +86,13 @@ public final class ViewerRecorder implements Consumer<RaftEvent> {
             model(write.member()).written(write);
             add(write.time(), "written", write.member(), null);
         } else if (event instanceof Synced sync) {
+            model(sync.member()).synced(sync.file());
             add(sync.time(), "synced", sync.member(), null);
         } else if (event instanceof Started start) {
             model(start.member()).stopped();
             add(start.time(), "started", start.member(), null);
         } else if (event instanceof PowerLost loss) {
+            model(loss.member()).lostPower();
             add(loss.time(), "power-lost", loss.member(), null);
         } else if (event instanceof DataLost loss) {
             models.remove(loss.member());
@@ -100,8 +103,14 @@ public final class ViewerRecorder implements Consumer<RaftEvent> {
             epoch = cluster.epoch();
             gap = null;
             models.clear();
+            backup.forEach(stored -> models.put(stored.name(), new MemberModel(stored)));
             cluster.voters().forEach(this::model);
         }
+    }
+
+    /** Notes that the members' data has been copied, and that later epochs start from that copy. */
+    public synchronized void backedUp() {
+        backup = members();
     }
 
     /** Notes the value that a member was seen to have. Does nothing unless it is new. */

@@ -105,6 +105,7 @@ public record ViewerRecording(
      * @param role {@code follower}, {@code pre-candidate}, {@code candidate} or {@code leader}
      * @param vote whom it voted for in this term, or an empty string
      * @param votes who voted for it in this term
+     * @param synced the last index that it has synced, or null if its disk is not observed
      * @param value its own copy of the register of the live page, or null if that is unknown
      */
     @JsonInclude(JsonInclude.Include.NON_NULL)
@@ -116,6 +117,7 @@ public record ViewerRecording(
             List<String> votes,
             long commit,
             TermLog log,
+            @Nullable Long synced,
             @Nullable String value) {
         /** Returns the index of the last entry in its log, or 0. */
         public long lastIndex() {

@@ -3,6 +3,7 @@ package io.schism.results.spi.viewer;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
 
+import io.schism.checkers.raft.RaftEvent;
 import io.schism.checkers.raft.RaftEvent.Delivered;
 import io.schism.checkers.raft.RaftEvent.Sent;
 import io.schism.checkers.raft.RaftMessage;
@@ -31,6 +32,20 @@ class ViewerRecorderTest {
         assertThat(member("n1").votes()).containsExactly("n1", "n2");
         assertThat(member("n2").vote()).isEqualTo("n1");
         assertThat(member("n3").vote()).isEmpty();
+    }
+
+    @Test
+    void losesOnlyUnsyncedEntriesWithPower() {
+        recorder.accept(new RaftEvent.Written(++time, "n1", 7, List.of(new LogEntry(1, 1, 0, null)), null, 0));
+        recorder.accept(new RaftEvent.Synced(++time, "n1", 7));
+        recorder.accept(new RaftEvent.Written(++time, "n1", 7, List.of(new LogEntry(1, 2, 0, null)), null, 0));
+        recorder.accept(new RaftEvent.Synced(++time, "n1", 8));
+        assertThat(member("n1").synced()).isOne();
+        assertThat(terms("n1")).hasSize(2);
+
+        recorder.accept(new RaftEvent.PowerLost(++time, "n1"));
+
+        assertThat(terms("n1")).hasSize(1);
     }
 
     @Test
